@@ -9,46 +9,65 @@
   <name>Millrace</name>
   <description>A real-time data processing system: Kafka in, Flink SQL, live tables out, in one process.</description>
 
-  <!-- In the order of the layers: an arrow points up this list only (see ARCHITECTURE.md). -->
+  <!-- By layer: core <- infra <- {connect, serve} <- runtime <- app. dev is for tests and packaging (see ARCHITECTURE.md). -->
   <modules>
-    <module>data</module>
-    <module>access</module>
-    <module>plan</module>
-    <module>planner</module>
-    <module>state</module>
-    <module>expression</module>
-    <module>dataflow</module>
-    <module>testkit</module>
-    <module>operators</module>
-    <module>engine</module>
-    <module>connect/core</module>
-    <module>connect/testkit</module>
-    <module>connect/avro</module>
-    <module>connect/protobuf</module>
+    <module>core/base</module>
+    <module>core/data</module>
+    <module>core/plan</module>
+    <module>core/planner</module>
+    <module>core/state</module>
+    <module>core/expression</module>
+    <module>core/dataflow</module>
+    <module>core/operators</module>
+    <module>core/engine</module>
+
+    <module>infra/access</module>
+    <module>infra/http</module>
+    <module>infra/kafka-client</module>
+    <module>infra/broker</module>
+
+    <module>connect/api</module>
+    <module>connect/format/text</module>
+    <module>connect/format/avro</module>
+    <module>connect/format/protobuf</module>
+    <module>connect/format/parquet</module>
+    <module>connect/kafka</module>
+    <module>connect/served</module>
+    <module>connect/file</module>
+    <module>connect/webhook</module>
+    <module>connect/builtin</module>
     <module>connect/jdbc</module>
+    <module>connect/plugin</module>
+    <module>connect/cdc</module>
     <module>connect/faker</module>
     <module>connect/mqtt</module>
     <module>connect/kinesis</module>
     <module>connect/pulsar</module>
-    <module>connect/parquet</module>
     <module>connect/opensearch</module>
     <module>connect/redis</module>
     <module>connect/s3</module>
     <module>connect/iceberg</module>
-    <module>connect/onnx</module>
-    <module>connect/openai</module>
-    <module>backbone</module>
-    <module>serve</module>
-    <module>sql</module>
-    <module>registry</module>
-    <module>flink</module>
-    <module>connect/plugin</module>
-    <module>connect/cdc</module>
-    <module>connect/worker</module>
-    <module>bench</module>
-    <module>app</module>
-    <module>distribution</module>
-    <module>conformance</module>
+    <module>connect/model/onnx</module>
+    <module>connect/model/openai</module>
+
+    <module>serve/tables</module>
+    <module>serve/api</module>
+    <module>serve/pgwire</module>
+    <module>serve/registry</module>
+    <module>serve/connect-worker</module>
+
+    <module>runtime/flink</module>
+    <module>runtime/pipeline</module>
+    <module>runtime/server</module>
+    <module>runtime/deploy</module>
+
+    <module>app/bench</module>
+    <module>app/cli</module>
+
+    <module>dev/testkit</module>
+    <module>dev/connector-testkit</module>
+    <module>dev/distribution</module>
+    <module>dev/conformance</module>
   </modules>
 
   <properties>
@@ -57,6 +76,8 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <flink.version>2.3.0</flink.version>
     <kafka.version>4.4.0</kafka.version>
+    <!-- As in the Kafka clients. -->
+    <zstd.version>1.5.7-17</zstd.version>
     <jackson.version>2.20.1</jackson.version>
     <debezium.version>3.7.1.Final</debezium.version>
     <bouncycastle.version>1.84</bouncycastle.version>
@@ -97,17 +118,17 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
+        <artifactId>millrace-base</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
         <artifactId>millrace-data</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-plan</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.millrace</groupId>
-        <artifactId>millrace-access</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -132,16 +153,6 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-testkit</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.millrace</groupId>
-        <artifactId>millrace-connect-testkit</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.millrace</groupId>
         <artifactId>millrace-operators</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -152,22 +163,32 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-connect</artifactId>
+        <artifactId>millrace-access</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-connect-plugin</artifactId>
+        <artifactId>millrace-http</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-connect-cdc</artifactId>
+        <artifactId>millrace-kafka-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-connect-worker</artifactId>
+        <artifactId>millrace-backbone</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect-text</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -182,22 +203,57 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect-parquet</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect-kafka</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect-served</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect-file</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect-webhook</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
         <artifactId>millrace-connect-jdbc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-connect-opensearch</artifactId>
+        <artifactId>millrace-connect-plugin</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-connect-redis</artifactId>
+        <artifactId>millrace-connect-cdc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-connect-faker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect-mqtt</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -212,12 +268,17 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-connect-mqtt</artifactId>
+        <artifactId>millrace-connect-opensearch</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-connect-parquet</artifactId>
+        <artifactId>millrace-connect-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -237,12 +298,7 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-connect-s3</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.millrace</groupId>
-        <artifactId>millrace-backbone</artifactId>
+        <artifactId>millrace-tables</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -262,7 +318,27 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect-worker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
         <artifactId>millrace-flink</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-pipeline</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-deploy</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -273,6 +349,16 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -622,7 +708,7 @@
         <directory>src/test/resources</directory>
       </testResource>
       <testResource>
-        <directory>${maven.multiModuleProjectDirectory}/testkit/src/every-test</directory>
+        <directory>${maven.multiModuleProjectDirectory}/dev/testkit/src/every-test</directory>
       </testResource>
     </testResources>
     <pluginManagement>

@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-connect</artifactId>
+      <artifactId>millrace-connect-file</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -20,7 +20,11 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-connect</artifactId>
+      <artifactId>millrace-connect-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-connect-text</artifactId>
     </dependency>
     <!-- Flink's planner asks its own factory for what a table can do, and pipelines on Flink run its connector. That does not start
          without the classes of OpenLineage, but does without all that these would need to send anything. -->

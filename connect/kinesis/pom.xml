@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-connect</artifactId>
+      <artifactId>millrace-connect-kafka</artifactId>
     </dependency>
     <dependency>
       <groupId>software.amazon.awssdk</groupId>

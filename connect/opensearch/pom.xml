@@ -15,7 +15,12 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-connect</artifactId>
+      <artifactId>millrace-connect-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-connect-text</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -15,7 +15,11 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-connect</artifactId>
+      <artifactId>millrace-connect-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-connect-text</artifactId>
     </dependency>
     <dependency>
       <groupId>redis.clients</groupId>

@@ -1,0 +1,111 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The scripts {@code millrace} and {@code mvnw}, in a checkout whose Java and Maven only say that they were called. */
+@Timeout(value = 60, unit = TimeUnit.SECONDS)
+class LauncherTest {
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+
+    @TempDir
+    private Path checkout;
+
+    private Path source;
+
+    @BeforeEach
+    void makeCheckout() throws Exception {
+        for (String script : new String[] {"millrace", "mvnw"}) {
+            program(script, Files.readString(ROOT.resolve(script)));
+        }
+        String version = Files.readString(ROOT.resolve("mvnw"))
+                .lines()
+                .filter(line -> line.startsWith("version="))
+                .findFirst()
+                .orElseThrow()
+                .substring("version=".length());
+        program(".mvn/dist/apache-maven-" + version + "/bin/mvn", """
+                #!/bin/sh
+                echo "$*" >> builds
+                if [ -f broken ]; then
+                  echo "[ERROR] Shop.java:[3,7] ';' expected"
+                  echo "[ERROR] Re-run Maven using the -X switch to enable full debug logging."
+                  exit 1
+                fi
+                mkdir -p app/target/lib
+                touch app/target/lib/millrace-1.jar
+                """);
+        program("jdk/bin/java", "#!/bin/sh\necho started\n");
+        Files.writeString(checkout.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+        Files.writeString(checkout.resolve("pom.xml"), "<module>app/cli</module>\n");
+        source = checkout.resolve("app/cli/src/main/java/Shop.java");
+        Files.createDirectories(source.getParent());
+        Files.writeString(source, "class Shop {}\n");
+    }
+
+    private void program(String name, String text) throws IOException {
+        Path file = checkout.resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, text);
+        assertThat(file.toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
+    void buildsOnlyWhatHasChanged() throws Exception {
+        assertThat(call("./millrace", "status")).endsWith("started\n0");
+        assertThat(call("./millrace", "status")).isEqualTo("started\n0");
+        assertThat(builds()).isEqualTo(1);
+
+        Files.writeString(source, "class Shop { int sales; }\n");
+        assertThat(call("./millrace", "status")).endsWith("started\n0");
+        assertThat(builds()).isEqualTo(2);
+    }
+
+    @Test
+    void startsNothingAfterABuildThatFailed() throws Exception {
+        call("./millrace", "status");
+        Files.writeString(source, "class Shop { int sales }\n");
+        Files.writeString(checkout.resolve("broken"), "");
+
+        for (int i = 0; i < 2; i++) {
+            assertThat(call("./millrace", "status"))
+                    .contains("Shop.java:[3,7] ';' expected", "the build failed")
+                    .doesNotContain("started", "Re-run Maven")
+                    .endsWith("\n1");
+        }
+    }
+
+    @Test
+    void startsWhatMavenHasBuilt() throws Exception {
+        assertThat(call("./mvnw", "verify")).isEqualTo("0");
+        assertThat(call("./millrace", "status")).isEqualTo("started\n0");
+
+        Files.writeString(source, "class Shop { int sales; }\n");
+        call("./mvnw", "verify", "-pl", "data");
+        assertThat(call("./millrace", "status")).startsWith("Building").endsWith("started\n0");
+    }
+
+    private long builds() throws IOException {
+        return Files.readAllLines(checkout.resolve("builds")).size();
+    }
+
+    /** What a command says, and its exit code. */
+    private String call(String... command) throws Exception {
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(checkout.toFile()).redirectErrorStream(true);
+        builder.environment().put("MILLRACE_JAVA_HOME", checkout.resolve("jdk").toString());
+        Process process = builder.start();
+        process.getOutputStream().close();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return said + process.waitFor();
+    }
+}

@@ -1,0 +1,155 @@
+package io.millrace.app.demo;
+
+import static io.millrace.app.demo.ExpectedResults.number;
+import static io.millrace.app.demo.ExpectedResults.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.app.pipeline.RunningPipeline;
+import io.millrace.testkit.RequiredProgram;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Each use case of the gallery as {@code millrace demo NAME --once} runs it; the large ones on a part of their data. */
+@Timeout(300)
+class UseCasesTest {
+    private static final Path EXAMPLES =
+            Path.of("../..", "examples").toAbsolutePath().normalize();
+    private static SharedStage shared;
+
+    private UseCaseRun run;
+
+    @BeforeAll
+    static void start() {
+        shared = new SharedStage();
+    }
+
+    @AfterAll
+    static void stop() {
+        shared.close();
+    }
+
+    @AfterEach
+    void endRun() {
+        Optional.ofNullable(run).ifPresent(UseCaseRun::close);
+    }
+
+    @Test
+    void fraud() throws Exception {
+        List<String> report = toEnd("fraud", event -> number(event, "card") % 16 == 0);
+        assertThat(rows("model_quality", "payments", "frauds", "baseline_flagged"))
+                .containsExactly(ExpectedResults.heldBack(run.events()));
+        JsonNode quality = run.rows("model_quality").get(0);
+        double precision =
+                quality.get("caught").asDouble() / run.rows("fraud_alerts").size();
+        double recall = quality.get("caught").asDouble() / quality.get("frauds").asInt();
+        assertThat(precision).isGreaterThan(0.9);
+        assertThat(recall)
+                .as("all would be found if labels leaked into features")
+                .isBetween(0.85, 0.98);
+        assertThat(quality.get("disagreements").asInt())
+                .isEqualTo(quality.get("flagged").asInt()
+                        - quality.get("baseline_flagged").asInt());
+        assertThat(report.get(1))
+                .endsWith(String.format(Locale.ROOT, "precision %.3f, recall %.3f", precision, recall));
+    }
+
+    @Test
+    void recommendations() throws Exception {
+        toEnd("recommendations", event -> event.time().getHour() < 10);
+        assertThat(rows("recommendations", "visitor", "place", "page"))
+                .hasSizeGreaterThan(1000)
+                .containsExactlyInAnyOrderElementsOf(ExpectedResults.recommendations(run.events()));
+    }
+
+    @Test
+    void deliveries() throws Exception {
+        toEnd("deliveries", event -> event.time().getHour() == 15);
+        assertThat(rows("arrivals", "trip", "expected_at"))
+                .hasSizeGreaterThan(50)
+                .containsExactlyInAnyOrderElementsOf(ExpectedResults.arrivals(
+                        run.events(), RetailReplay.read(EXAMPLES.resolve("deliveries/timetable.csv.gz"))));
+    }
+
+    /** The score is what the benchmark's own scorer gives this detector on its traffic series. */
+    @Test
+    void sensors() throws Exception {
+        assertThat(toEnd("sensors", event -> text(event, "sensor").matches("(TravelTime|occupancy|speed)_.*"))
+                        .get(0))
+                .startsWith("NAB score 65.52 (standard profile, 7 series)");
+    }
+
+    @Test
+    void trending() throws Exception {
+        toEnd("trending", event -> event.time().getDayOfYear() < 61);
+        assertThat(rows("trending_topics", "hour_start", "place", "topic"))
+                .hasSizeGreaterThan(100)
+                .containsExactlyInAnyOrderElementsOf(ExpectedResults.trending(run.events()));
+    }
+
+    @Test
+    void security() throws Exception {
+        toEnd("security", event -> true);
+        assertThat(rows("break_ins", "address", "account", "failures"))
+                .containsExactlyInAnyOrder("24.151.103.17 elastic_user_0 147");
+        assertThat(rows("account_scans", "address", "accounts"))
+                .hasSize(8)
+                .contains("222.186.56.220 ubnt, admin, root");
+        assertThat(run.rows("addresses").stream()
+                        .mapToInt(row -> row.get("logins").asInt())
+                        .sum())
+                .isEqualTo(226);
+    }
+
+    @Test
+    void orders() throws Exception {
+        RequiredProgram.find("nodejs npm", "npm");
+        toEnd("orders", event -> number(event, "order_id") <= 300);
+        assertThat(run.events()).as("some are sent twice").hasSizeGreaterThan(300);
+        List<String> expected = run.events().stream()
+                .distinct()
+                .map(order -> text(order, "order_id")
+                        + (text(order, "card_expired").equals("true") || number(order, "cents") > 40_000
+                                ? " declined"
+                                : " paid"))
+                .toList();
+        assertThat(rows("order_status", "order_id", "status")).containsExactlyInAnyOrderElementsOf(expected);
+        TopicContents notifications = TopicContents.allEvents(shared.stage.broker(), "notifications");
+        assertThat(notifications.count("recipient")).isEqualTo(300);
+        assertThat(expected).filteredOn(row -> row.endsWith("paid")).hasSize(notifications.count("Thank you"));
+    }
+
+    private List<String> toEnd(String name, Predicate<Event> part) throws Exception {
+        UseCase useCase = UseCase.named(name).orElseThrow();
+        Path folder = EXAMPLES.resolve(name);
+        run = new UseCaseRun(
+                useCase,
+                folder,
+                useCase.events().read(folder).stream().filter(part).toList(),
+                Double.POSITIVE_INFINITY,
+                shared.stage);
+        RunningPipeline pipeline = run.start(true);
+        assertThat(pipeline.await(120_000)).isTrue();
+        assertThat(pipeline.summary().deadLetters()).isZero();
+        assertThat(pipeline.summary().lateRows()).isZero();
+        return run.report();
+    }
+
+    private List<String> rows(String table, String... columns) {
+        return run.rows(table).stream()
+                .map(row -> Stream.of(columns)
+                        .map(column -> row.get(column).asText())
+                        .collect(Collectors.joining(" ")))
+                .toList();
+    }
+}

@@ -1,0 +1,201 @@
+package io.millrace.connect.kafka;
+
+import io.millrace.connect.Connector;
+import io.millrace.connect.TableOptions;
+import io.millrace.connect.feed.FeedTable;
+import io.millrace.connect.format.FormatFinder;
+import io.millrace.connect.format.Formats;
+import io.millrace.connect.host.HostedFormats;
+import io.millrace.dataflow.Source;
+import io.millrace.dataflow.SourceRequest;
+import io.millrace.dataflow.TableDefinition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions;
+import org.apache.flink.table.factories.FactoryUtil;
+import org.apache.flink.table.types.logical.LocalZonedTimestampType;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.VarCharType;
+import org.apache.flink.types.RowKind;
+import org.apache.kafka.clients.admin.NewTopic;
+
+/**
+ * A connector whose events cannot be read again outside: a {@link io.millrace.connect.feed.Feed} puts them into a topic first, and
+ * pipelines read that, with all that goes for Kafka: exactly once, after a crash too, and from the beginning for a new question.
+ */
+public abstract class FedConnector implements Connector {
+    private ClassLoader userClasses = FedConnector.class.getClassLoader();
+
+    /** The jars of users, for formats and whatever else a feed looks for by name. */
+    public final void useClasses(ClassLoader found) {
+        userClasses = found;
+    }
+
+    @Override
+    public Connector with(ClassLoader classes) {
+        useClasses(classes);
+        return this;
+    }
+
+    /** The formats there are, for what is written. */
+    protected final FormatFinder formats() {
+        return new HostedFormats(userClasses);
+    }
+
+    /** The table's format with its options, as a table of Kafka takes them. */
+    protected static Map<String, String> formatOptions(TableOptions options) {
+        String format = options.get(FactoryUtil.FORMAT);
+        Map<String, String> all = new HashMap<>(Map.of(FactoryUtil.FORMAT.key(), format));
+        options.allUnder(format + ".").forEach((key, value) -> all.put(format + "." + key, value));
+        return all;
+    }
+
+    /** The format in which rows are written. */
+    protected final Formats.Chosen writtenFormat(TableOptions options) {
+        return Formats.find(options, FactoryUtil.FORMAT, formats())
+                .orElseThrow(
+                        () -> options.wrong("option 'format' is missing", "Say how rows are written, e.g. 'json'."));
+    }
+
+    /** A table that is written to may have the options for reading, too. */
+    protected static void allowReading(TableOptions options) {
+        options.allow(FedOptions.ALL);
+        options.allow(KafkaOptions.KAFKA_SOURCE);
+        options.allUnder(ClientProperties.PREFIX);
+    }
+
+    /** What sees the jars of users. */
+    protected final ClassLoader userClasses() {
+        return userClasses;
+    }
+
+    /** Reads this connector's own options, and those of the format. Touches nothing outside. */
+    protected abstract FeedTable read(TableOptions options);
+
+    /** The column with METADATA that says when an event happened: TIMESTAMP_LTZ(3). */
+    protected String timestampKey() {
+        return "timestamp";
+    }
+
+    /**
+     * The other columns with METADATA that there are, by the headers of {@link io.millrace.connect.feed.FeedEvent}
+     * that have them.
+     */
+    protected Set<String> headers() {
+        return Set.of();
+    }
+
+    /**
+     * The columns with METADATA that are no texts, with their types. A header has the number, or the milliseconds since 1970; a map of texts
+     * has a header for each entry: its own name, a dot, the key.
+     */
+    protected Map<String, LogicalType> typedHeaders() {
+        return Map.of();
+    }
+
+    @Override
+    public final Source createSource(SourceRequest request) {
+        TableDefinition table = request.table();
+        TableOptions options = new TableOptions(table);
+        FeedTable fed = read(options);
+        options.allow(FedOptions.ALL);
+        List<ConfigOption<?>> ofTopics = fed.isKeyed() ? KafkaOptions.UPSERT_SOURCE : KafkaOptions.KAFKA_SOURCE;
+        options.allow(ofTopics);
+        Map<String, String> clients = options.allUnder(ClientProperties.PREFIX);
+        NewTopic topic = topic(options, fed.isKeyed());
+        options.checkAllRead();
+
+        Map<String, String> kafka = new HashMap<>(fed.format());
+        for (ConfigOption<?> option : ofTopics) {
+            String given = table.options().get(option.key());
+            if (given != null) {
+                kafka.put(option.key(), given);
+            }
+        }
+        clients.forEach((name, value) -> kafka.put(ClientProperties.PREFIX + name, value));
+        String bootstrapServers = ServedOptions.bootstrapServers(table.options())
+                .orElseThrow(() -> options.wrong(
+                        "it is not known where the broker is that keeps its events",
+                        "Give 'properties.bootstrap.servers', or start it with 'millrace up'."));
+        kafka.put(KafkaConnectorOptions.PROPS_BOOTSTRAP_SERVERS.key(), bootstrapServers);
+        kafka.put(KafkaConnectorOptions.TOPIC.key(), topic.name());
+        kafka.put(FactoryUtil.CONNECTOR.key(), fed.isKeyed() ? "upsert-kafka" : "kafka");
+        if (!fed.isKeyed()) {
+            kafka.putIfAbsent(KafkaConnectorOptions.SCAN_STARTUP_MODE.key(), "earliest-offset");
+        }
+        FormatFinder formats = formats();
+        KafkaConnector connector = fed.isKeyed() ? KafkaConnector.ofUpserts(formats) : KafkaConnector.ofEvents(formats);
+        SourceRequest ofTopic = new SourceRequest(
+                new TableDefinition(
+                        table.identifier(),
+                        table.name(),
+                        table.physicalType(),
+                        table.primaryKey(),
+                        table.partitionKeys(),
+                        kafka),
+                request.producedType(),
+                request.paths(),
+                request.metadataKeys(),
+                request.needed(),
+                request.neededFields(),
+                request.limit());
+        Source source = connector.createSource(ofTopic, topics -> topics.create(topic), metadata(request, options));
+        Map<String, String> client = new HashMap<>(clients);
+        client.put("bootstrap.servers", bootstrapServers);
+        ClientProperties properties = ClientProperties.of(client, "millrace-feed-" + table.name());
+        return new FedSource(
+                source,
+                () -> RunningFeed.take(
+                        bootstrapServers + "/" + topic.name(),
+                        table.name(),
+                        userClasses,
+                        fed.feed(),
+                        () -> new FeedLog(topic, table.name(), properties)));
+    }
+
+    private static NewTopic topic(TableOptions options, boolean isKeyed) {
+        return ServedOptions.newTopic(
+                FedOptions.topic(options),
+                isKeyed,
+                Optional.of(options.get(FedOptions.PARTITIONS)),
+                options.find(FedOptions.RETENTION));
+    }
+
+    private List<EventMetadata> metadata(SourceRequest request, TableOptions options) {
+        List<EventMetadata> found = new ArrayList<>();
+        for (String key : request.metadataKeys()) {
+            if (key.equals(timestampKey())) {
+                found.add(ReadableMetadata.TIMESTAMP);
+            } else if (headers().contains(key)) {
+                found.add(new HeaderText(key));
+            } else if (typedHeaders().containsKey(key)) {
+                found.add(new HeaderValue(key, typedHeaders().get(key)));
+            } else {
+                throw options.wrong("events of connector '" + identifier() + "' have no metadata '" + key + "'", null);
+            }
+        }
+        return found;
+    }
+
+    @Override
+    public final Map<String, LogicalType> readableMetadata(TableDefinition table) {
+        Map<String, LogicalType> found = new LinkedHashMap<>();
+        found.put(timestampKey(), new LocalZonedTimestampType(false, 3));
+        headers().forEach(name -> found.put(name, new VarCharType(VarCharType.MAX_LENGTH)));
+        found.putAll(typedHeaders());
+        return found;
+    }
+
+    @Override
+    public final Set<RowKind> sourceRowKinds(TableDefinition table) {
+        return read(new TableOptions(table)).isKeyed()
+                ? Set.of(RowKind.UPDATE_AFTER, RowKind.DELETE)
+                : Set.of(RowKind.INSERT);
+    }
+}

@@ -1,0 +1,55 @@
+package io.millrace.app.pipeline;
+
+import io.millrace.connect.Connector;
+import io.millrace.connect.ConnectorRegistry;
+import io.millrace.connect.builtin.PrintConnector;
+import io.millrace.connect.format.FormatFinder;
+import io.millrace.connect.host.HostedConnectors;
+import io.millrace.connect.host.HostedFormats;
+import io.millrace.connect.kafka.DeadLetterTopic;
+import io.millrace.connect.kafka.KafkaConnector;
+import io.millrace.connect.kafka.ServedConnector;
+import io.millrace.connect.kafka.ServedOptions;
+import io.millrace.connect.kafka.ServedVersion;
+import io.millrace.dataflow.Connectors;
+import io.millrace.dataflow.DeadLetters;
+import io.millrace.planner.PlannedTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.function.Function;
+
+/** All connectors that this program has: those that need something of it are made here, the others are found in its jars. */
+final class ConnectorSet {
+    private ConnectorSet() {}
+
+    /**
+     * For each start of a pipeline.
+     *
+     * @param userClasses sees the jars in {@code lib/}, with further connectors, and formats for Kafka's tables
+     */
+    static Function<ServedVersion, Connectors> create(ClassLoader userClasses) {
+        FormatFinder hosted = new HostedFormats(userClasses);
+        return version -> {
+            List<Connector> all = new ArrayList<>(List.of(
+                    KafkaConnector.ofEvents(hosted),
+                    KafkaConnector.ofUpserts(hosted),
+                    new ServedConnector(version),
+                    new PrintConnector(System.out, System.err),
+                    new CollectConnector()));
+            for (Connector found : ServiceLoader.load(Connector.class, userClasses)) {
+                all.add(found.with(userClasses));
+            }
+            return new ConnectorRegistry(all, new HostedConnectors(userClasses));
+        };
+    }
+
+    /** The topic behind a served table. */
+    static String topicOf(PlannedTable table) {
+        return ServedOptions.topic(table.name(), table.options());
+    }
+
+    static DeadLetters deadLetters(String bootstrapServers, String pipeline) {
+        return new DeadLetterTopic(bootstrapServers, pipeline);
+    }
+}

@@ -1,0 +1,176 @@
+package io.millrace.sql.session;
+
+import io.millrace.data.NearestName;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** What {@code SET} changes and {@code SHOW} shows. None of it is passed on to DuckDB but the time zone. Immutable. */
+public final class Settings {
+    static final String ISOLATION = "transaction_isolation";
+    static final String DEFAULT_ISOLATION = "default_transaction_isolation";
+    static final List<String> ISOLATIONS =
+            List.of("read committed", "read uncommitted", "repeatable read", "serializable");
+
+    private static final Pattern TIME = Pattern.compile("(\\d{1,10}) *(ms|s|min|h|d|)");
+    private static final Map<String, Integer> MILLIS =
+            Map.of("", 1, "ms", 1, "s", 1_000, "min", 60_000, "h", 3_600_000, "d", 86_400_000);
+    private static final Map<String, Known> KNOWN = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+    /** @param accept gives the value that is kept for one that is asked for; null if that is not possible */
+    private record Known(String initial, Function<String, @Nullable String> accept) {}
+
+    static {
+        know("application_name", "", value -> value);
+        know("TimeZone", "UTC", value -> zone(value) == null ? null : value);
+        know("statement_timeout", "5min", matching(TIME.pattern()));
+        know("idle_in_transaction_session_timeout", "0", matching(TIME.pattern()));
+        know(ISOLATION, ISOLATIONS.get(0), matching(String.join("|", ISOLATIONS)));
+        know(DEFAULT_ISOLATION, ISOLATIONS.get(0), matching(String.join("|", ISOLATIONS)));
+        // Drivers set these. Every value that is accepted means the same here.
+        know("search_path", "\"$user\", public", matching(".*public.*"));
+        know("extra_float_digits", "1", matching("[123]"));
+        know("client_min_messages", "notice", matching("\\w+"));
+        know("lock_timeout", "0", matching(TIME.pattern()));
+        fixed("client_encoding", "UTF8", "'?(utf-?8|unicode|sql_ascii)'?");
+        fixed("DateStyle", "ISO, MDY", "iso.*");
+        fixed("IntervalStyle", "postgres", "postgres");
+        fixed("bytea_output", "hex", "hex");
+        fixed("standard_conforming_strings", "on", "on|true");
+        fixed("transaction_read_only", "on", "on|true");
+        fixed("default_transaction_read_only", "on", "on|true");
+        fixed("jit", "off", "off|false");
+        Map.of(
+                        "server_version",
+                        "14.0",
+                        "server_version_num",
+                        "140000",
+                        "server_encoding",
+                        "UTF8",
+                        "integer_datetimes",
+                        "on",
+                        "is_superuser",
+                        "off",
+                        "max_identifier_length",
+                        "63",
+                        "max_index_keys",
+                        "32",
+                        "lc_collate",
+                        "C",
+                        "session_authorization",
+                        "")
+                .forEach((name, value) -> know(name, value, wanted -> null));
+    }
+
+    private final NavigableMap<String, String> values;
+    private final ZoneId zone;
+    private final long timeoutMillis;
+    private final long idleMillis;
+
+    private Settings(NavigableMap<String, String> values) {
+        this.values = values;
+        this.zone = Objects.requireNonNull(zone(get("TimeZone")));
+        this.timeoutMillis = millis(get("statement_timeout"));
+        this.idleMillis = millis(get("idle_in_transaction_session_timeout"));
+    }
+
+    /** Those that a user's connection begins with. */
+    public static Settings of(String user) {
+        TreeMap<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        KNOWN.forEach((name, known) -> values.put(name, known.initial()));
+        values.put("session_authorization", user);
+        return new Settings(values);
+    }
+
+    private static void know(String name, String initial, Function<String, @Nullable String> accept) {
+        KNOWN.put(name, new Known(initial, accept));
+    }
+
+    private static void fixed(String name, String value, String spellings) {
+        know(name, value, wanted -> wanted.matches("(?i)" + spellings) ? value : null);
+    }
+
+    private static Function<String, @Nullable String> matching(String pattern) {
+        return value -> value.matches("(?i)" + pattern) ? value.toLowerCase(Locale.ROOT) : null;
+    }
+
+    public String get(String name) {
+        String value = values.get(name);
+        if (value == null) {
+            throw new SqlFailure(
+                    SqlState.UNKNOWN_SETTING,
+                    "there is no setting \"" + name + "\"",
+                    NearestName.hint(name, values.keySet(), "SHOW ALL lists them."));
+        }
+        return value;
+    }
+
+    public Settings with(String name, String wanted) {
+        String present = get(name);
+        String accepted =
+                wanted.equals(present) ? present : KNOWN.get(name).accept().apply(wanted);
+        if (accepted == null) {
+            throw new SqlFailure(
+                    SqlState.BAD_SETTING, name + " cannot be set to \"" + wanted + "\"", "It is \"" + present + "\".");
+        }
+        TreeMap<String, String> changed = new TreeMap<>(values);
+        changed.put(name, accepted);
+        return new Settings(changed);
+    }
+
+    Map<String, String> all() {
+        return Collections.unmodifiableMap(values);
+    }
+
+    public ZoneId zone() {
+        return zone;
+    }
+
+    /** How long a statement may take; 0 for ever. */
+    public long timeoutMillis() {
+        return timeoutMillis;
+    }
+
+    /** How long a client may be silent within a transaction; 0 for ever. */
+    public long idleMillis() {
+        return idleMillis;
+    }
+
+    private static long millis(String text) {
+        return TIME.matcher(text)
+                .results()
+                .mapToLong(time -> Long.parseLong(time.group(1)) * MILLIS.get(time.group(2)))
+                .sum();
+    }
+
+    /** As in PostgreSQL, a bare number counts hours to the east, and any other offset counts to the west. */
+    private static @Nullable ZoneId zone(String name) {
+        try {
+            if (name.equalsIgnoreCase("UTC")) {
+                return ZoneOffset.UTC;
+            } else if (name.matches("[+-]?\\d{1,2}")) {
+                return ZoneOffset.ofHours(Integer.parseInt(name));
+            } else if (name.matches("(GMT|UTC)?[+-].*")) {
+                return ZoneOffset.ofTotalSeconds(-((ZoneOffset) ZoneId.of(name).normalized()).getTotalSeconds());
+            }
+            return ZoneId.of(ZoneId.getAvailableZoneIds().stream()
+                    .filter(name::equalsIgnoreCase)
+                    .findFirst()
+                    .orElse(name));
+        } catch (DateTimeException e) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.millrace.sql.table;
+
+import io.millrace.data.NearestName;
+import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.ServedTables;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Token;
+import io.millrace.sql.text.Tokens;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds served tables by the names in statements. For one session. */
+public final class SqlTables {
+    private final ServedTables served;
+    private final Map<String, SqlTable> known = new HashMap<>();
+
+    public SqlTables(ServedTables served) {
+        this.served = served;
+    }
+
+    /** Reads the name of a table; null if it is none. */
+    @Nullable
+    SqlTable read(Tokens tokens) {
+        if (tokens.peek().text().equals("public") && tokens.peek(1).is(".")) {
+            tokens.next();
+            tokens.next();
+        }
+        if (!tokens.peek().isName()) {
+            return null;
+        }
+        Token name = tokens.next();
+        known.values().removeIf(table -> table.served().hasEnded());
+        return served.find(name.text())
+                .or(() -> named(List.of(name)).stream().findFirst())
+                .map(table -> known.computeIfAbsent(table.descriptor().name(), first -> new SqlTable(table)))
+                .orElse(null);
+    }
+
+    SqlFailure unknown(Token name) {
+        return unknown(name.text(), served.names(), name.offset());
+    }
+
+    public static SqlFailure unknown(String name, Collection<String> names, int offset) {
+        return new SqlFailure(
+                SqlState.UNKNOWN_TABLE,
+                "there is no served table \"" + name + "\"",
+                NearestName.hint(name, names, "Only served tables can be read here; SHOW TABLES lists them."),
+                offset);
+    }
+
+    /** All tables at one moment, once those that a statement names are loaded. */
+    public Map<String, TableMoment> moment(List<Token> statement) {
+        boolean asksForEpoch = statement.stream().anyMatch(token -> token.is("millrace_epoch"));
+        SqlTable.awaitLoaded(asksForEpoch ? served.all() : named(statement));
+        return served.moment(served.all());
+    }
+
+    private List<ServedTable> named(List<Token> statement) {
+        return served.all().stream()
+                .filter(table -> isNamed(table.descriptor().name(), statement))
+                .toList();
+    }
+
+    public static boolean isNamed(String table, List<Token> statement) {
+        return statement.stream()
+                .anyMatch(token -> token.isName() && token.text().equalsIgnoreCase(table));
+    }
+
+    public Stream<TableDescriptor> descriptors() {
+        return served.all().stream().map(ServedTable::descriptor);
+    }
+}
