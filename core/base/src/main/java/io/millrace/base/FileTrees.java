@@ -1,0 +1,57 @@
+package io.millrace.base;
+
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** Recursive deletion of files and directories. */
+public final class FileTrees {
+    private FileTrees() {}
+
+    /**
+     * Deletes a file, or a directory with everything in it. A symbolic link is deleted and never followed, even if it is the root.
+     * Entries that do not exist, or disappear meanwhile, are not an error.
+     */
+    public static void delete(Path root) throws IOException {
+        Files.walkFileTree(root, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+                Files.deleteIfExists(file);
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+                if (failure instanceof NoSuchFileException) {
+                    return FileVisitResult.CONTINUE;
+                }
+                throw failure;
+            }
+
+            @Override
+            public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
+                    throws IOException {
+                if (failure != null) {
+                    throw failure;
+                }
+                Files.deleteIfExists(directory);
+                return FileVisitResult.CONTINUE;
+            }
+        });
+    }
+
+    /** Like {@link #delete}, for temporary files: a failure is only logged, at debug level. */
+    public static void deleteQuietly(Path root) {
+        try {
+            delete(root);
+        } catch (IOException e) {
+            LoggerFactory.getLogger(FileTrees.class).debug("Could not delete {}.", root, e);
+        }
+    }
+}

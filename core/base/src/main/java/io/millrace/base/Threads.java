@@ -1,0 +1,60 @@
+package io.millrace.base;
+
+import java.util.concurrent.ThreadFactory;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates threads. Each has a name and an explicit daemon flag, and logs an exception that ends it.
+ *
+ * <p>Use daemon threads: Millrace can be embedded, and must not keep its host's JVM alive.
+ */
+public final class Threads {
+    private Threads() {}
+
+    /** A daemon thread that is not started yet. */
+    public static Thread daemon(String name, Runnable task) {
+        return create(name, task, true, 0);
+    }
+
+    /** A daemon thread with a stack of the given size, not started yet. */
+    public static Thread daemon(String name, long stackBytes, Runnable task) {
+        return create(name, task, true, stackBytes);
+    }
+
+    /** Starts a daemon thread. */
+    public static Thread startDaemon(String name, Runnable task) {
+        Thread thread = daemon(name, task);
+        thread.start();
+        return thread;
+    }
+
+    /** A thread that the JVM waits for, such as a shutdown hook; not started yet. */
+    public static Thread nonDaemon(String name, Runnable task) {
+        return create(name, task, false, 0);
+    }
+
+    /** Creates the daemon threads of an executor, all with the same name. */
+    public static ThreadFactory daemonFactory(String name) {
+        return task -> daemon(name, task);
+    }
+
+    private static Thread create(String name, Runnable task, boolean daemon, long stackBytes) {
+        Thread thread = new Thread(null, task, name, stackBytes);
+        thread.setDaemon(daemon);
+        thread.setUncaughtExceptionHandler(Threads::report);
+        return thread;
+    }
+
+    /** Logs the failure, and passes it on to the default handler if the host application has installed one. */
+    private static void report(Thread thread, Throwable failure) {
+        try {
+            LoggerFactory.getLogger(Threads.class)
+                    .error("Thread '{}' ended with an uncaught exception.", thread.getName(), failure);
+        } finally {
+            Thread.UncaughtExceptionHandler host = Thread.getDefaultUncaughtExceptionHandler();
+            if (host != null) {
+                host.uncaughtException(thread, failure);
+            }
+        }
+    }
+}
