@@ -13,6 +13,12 @@ import org.junit.jupiter.api.Assumptions;
 /** A program beside Java that a test cannot do without, such as a database server. */
 public final class RequiredProgram {
 
+    /** The JUnit tag of every test that asks for a program. CI also runs these tests with all programs hidden. */
+    public static final String TAG = "programs";
+
+    /** Programs to treat as missing, even with {@code CI=true}: their names, separated by commas, or {@code all}. */
+    private static final String HIDDEN = "MILLRACE_TEST_HIDE";
+
     /** Folders to look into first, such as {@code /opt/postgresql-17:/opt/redis}; their {@code bin} will do as well. */
     private static final String FOLDER = "MILLRACE_TEST_PROGRAMS";
 
@@ -43,6 +49,19 @@ public final class RequiredProgram {
         return find(new String[] {"python3"}, "apt-get install python3-" + module, python -> canImport(python, module));
     }
 
+    /** Skips the test that asks if {@code MILLRACE_TEST_HIDE} names the program; for a server that a test downloads itself. */
+    public static void skipIfHidden(String name) {
+        List<String> hidden = List.of(System.getenv().getOrDefault(HIDDEN, "").split(","));
+        if (hidden.contains("all") || hidden.contains(name)) {
+            skip(name + " is hidden by " + HIDDEN);
+        }
+    }
+
+    private static <T> T skip(String reason) {
+        System.err.println("SKIPPED: " + reason);
+        return Assumptions.abort(reason);
+    }
+
     private static boolean canImport(Path python, String module) {
         try {
             return new ProcessBuilder(python.toString(), "-c", "import " + module)
@@ -61,6 +80,7 @@ public final class RequiredProgram {
     }
 
     private static Path find(String[] names, String install, Predicate<Path> fits) {
+        skipIfHidden(names[0]);
         Optional<Path> program = folders().stream()
                 .flatMap(folder -> List.of(names).stream().map(folder::resolve))
                 .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file) && fits.test(file))
@@ -73,8 +93,7 @@ public final class RequiredProgram {
         if (Boolean.parseBoolean(System.getenv("CI"))) {
             throw new AssertionError(missing);
         }
-        System.err.println("SKIPPED: " + missing);
-        return Assumptions.abort(missing);
+        return skip(missing);
     }
 
     /** Those of the user come first, then where Debian puts servers, which need not be on the path. */

@@ -142,10 +142,13 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /** Ends the server and deletes its folder. A second call does nothing. */
     @Override
     public void close() throws IOException {
         kill();
-        delete(folder);
+        if (Files.exists(folder)) {
+            delete(folder);
+        }
     }
 
     /** Runs a program to its end, as the user that servers run as; what it has written. */

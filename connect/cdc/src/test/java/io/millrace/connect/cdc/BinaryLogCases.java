@@ -10,22 +10,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /** The same for real servers whose log names no columns. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class BinaryLogCases {
-    private static MariaDbServer database;
-    private static EmbeddedBroker broker;
+    private MariaDbServer database;
+    private EmbeddedBroker broker;
 
-    static void start(MariaDbServer started) throws Exception {
-        database = started;
+    abstract MariaDbServer startDatabase() throws Exception;
+
+    @BeforeAll
+    void start() throws Exception {
+        database = startDatabase();
         broker = EmbeddedBroker.start(BrokerOptions.onAnyPort());
     }
 
     @AfterAll
-    static void stop() throws Exception {
+    void stop() throws Exception {
         if (broker != null) {
             broker.close();
         }
@@ -34,7 +40,7 @@ abstract class BinaryLogCases {
         }
     }
 
-    private static FollowedTable follow(String table, List<String> key, Map<String, String> more) throws Exception {
+    private FollowedTable follow(String table, List<String> key, Map<String, String> more) throws Exception {
         Map<String, String> options = new HashMap<>(more);
         options.put("hostname", "127.0.0.1");
         options.put("port", Integer.toString(database.port()));

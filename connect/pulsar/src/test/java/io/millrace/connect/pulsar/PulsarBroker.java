@@ -1,6 +1,7 @@
 package io.millrace.connect.pulsar;
 
 import io.millrace.testkit.Await;
+import io.millrace.testkit.RequiredProgram;
 import io.millrace.testkit.ServerProcess;
 import io.millrace.testkit.ShortLivedJvm;
 import java.io.IOException;
@@ -87,6 +88,7 @@ final class PulsarBroker {
 
     /** For CI. Others need not wait for so much: they are told. */
     private static void download() throws IOException, InterruptedException {
+        RequiredProgram.skipIfHidden("pulsar");
         if (Files.exists(JARS.resolve("complete"))) {
             return;
         }
