@@ -1,0 +1,227 @@
+package io.millrace.kafka;
+
+import static io.millrace.kafka.BrokerFixture.text;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class CompactedTopicTest {
+    private static BrokerFixture broker;
+
+    /** Records what a listener is told. */
+    private static final class Calls implements CompactedTopic.Listener {
+        private final List<String> calls = new ArrayList<>();
+
+        @Override
+        public void accept(ConsumerRecord<byte[], byte[]> record) {
+            calls.add(text(record.key()) + "=" + text(record.value()));
+        }
+
+        @Override
+        public void reset() {
+            calls.add("reset");
+        }
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        broker = new BrokerFixture(folder);
+    }
+
+    @AfterAll
+    static void stop() {
+        broker.close();
+    }
+
+    @Test
+    void createsATopicOnlyOnce() throws Exception {
+        assertThat(broker.topics().createIfMissing(CompactedTopic.newMarkerTopic("once")))
+                .isTrue();
+        assertThat(broker.topics().createIfMissing(CompactedTopic.newMarkerTopic("once")))
+                .isFalse();
+        assertThat(broker.topics().names()).contains("once");
+        assertThat(readAll(broker.clients(), "once")).isEmpty();
+        assertThat(latest(broker.clients(), "once", "a")).isEmpty();
+    }
+
+    @Test
+    void theLastRecordOfAKeyWinsAndATombstoneRemovesIt() throws Exception {
+        String topic = broker.newTopic();
+        broker.write(topic, "a=1", "b=1", "a=2", "b");
+
+        assertThat(readAll(broker.clients(), topic)).isEqualTo(Map.of(key("a"), "2"));
+        assertThat(latest(broker.clients(), topic, "a")).contains("2");
+        assertThat(latest(broker.clients(), topic, "b")).isEmpty();
+    }
+
+    @Test
+    void abortedRecordsAreInvisibleEvenIfTheUserReadsUncommitted() throws Exception {
+        String topic = broker.newTopic();
+        broker.write(topic, "a=1");
+        try (Producer<byte[], byte[]> aborted = broker.begin(topic, "a=2", "b=2")) {
+            aborted.abortTransaction();
+        }
+        KafkaClients uncommitted = KafkaClients.of(
+                Map.of("bootstrap.servers", broker.clients().bootstrapServers(), "isolation.level", "read_uncommitted"),
+                "test");
+
+        assertThat(latest(uncommitted, topic, "a")).contains("1");
+        assertThat(readAll(uncommitted, topic)).isEqualTo(Map.of(key("a"), "1"));
+    }
+
+    @Test
+    void onlyLatestWaitsForAnOpenTransactionThatHidesACommittedValue() throws Exception {
+        String topic = broker.newTopic();
+        broker.write(topic, "mine=1");
+        try (Producer<byte[], byte[]> other = broker.begin(topic, "theirs=1")) {
+            try (Producer<byte[], byte[]> mine = broker.begin(topic, "mine=2")) {
+                mine.commitTransaction();
+            }
+            assertThat(readAll(broker.clients(), topic)).isEqualTo(Map.of(key("mine"), "1"));
+
+            CompletableFuture<Optional<String>> latest =
+                    CompletableFuture.supplyAsync(() -> latest(broker.clients(), topic, "mine"));
+            assertThatThrownBy(() -> latest.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+            other.abortTransaction();
+            assertThat(latest.get()).contains("2");
+        }
+    }
+
+    @Test
+    void latestFindsAValueFarBeforeTheEnd() throws Exception {
+        String topic = broker.newTopic();
+        broker.write(topic, "rare=1", "rare=2");
+        broker.write(
+                topic, IntStream.range(0, 20_000).mapToObj(i -> "busy=" + i).toArray(String[]::new));
+
+        assertThat(latest(broker.clients(), topic, "rare")).contains("2");
+        assertThat(latest(broker.clients(), topic, "busy")).contains("19999");
+    }
+
+    @Test
+    void continuesWhereItWasAlsoAfterARereadThatStopsThere() throws Exception {
+        String topic = broker.newTopic();
+        try (CompactedTopic compacted = CompactedTopic.committed(broker.clients(), topic)) {
+            broker.write(topic, "a=1");
+            assertThat(readToEnd(compacted)).containsExactly("a=1");
+            Map<TopicPartition, Long> afterFirst = compacted.positions();
+            broker.write(topic, "b=1", "a");
+            assertThat(readToEnd(compacted)).containsExactly("b=1", "a=(tombstone)");
+            broker.write(topic, "c=1");
+
+            assertThat(reread(compacted, afterFirst)).containsExactly("b=1", "a=(tombstone)");
+            assertThat(reread(compacted, Map.of())).containsExactly("a=1", "b=1", "a=(tombstone)");
+            assertThat(readToEnd(compacted)).containsExactly("c=1");
+            assertThat(readToEnd(compacted)).isEmpty();
+        }
+    }
+
+    @Test
+    void startsOverWhenTheTopicIsRecreated() throws Exception {
+        String topic = broker.newTopic();
+        try (CompactedTopic compacted = CompactedTopic.committed(broker.clients(), topic)) {
+            broker.write(topic, "a=1", "b=1", "c=1");
+            assertThat(readToEnd(compacted)).hasSize(3);
+            broker.recreate(topic);
+            broker.write(topic, "d=1");
+
+            assertThat(readToEnd(compacted)).containsExactly("reset", "d=1");
+        }
+    }
+
+    @Test
+    void startsOverWhenRetentionHasDeletedUnreadRecords() throws Exception {
+        NewTopic definition =
+                new NewTopic("expiring", 1, (short) 1).configs(Map.of("cleanup.policy", "compact,delete"));
+        broker.topics().createIfMissing(definition);
+        try (CompactedTopic compacted = CompactedTopic.committed(broker.clients(), "expiring")) {
+            assertThat(readToEnd(compacted)).isEmpty();
+            broker.write("expiring", "a=1", "b=1", "c=1");
+            broker.admin()
+                    .deleteRecords(Map.of(new TopicPartition("expiring", 0), RecordsToDelete.beforeOffset(2)))
+                    .all()
+                    .get();
+
+            assertThat(readToEnd(compacted)).containsExactly("reset", "c=1");
+        }
+    }
+
+    @Test
+    void aMissingTopicIsNotAnEmptyOne() {
+        assertThatThrownBy(() -> readAll(broker.clients(), "missing")).isInstanceOf(RetriableException.class);
+    }
+
+    @Test
+    void anOutageFailsRetriablyAndLosesNothing() throws Exception {
+        String topic = broker.newTopic();
+        try (CompactedTopic compacted = CompactedTopic.committed(broker.clients(), topic)) {
+            broker.write(topic, "a=1");
+            assertThat(readToEnd(compacted)).containsExactly("a=1");
+            broker.stop();
+            try {
+                assertThatThrownBy(() -> compacted.readToEnd(new Calls())).isInstanceOf(RetriableException.class);
+            } finally {
+                broker.restart();
+            }
+            broker.write(topic, "b=1");
+
+            assertThat(readToEnd(compacted)).containsExactly("b=1");
+        }
+    }
+
+    /** Retries as callers do, because a consumer learns of a restart or a new topic only after a while. */
+    private static List<String> readToEnd(CompactedTopic compacted) {
+        Calls listener = new Calls();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                compacted.readToEnd(listener);
+                return listener.calls;
+            } catch (RetriableException e) {
+                if (attempt == 10) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static List<String> reread(CompactedTopic compacted, Map<TopicPartition, Long> from) {
+        Calls listener = new Calls();
+        compacted.reread(from, listener::accept);
+        return listener.calls;
+    }
+
+    private static Map<ByteBuffer, String> readAll(KafkaClients clients, String topic) {
+        return CompactedTopic.readAll(clients, topic, record -> text(record.value()));
+    }
+
+    private static Optional<String> latest(KafkaClients clients, String topic, String key) {
+        return CompactedTopic.latest(clients, topic, key.getBytes(UTF_8)).map(BrokerFixture::text);
+    }
+
+    private static ByteBuffer key(String text) {
+        return ByteBuffer.wrap(text.getBytes(UTF_8));
+    }
+}

@@ -1,0 +1,59 @@
+package io.millrace.kafka;
+
+/**
+ * The names of the topics and record headers that Millrace keeps for itself. They are part of the stored format: a later release
+ * must find its data under the same names.
+ */
+public final class InternalTopics {
+    /** Compacted: for each transactional writer, the last epoch that it committed. */
+    public static final String EPOCHS = "millrace.epochs";
+
+    /** Compacted: for the topic of each feed, the position in the external system at which the feed resumes. */
+    public static final String FEEDS = "millrace.feeds";
+
+    /** Compacted: for the topic of each served table, the pipeline version whose rows it holds. */
+    public static final String VERSIONS = "millrace.versions";
+
+    /** Compacted: the columns, key and topic of each served table, for processes that run no pipeline. */
+    public static final String TABLES = "millrace.tables";
+
+    /** Compacted: alerts, silences, acknowledgements and the outbox of notifications. */
+    public static final String ALERTS = "millrace.alerts";
+
+    /** Compacted: the schema registry's store, under the name and in the format of Confluent's registry. */
+    public static final String SCHEMAS = "_schemas";
+
+    /** The records that pipelines could not decode or deliver. */
+    public static final String DEAD_LETTERS = "millrace.dead-letters";
+
+    /** Which dead letters have been resent. */
+    public static final String RESENT_DEAD_LETTERS = "millrace.dead-letters.resent";
+
+    /** The audit log. */
+    public static final String AUDIT = "millrace.audit";
+
+    /** Followed by the name of a served table; see {@link ServedFormat#topic}. */
+    public static final String SERVED_PREFIX = "millrace.served.";
+
+    /** Followed by a version's id and a served table's topic; see {@link ServedFormat#versionTopic}. */
+    public static final String VERSION_PREFIX = "millrace.version.";
+
+    /** Followed by the name of a table whose events are ingested into the log before they are read. */
+    public static final String FEED_PREFIX = "millrace.feed.";
+
+    /** Followed by {@code config}, {@code offset} or {@code status}: the stores of the Kafka Connect worker. */
+    public static final String CONNECT_PREFIX = "millrace.connect.";
+
+    /** The header that assigns a row of a served table to a transaction; see {@link ServedFormat.EpochHeader}. */
+    public static final String EPOCH_HEADER = "millrace.epoch";
+
+    /** The header on the rows that switch a served table to another version; see {@link ServedFormat#versionHeader}. */
+    public static final String VERSION_HEADER = "millrace.version";
+
+    private InternalTopics() {}
+
+    /** Whether a topic is left out of listings and of topic patterns, because it only serves to switch between versions. */
+    public static boolean isHidden(String topic) {
+        return topic.startsWith(VERSION_PREFIX) || topic.equals(VERSIONS);
+    }
+}

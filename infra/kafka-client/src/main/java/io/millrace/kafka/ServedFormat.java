@@ -1,0 +1,187 @@
+package io.millrace.kafka;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a served table is stored in Kafka: the contract between the connector that writes it and the server that reads it.
+ *
+ * <p>A record's value is the row as a JSON object ({@link #JSON_OPTIONS}). If the table has a primary key, the topic is compacted,
+ * the record's key is a JSON object of the key columns, and a tombstone deletes the row. Rows that are written in transactions
+ * carry an {@link EpochHeader}; those that switch the table to another version of its pipeline also carry a
+ * {@linkplain #versionHeader version header}.
+ */
+public final class ServedFormat {
+    /** The options of Flink's {@code json} format for keys and values: ISO 8601 timestamps, and decimals without an exponent. */
+    public static final Map<String, String> JSON_OPTIONS =
+            Map.of("timestamp-format.standard", "ISO-8601", "encode.decimal-as-plain-number", "true");
+
+    private static final int SHORT_ID_LENGTH = 8;
+    private static final Duration APPEND_ONLY_RETENTION = Duration.ofDays(7);
+    private static final String SEGMENT_BYTES = Integer.toString(64 << 20);
+
+    private ServedFormat() {}
+
+    /** The topic of a table that does not name one: {@code millrace.served.revenue}. */
+    public static String topic(String tableName) {
+        return InternalTopics.SERVED_PREFIX + tableName;
+    }
+
+    /**
+     * The topic that holds a table's rows for a version that readers do not see, either because it is still catching up or
+     * because it is kept for a rollback: {@code millrace.version.1f2e3d4c.millrace.served.revenue}.
+     *
+     * @param lineage the id of the version's lineage
+     */
+    public static String versionTopic(String lineage, String tableTopic) {
+        return InternalTopics.VERSION_PREFIX + shortId(lineage) + "." + tableTopic;
+    }
+
+    /** Whether {@code topic} is a {@linkplain #versionTopic version topic} of the table. */
+    public static boolean isVersionTopic(String topic, String tableTopic) {
+        return topic.startsWith(InternalTopics.VERSION_PREFIX)
+                && topic.substring(topic.indexOf('.', InternalTopics.VERSION_PREFIX.length()) + 1)
+                        .equals(tableTopic);
+    }
+
+    /** The prefix of a random id that stands for it in topic names and headers. */
+    public static String shortId(String id) {
+        return id.length() <= SHORT_ID_LENGTH ? id : id.substring(0, SHORT_ID_LENGTH);
+    }
+
+    /**
+     * The definition of a table's topic. Kafka never compacts the active segment, so a keyed table's segments roll early.
+     *
+     * @param partitions empty for the broker's default
+     * @param retention empty to keep the rows of a keyed table until they are deleted, and others for 7 days
+     */
+    public static NewTopic newTopic(
+            String name, boolean hasPrimaryKey, Optional<Integer> partitions, Optional<Duration> retention) {
+        Map<String, String> config = new HashMap<>();
+        if (hasPrimaryKey) {
+            config.put(TopicConfig.CLEANUP_POLICY_CONFIG, retention.isPresent() ? "compact,delete" : "compact");
+            config.put(TopicConfig.SEGMENT_BYTES_CONFIG, SEGMENT_BYTES);
+            config.put(TopicConfig.SEGMENT_MS_CONFIG, millis(Duration.ofMinutes(10)));
+            config.put(TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG, "0.2");
+            retention.ifPresent(time -> config.put(TopicConfig.RETENTION_MS_CONFIG, millis(time)));
+        } else {
+            config.put(TopicConfig.CLEANUP_POLICY_CONFIG, "delete");
+            config.put(TopicConfig.RETENTION_MS_CONFIG, millis(retention.orElse(APPEND_ONLY_RETENTION)));
+        }
+        return new NewTopic(name, partitions, Optional.empty()).configs(config);
+    }
+
+    /** @param partitions as many as the table's topic has, so that each row keeps its partition when it is copied there */
+    public static NewTopic newVersionTopic(String name, int partitions) {
+        return new NewTopic(name, Optional.of(partitions), Optional.empty())
+                .configs(Map.of(
+                        TopicConfig.CLEANUP_POLICY_CONFIG, "compact", TopicConfig.SEGMENT_BYTES_CONFIG, SEGMENT_BYTES));
+    }
+
+    private static String millis(Duration time) {
+        return Long.toString(time.toMillis());
+    }
+
+    /**
+     * The header on each record of a switch to another version, which lets a reader apply them all at once:
+     *
+     * <pre>
+     * millrace.version: 1f2e3d4c 1200
+     * </pre>
+     *
+     * @param switchId tells one switch from another
+     * @param records how many records the switch writes to this topic
+     */
+    public static Header versionHeader(String switchId, long records) {
+        return new RecordHeader(InternalTopics.VERSION_HEADER, (switchId + " " + records).getBytes(US_ASCII));
+    }
+
+    /** The record count of a {@linkplain #versionHeader version header}; 0 if there is none, or it is malformed. */
+    public static long versionSwitchSize(Headers headers) {
+        Header header = headers.lastHeader(InternalTopics.VERSION_HEADER);
+        if (header == null || header.value() == null) {
+            return 0;
+        }
+        String text = new String(header.value(), US_ASCII);
+        try {
+            return Long.parseLong(text.substring(text.indexOf(' ') + 1));
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
+
+    /**
+     * The header that assigns a row to a transaction. Kafka does not tell a consumer where a transaction ends, and delivers it
+     * partition by partition; these headers let a reader know when it has all of one.
+     *
+     * <pre>
+     * millrace.epoch: 0b7e41aa 48213                                       every row: writer and epoch
+     * millrace.epoch: 0b7e41aa 48213 1767225600000 a:48210:12 b:48190:0    the last row of each topic
+     * </pre>
+     *
+     * @param writer the short id of the writing process
+     * @param timeMillis when the transaction was written; 0 in the short form
+     * @param topics one entry for each served topic of the writer; empty in the short form
+     */
+    public record EpochHeader(String writer, long epoch, long timeMillis, List<TopicCount> topics) {
+        public EpochHeader {
+            topics = List.copyOf(topics);
+        }
+
+        /** The short form. */
+        public EpochHeader(String writer, long epoch) {
+            this(writer, epoch, 0, List.of());
+        }
+
+        public Header encode() {
+            StringBuilder text = new StringBuilder(writer).append(' ').append(epoch);
+            if (!topics.isEmpty()) {
+                text.append(' ').append(timeMillis);
+            }
+            for (TopicCount count : topics) {
+                text.append(' ').append(count.topic());
+                text.append(':').append(count.previousEpoch()).append(':').append(count.rows());
+            }
+            return new RecordHeader(InternalTopics.EPOCH_HEADER, text.toString().getBytes(US_ASCII));
+        }
+
+        /** Parses the value of the header; null if there is none, or it is malformed. */
+        public static @Nullable EpochHeader decode(byte @Nullable [] value) {
+            if (value == null) {
+                return null;
+            }
+            try {
+                String[] words = new String(value, US_ASCII).split(" ");
+                List<TopicCount> topics = new ArrayList<>();
+                for (int i = 3; i < words.length; i++) {
+                    String[] parts = words[i].split(":");
+                    topics.add(new TopicCount(parts[0], Long.parseLong(parts[1]), Long.parseLong(parts[2])));
+                }
+                long timeMillis = topics.isEmpty() ? 0 : Long.parseLong(words[2]);
+                return new EpochHeader(words[0], Long.parseLong(words[1]), timeMillis, topics);
+            } catch (NumberFormatException | IndexOutOfBoundsException e) {
+                return null;
+            }
+        }
+    }
+
+    /**
+     * What a transaction writes to one topic.
+     *
+     * @param previousEpoch the writer's last earlier epoch that had rows for the topic; -1 if none had
+     * @param rows how many rows this transaction has for it
+     */
+    public record TopicCount(String topic, long previousEpoch, long rows) {}
+}
