@@ -3,7 +3,6 @@ package io.millrace;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.KafkaLog;
 import io.millrace.app.pipeline.PipelineRuntime;
-import io.millrace.app.pipeline.PlanBrokers;
 import io.millrace.app.pipeline.SchemaRegistry;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.sql.ProjectScripts;
@@ -133,7 +132,7 @@ public final class Millrace implements AutoCloseable {
     }
 
     private void openFor(PlannedScript script) {
-        if (PlanBrokers.of(script, address()).contains(address())) {
+        if (runtime.brokers(script).contains(address())) {
             broker();
         }
     }

@@ -69,6 +69,28 @@ public interface Connector {
         return false;
     }
 
+    /**
+     * Whether a restarted pipeline may read this table again from the beginning, and so pick up edits, instead of resuming. It does
+     * so only if this holds for all its sources and all its sinks are {@linkplain #isIdempotent idempotent}. Never true for an
+     * unbounded table.
+     */
+    default boolean isRereadOnRestart(TableDefinition table) {
+        return false;
+    }
+
+    /**
+     * Whether writing the same rows to this table a second time changes nothing, as with upserts by primary key. If not, a pipeline
+     * keeps its state even after its input has ended, so that a restart does not repeat rows.
+     */
+    default boolean isIdempotent(TableDefinition table) {
+        return false;
+    }
+
+    /** Whether rows that are written go nowhere, so that two versions of a pipeline can write them at the same time. */
+    default boolean discardsRows() {
+        return false;
+    }
+
     /** What a source can tell about its events, for columns that are declared with {@code METADATA}. */
     default Map<String, LogicalType> readableMetadata(TableDefinition table) {
         return Map.of();

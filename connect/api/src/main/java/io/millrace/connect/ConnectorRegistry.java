@@ -67,6 +67,11 @@ public final class ConnectorRegistry implements Connectors {
         return connector == null ? others(table).sourceRowKinds(table) : connector.sourceRowKinds(table);
     }
 
+    /** The connector with this identifier; null if it is not among these. */
+    public @Nullable Connector find(String identifier) {
+        return connectors.get(identifier);
+    }
+
     private @Nullable Connector find(TableDefinition table) {
         String identifier = table.options().get(FactoryUtil.CONNECTOR.key());
         if (identifier == null) {

@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,18 @@ public record PlannedTable(
     /** The value of {@code 'connector'}, or an empty string for a view. */
     public String connector() {
         return options.getOrDefault("connector", "");
+    }
+
+    /** Whether it is a served table: one that Millrace itself keeps and serves, such as the result of CREATE TABLE AS. */
+    @JsonIgnore
+    public boolean isServed() {
+        return connector().equals(TableAsQuery.SERVED);
+    }
+
+    /** Whether the planner has declared it, for a file that a statement names in place of a table. */
+    @JsonIgnore
+    public boolean isNamedFile() {
+        return options.containsKey("path") && !identifier.startsWith(ErrorTranslation.DEFAULT_PATH);
     }
 
     /** Whether its rows are alerts. */

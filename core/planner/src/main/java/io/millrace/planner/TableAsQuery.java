@@ -25,7 +25,7 @@ import org.apache.flink.table.types.utils.DataTypeUtils;
  */
 final class TableAsQuery {
     private static final String CONNECTOR = "connector";
-    private static final String SERVED = "served";
+    static final String SERVED = "served";
     private static final String TRIAL = ErrorTranslation.DEFAULT_PATH + "table_as_query";
 
     private TableAsQuery() {}

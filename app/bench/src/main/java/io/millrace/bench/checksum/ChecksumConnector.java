@@ -7,6 +7,7 @@ import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
+import io.millrace.dataflow.TableDefinition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -24,6 +25,11 @@ public final class ChecksumConnector implements Connector {
     @Override
     public String identifier() {
         return IDENTIFIER;
+    }
+
+    @Override
+    public boolean isIdempotent(TableDefinition table) {
+        return true;
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.SplitOutput;
+import io.millrace.dataflow.TableDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,11 @@ public final class KeysConnector implements Connector {
     @Override
     public String identifier() {
         return KeysOptions.IDENTIFIER;
+    }
+
+    @Override
+    public boolean isBounded(TableDefinition table) {
+        return true;
     }
 
     @Override

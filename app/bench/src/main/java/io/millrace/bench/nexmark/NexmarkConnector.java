@@ -4,6 +4,7 @@ import io.millrace.connect.Connector;
 import io.millrace.connect.TableOptions;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceRequest;
+import io.millrace.dataflow.TableDefinition;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.Configuration;
 
@@ -17,6 +18,11 @@ public final class NexmarkConnector implements Connector {
     @Override
     public String identifier() {
         return IDENTIFIER;
+    }
+
+    @Override
+    public boolean isBounded(TableDefinition table) {
+        return true;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.millrace.app.command;
 
 import io.millrace.app.pipeline.KafkaLog;
-import io.millrace.app.pipeline.PlanBrokers;
+import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.SchemaRegistry;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.backbone.BrokerOptions;
@@ -30,8 +30,8 @@ final class LogWhenNeeded implements AutoCloseable {
     }
 
     /** Sees to it that what the plan needs is there, if its tables name the standard addresses of this machine. */
-    synchronized void openFor(PlannedScript script) {
-        openLogFor(script);
+    synchronized void openFor(PlannedScript script, PipelineRuntime runtime) {
+        openLogFor(runtime.brokers(script));
         if (registry == null
                 && !options.isRegistryGiven()
                 && SchemaRegistry.isAskedBy(script, SchemaRegistry.STANDARD_URL)) {
@@ -39,9 +39,8 @@ final class LogWhenNeeded implements AutoCloseable {
         }
     }
 
-    private void openLogFor(PlannedScript script) {
-        boolean isOurs = !options.isGiven()
-                && PlanBrokers.of(script, options.address()).stream().anyMatch(STANDARD_ADDRESSES::contains);
+    private void openLogFor(Set<String> brokers) {
+        boolean isOurs = !options.isGiven() && brokers.stream().anyMatch(STANDARD_ADDRESSES::contains);
         if (opened != null || !isOurs) {
             return;
         }

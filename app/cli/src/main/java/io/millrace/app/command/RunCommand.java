@@ -57,7 +57,7 @@ final class RunCommand implements Callable<Integer> {
         try (LogWhenNeeded kafka = new LogWhenNeeded(log, terminal);
                 PipelineRuntime runtime = PipelineRuntime.create(log.address(), terminal)) {
             PlannedScript planned = runtime.plan(read);
-            kafka.openFor(planned);
+            kafka.openFor(planned, runtime);
             String name = nameOf(script.files().get(0));
             DeadLetterReport deadLetters = runtime.deadLetters(name, planned, log.isGiven());
             PipelineStates states = state.open(name, planned, engine.engine(), runtime, log);

@@ -4,6 +4,7 @@ import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.RestartPolicy;
 import io.millrace.app.pipeline.ResumedText;
 import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.app.pipeline.Terminal;
@@ -65,7 +66,7 @@ final class StateOptions {
             }
             return null;
         }
-        if (!PipelineStates.isToGoOn(script)) {
+        if (!RestartPolicy.of(script, runtime.traits()).resumes()) {
             refuseFor("all input of this one ends: it is read from its beginning each time");
         }
         PipelineStates states = new PipelineStates(folder, new Addresses(log.address(), log.registry()), isSynced);

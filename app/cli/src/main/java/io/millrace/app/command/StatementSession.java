@@ -34,7 +34,7 @@ final class StatementSession implements AutoCloseable {
         runtime = PipelineRuntime.create(log.address(), terminal);
         runner = new StatementRunner(
                 runtime,
-                kafka::openFor,
+                script -> kafka.openFor(script, runtime),
                 new ProjectScripts(project, variables),
                 new StatementRunner.Options(engine.engine(), engine.workers(), format, variables, log.isGiven()),
                 System.out,

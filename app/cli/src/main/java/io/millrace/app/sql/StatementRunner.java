@@ -11,6 +11,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedQuery;
 import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlFile;
@@ -204,7 +205,7 @@ public final class StatementRunner implements AutoCloseable {
 
     private PlannedQuery plan(SqlStatement statement) throws InterruptedException {
         PlannedQuery query = ask(session -> session.planQuery(statement, true));
-        boolean isSorted = query.order().isEmpty() || Endings.ends(query.script());
+        boolean isSorted = query.order().isEmpty() || Endings.ends(query.script(), runtime.traits());
         // Rows without an end cannot be sorted when all are there.
         return isSorted ? query : ask(session -> session.planQuery(statement, false));
     }
@@ -216,7 +217,7 @@ public final class StatementRunner implements AutoCloseable {
                         options.format(),
                         out,
                         query,
-                        Endings.ends(query.script()),
+                        Endings.ends(query.script(), runtime.traits()),
                         runtime.userClasses(),
                         new ValueText(zone(query.script().configuration()))));
     }
@@ -235,7 +236,7 @@ public final class StatementRunner implements AutoCloseable {
         }
         PlannedQuery query = plan(statements.get(0));
         boolean isLimited = !query.isUpdating() && query.limit() < Long.MAX_VALUE;
-        if (!isLimited && !Endings.ends(query.script())) {
+        if (!isLimited && !Endings.ends(query.script(), runtime.traits())) {
             throw new MillraceException(
                     ErrorCode.USAGE,
                     "This query has no end, since what it reads has none: " + text,
@@ -271,17 +272,10 @@ public final class StatementRunner implements AutoCloseable {
         rows.end();
         requireReader(rows);
         deadLetters.tell(rowsRead, terminal);
-        if (deadLetters.hasUnread() && readsNamedFile(query.script())) {
+        if (deadLetters.hasUnread() && query.script().sources().stream().anyMatch(PlannedTable::isNamedFile)) {
             terminal.say(
                     "Another type may fit them: SHOW CREATE TABLE with the name of the file writes the declaration to change.");
         }
-    }
-
-    /** Tables that somebody has declared are in the database that is there from the start. */
-    private static boolean readsNamedFile(PlannedScript script) {
-        return script.sources().stream()
-                .anyMatch(table -> table.connector().equals("filesystem")
-                        && !table.identifier().startsWith("default_catalog.default_database."));
     }
 
     /** Nobody may read any more ({@code | head}), or the disk that it goes to may be full. */

@@ -7,6 +7,7 @@ import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
+import io.millrace.dataflow.TableDefinition;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.flink.table.factories.FactoryUtil;
@@ -17,6 +18,16 @@ public final class BlackholeConnector implements Connector {
     @Override
     public String identifier() {
         return "blackhole";
+    }
+
+    @Override
+    public boolean isIdempotent(TableDefinition table) {
+        return true;
+    }
+
+    @Override
+    public boolean discardsRows() {
+        return true;
     }
 
     @Override

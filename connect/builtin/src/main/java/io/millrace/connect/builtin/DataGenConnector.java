@@ -4,6 +4,7 @@ import io.millrace.connect.Connector;
 import io.millrace.connect.TableOptions;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceRequest;
+import io.millrace.dataflow.TableDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.flink.configuration.ConfigOptions;
@@ -19,6 +20,20 @@ public final class DataGenConnector implements Connector {
     @Override
     public String identifier() {
         return "datagen";
+    }
+
+    @Override
+    public boolean isBounded(TableDefinition table) {
+        // The table ends with the first of its sequences.
+        return table.options().containsKey(DataGenConnectorOptions.NUMBER_OF_ROWS.key())
+                || table.options().entrySet().stream()
+                        .anyMatch(option -> option.getKey().matches("fields\\..+\\.kind")
+                                && option.getValue().equals("sequence"));
+    }
+
+    @Override
+    public boolean isRereadOnRestart(TableDefinition table) {
+        return isBounded(table);
     }
 
     @Override

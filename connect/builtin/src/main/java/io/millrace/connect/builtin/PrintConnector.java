@@ -6,6 +6,7 @@ import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
+import io.millrace.dataflow.TableDefinition;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,11 @@ public final class PrintConnector implements Connector {
     @Override
     public String identifier() {
         return "print";
+    }
+
+    @Override
+    public boolean isIdempotent(TableDefinition table) {
+        return true;
     }
 
     @Override

@@ -34,6 +34,11 @@ public final class FakerConnector implements Connector {
     }
 
     @Override
+    public boolean isRereadOnRestart(TableDefinition table) {
+        return isBounded(table);
+    }
+
+    @Override
     public Source createSource(SourceRequest request) {
         TableOptions options = new TableOptions(request.table());
         RowClock clock = clock(options);

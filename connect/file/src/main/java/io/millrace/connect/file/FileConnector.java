@@ -62,6 +62,11 @@ public final class FileConnector implements Connector {
     }
 
     @Override
+    public boolean isRereadOnRestart(TableDefinition table) {
+        return isBounded(table);
+    }
+
+    @Override
     public Source createSource(SourceRequest request) {
         TableOptions options = new TableOptions(request.table());
         if (!request.table().partitionKeys().isEmpty()) {

@@ -43,6 +43,11 @@ public final class JdbcConnector implements Connector {
     }
 
     @Override
+    public boolean isIdempotent(TableDefinition table) {
+        return !table.primaryKey().isEmpty();
+    }
+
+    @Override
     public boolean isBounded(TableDefinition table) {
         return true;
     }

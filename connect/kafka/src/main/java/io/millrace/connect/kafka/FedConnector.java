@@ -29,7 +29,7 @@ import org.apache.kafka.clients.admin.NewTopic;
  * A connector whose events cannot be read again outside: a {@link io.millrace.connect.feed.Feed} puts them into a topic first, and
  * pipelines read that, with all that goes for Kafka: exactly once, after a crash too, and from the beginning for a new question.
  */
-public abstract class FedConnector implements Connector {
+public abstract class FedConnector implements KafkaBackedConnector {
     private ClassLoader userClasses = FedConnector.class.getClassLoader();
 
     /** The jars of users, for formats and whatever else a feed looks for by name. */
@@ -41,6 +41,11 @@ public abstract class FedConnector implements Connector {
     public Connector with(ClassLoader classes) {
         useClasses(classes);
         return this;
+    }
+
+    @Override
+    public boolean writesToKafka() {
+        return false;
     }
 
     /** The formats there are, for what is written. */

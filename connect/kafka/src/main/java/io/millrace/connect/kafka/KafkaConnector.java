@@ -2,16 +2,17 @@ package io.millrace.connect.kafka;
 
 import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.DELIVERY_GUARANTEE;
 import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.KEY_FIELDS;
+import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.SCAN_BOUNDED_MODE;
 import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.SCAN_PARALLELISM;
 import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.SCAN_TOPIC_PARTITION_DISCOVERY;
 import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.SINK_BUFFER_FLUSH_INTERVAL;
 import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.SINK_BUFFER_FLUSH_MAX_ROWS;
 import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.SINK_PARALLELISM;
 import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.SINK_PARTITIONER;
+import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.TOPIC;
 import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.TRANSACTIONAL_ID_PREFIX;
 import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.TRANSACTION_NAMING_STRATEGY;
 
-import io.millrace.connect.Connector;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.EncoderRequest;
 import io.millrace.connect.format.FormatFinder;
@@ -25,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.ScanBoundedMode;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.watermark.WatermarkEmitStrategy;
@@ -35,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Topics as tables, with the options of Flink's connectors {@code kafka} and {@code upsert-kafka}: the one is a stream of
  * events, in the other an event is the newest state of its key.
  */
-public final class KafkaConnector implements Connector {
+public final class KafkaConnector implements KafkaBackedConnector {
     private static final Set<String> WRITABLE_METADATA =
             Set.of(WritableMetadata.TOPIC, WritableMetadata.HEADERS, WritableMetadata.TIMESTAMP);
 
@@ -81,6 +84,29 @@ public final class KafkaConnector implements Connector {
     @Override
     public String identifier() {
         return upsert ? "upsert-kafka" : "kafka";
+    }
+
+    @Override
+    public boolean isBounded(TableDefinition table) {
+        return new TableOptions(table).get(SCAN_BOUNDED_MODE) != ScanBoundedMode.UNBOUNDED;
+    }
+
+    @Override
+    public boolean isRereadOnRestart(TableDefinition table) {
+        return isBounded(table);
+    }
+
+    @Override
+    public boolean isIdempotent(TableDefinition table) {
+        return upsert;
+    }
+
+    @Override
+    public List<NamedTopic> namedTopics(TableDefinition table) {
+        return Stream.of(table.options().getOrDefault(TOPIC.key(), "").split(";"))
+                .filter(topic -> !topic.isBlank())
+                .map(topic -> new NamedTopic(topic.strip(), upsert))
+                .toList();
     }
 
     @Override

@@ -41,6 +41,12 @@ abstract class SearchConnector implements Connector {
     }
 
     @Override
+    public final boolean isIdempotent(TableDefinition table) {
+        return !table.primaryKey().isEmpty()
+                && !IndexName.read(new TableOptions(table)).isByClock();
+    }
+
+    @Override
     public final Sink createSink(SinkRequest request) {
         TableOptions options = new TableOptions(request.table().withDefaults(JSON));
         SearchOptions read = SearchOptions.read(options, product);

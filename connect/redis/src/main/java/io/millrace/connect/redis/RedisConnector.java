@@ -28,6 +28,11 @@ public final class RedisConnector implements Connector {
     }
 
     @Override
+    public boolean isIdempotent(TableDefinition table) {
+        return true;
+    }
+
+    @Override
     public boolean isOnlyLookedUp() {
         return true;
     }

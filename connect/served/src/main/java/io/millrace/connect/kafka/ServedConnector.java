@@ -1,6 +1,5 @@
 package io.millrace.connect.kafka;
 
-import io.millrace.connect.Connector;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
@@ -22,7 +21,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.jspecify.annotations.Nullable;
 
 /** Connector {@code served}: a table that the page and the API show, kept in a topic; see {@link ServedOptions}. */
-public final class ServedConnector implements Connector {
+public final class ServedConnector implements KafkaBackedConnector {
     private final KafkaConnector events = KafkaConnector.ofEvents();
     private final KafkaConnector upserts = KafkaConnector.ofUpserts();
     private final Supplier<ServedVersion> versions;
@@ -44,6 +43,16 @@ public final class ServedConnector implements Connector {
     @Override
     public String identifier() {
         return ServedOptions.IDENTIFIER;
+    }
+
+    @Override
+    public boolean isBounded(TableDefinition table) {
+        return connector(table).isBounded(table);
+    }
+
+    @Override
+    public boolean isIdempotent(TableDefinition table) {
+        return !table.primaryKey().isEmpty();
     }
 
     @Override

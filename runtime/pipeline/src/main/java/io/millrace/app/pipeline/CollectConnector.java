@@ -9,6 +9,7 @@ import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedBatches;
 import io.millrace.dataflow.StagedOutput;
+import io.millrace.dataflow.TableDefinition;
 import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.collect.CollectedRows;
 import java.util.List;
@@ -19,6 +20,11 @@ final class CollectConnector implements Connector {
     @Override
     public String identifier() {
         return CollectTableFactory.IDENTIFIER;
+    }
+
+    @Override
+    public boolean isIdempotent(TableDefinition table) {
+        return true;
     }
 
     @Override

@@ -29,19 +29,21 @@ final class ConnectorSet {
      * @param userClasses sees the jars in {@code lib/}, with further connectors, and formats for Kafka's tables
      */
     static Function<ServedVersion, Connectors> create(ClassLoader userClasses) {
+        return version -> registry(userClasses, version);
+    }
+
+    static ConnectorRegistry registry(ClassLoader userClasses, ServedVersion version) {
         FormatFinder hosted = new HostedFormats(userClasses);
-        return version -> {
-            List<Connector> all = new ArrayList<>(List.of(
-                    KafkaConnector.ofEvents(hosted),
-                    KafkaConnector.ofUpserts(hosted),
-                    new ServedConnector(version),
-                    new PrintConnector(System.out, System.err),
-                    new CollectConnector()));
-            for (Connector found : ServiceLoader.load(Connector.class, userClasses)) {
-                all.add(found.with(userClasses));
-            }
-            return new ConnectorRegistry(all, new HostedConnectors(userClasses));
-        };
+        List<Connector> all = new ArrayList<>(List.of(
+                KafkaConnector.ofEvents(hosted),
+                KafkaConnector.ofUpserts(hosted),
+                new ServedConnector(version),
+                new PrintConnector(System.out, System.err),
+                new CollectConnector()));
+        for (Connector found : ServiceLoader.load(Connector.class, userClasses)) {
+            all.add(found.with(userClasses));
+        }
+        return new ConnectorRegistry(all, new HostedConnectors(userClasses));
     }
 
     /** The topic behind a served table. */

@@ -1,12 +1,15 @@
 package io.millrace.app.pipeline;
 
+import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.AtomicFile;
+import io.millrace.base.Json;
+import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.planner.PlannedScript;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 
@@ -17,7 +20,7 @@ import java.util.Optional;
  * @param isWhole whether it can run without its SQL file; the first ones kept less
  */
 record KeptPlan(PlannedScript script, boolean isWhole) {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
     private static final String FILE = "plan.json";
 
     static Optional<KeptPlan> load(Path folder, Addresses addresses) throws IOException {
@@ -25,23 +28,31 @@ record KeptPlan(PlannedScript script, boolean isWhole) {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
-        String text = addresses.located(Files.readString(file));
+        try {
+            return Optional.of(parse(addresses.located(Files.readString(file))));
+        } catch (JacksonException e) {
+            throw new UnusableStateException(
+                    file + " is damaged, so it is unknown which SQL the state in its folder belongs to",
+                    "Restore the file, or start the pipeline once with that SQL, which writes the file again.",
+                    e);
+        }
+    }
+
+    private static KeptPlan parse(String text) throws IOException {
         ObjectNode json = JSON.readValue(text, ObjectNode.class);
         boolean isWhole = json.has("planJson");
         if (!isWhole) {
             json.set("planJson", json.remove("plan"));
             List.of("tables", "inserts", "files").forEach(json::putArray);
         }
-        return Optional.of(new KeptPlan(JSON.treeToValue(json, PlannedScript.class), isWhole));
+        return new KeptPlan(JSON.treeToValue(json, PlannedScript.class), isWhole);
     }
 
     static void save(Path folder, PlannedScript script, Addresses addresses) throws IOException {
         Path file = folder.resolve(FILE);
         String text = addresses.named(JSON.writeValueAsString(script));
         if (!Files.exists(file) || !Files.readString(file).equals(text)) {
-            Path written = folder.resolve(FILE + ".new");
-            Files.writeString(written, text);
-            Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            AtomicFile.write(file, text);
         }
     }
 

@@ -66,7 +66,7 @@ public final class PipelineAlerts {
 
     private Declaration read(String pipeline, List<PlannedTable> tables, Map<String, String> configuration) {
         List<AlertRule> rules = tables.stream()
-                .filter(table -> table.connector().equals("served"))
+                .filter(PlannedTable::isServed)
                 .filter(table -> table.options().containsKey("alert")
                         ? Serving.descriptor(table).alert()
                         : table.options().keySet().stream().anyMatch(PipelineAlerts::isOption))

@@ -22,6 +22,7 @@ public final class PipelineRuntime implements AutoCloseable {
     private final UserLibraries libraries;
     private final PlannerOptions plannerOptions;
     private final String bootstrapServers;
+    private final TableTraits traits;
     private final PipelineStarter starter;
 
     private PipelineRuntime(UserLibraries libraries, String bootstrapServers, Terminal terminal) {
@@ -29,8 +30,9 @@ public final class PipelineRuntime implements AutoCloseable {
         this.plannerOptions = plannerOptions(libraries).withFiles(new FoundFiles(terminal));
         this.bootstrapServers = bootstrapServers;
         System.setProperty(ServedOptions.BOOTSTRAP_SERVERS_PROPERTY, bootstrapServers);
-        this.starter =
-                new PipelineStarter(ConnectorSet.create(libraries.classLoader()), libraries.classLoader(), terminal);
+        this.traits = new TableTraits(libraries.classLoader());
+        this.starter = new PipelineStarter(
+                ConnectorSet.create(libraries.classLoader()), traits, libraries.classLoader(), terminal);
     }
 
     private static PlannerOptions plannerOptions(UserLibraries libraries) {
@@ -53,6 +55,16 @@ public final class PipelineRuntime implements AutoCloseable {
     /** Finds what is in the user's jars too. */
     public ClassLoader userClasses() {
         return libraries.classLoader();
+    }
+
+    /** What the connectors say about tables. */
+    public TableTraits traits() {
+        return traits;
+    }
+
+    /** The addresses of the Kafka brokers that a script needs. */
+    public Set<String> brokers(PlannedScript script) {
+        return PlanBrokers.of(script, traits, bootstrapServers);
     }
 
     /** Plans a script, or takes its plan from the cache. */
@@ -109,7 +121,7 @@ public final class PipelineRuntime implements AutoCloseable {
      * @param isLogGiven whether somebody has said where the log is, which then keeps them in any case
      */
     public DeadLetterReport deadLetters(String name, PlannedScript script, boolean isLogGiven) {
-        Set<String> brokers = PlanBrokers.of(script, bootstrapServers);
+        Set<String> brokers = brokers(script);
         if (isLogGiven || brokers.contains(bootstrapServers)) {
             return new DeadLetterReport(ConnectorSet.deadLetters(bootstrapServers, name));
         }

@@ -34,6 +34,7 @@ public final class PipelineStarter {
             List.of("execution.checkpointing.", "execution.state-recovery.", "state.");
 
     private final Function<ServedVersion, Connectors> connectors;
+    private final TableTraits traits;
     private final ClassLoader userClasses;
     private final Terminal terminal;
 
@@ -41,8 +42,13 @@ public final class PipelineStarter {
      * @param connectors for a start
      * @param userClasses finds connectors and functions from {@code lib/}
      */
-    public PipelineStarter(Function<ServedVersion, Connectors> connectors, ClassLoader userClasses, Terminal terminal) {
+    public PipelineStarter(
+            Function<ServedVersion, Connectors> connectors,
+            TableTraits traits,
+            ClassLoader userClasses,
+            Terminal terminal) {
         this.connectors = connectors;
+        this.traits = traits;
         this.userClasses = userClasses;
         this.terminal = terminal;
     }
@@ -107,7 +113,11 @@ public final class PipelineStarter {
                 Graph graph = compiler.link();
                 // Last: the folder with the state is taken, and given back by the pipeline.
                 PipelineSettings settings = PipelineSettings.of(workers, placed)
-                        .withState(states == null ? null : states.open(name, script, place.isBeside()));
+                        .withState(
+                                states == null
+                                        ? null
+                                        : states.open(
+                                                name, script, RestartPolicy.of(script, traits), place.isBeside()));
                 GraphView view =
                         new GraphView(graph, new NodeLabels(plan), new EventTimes(plan, script.configuration()));
                 return new NativeRun(name, graph, view, alertTables(script), settings, version);

@@ -1,5 +1,6 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.base.FileTrees;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.StateFolder;
@@ -7,16 +8,13 @@ import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.Follower;
 import io.millrace.engine.run.StateSettings;
 import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Where pipelines keep what outlives their process:
  *
  * <pre>
- * NAME/current     which versions there are, see {@link PipelineVersions}
+ * NAME/current     which versions there are, see {@link VersionFile}
  * NAME/ID          the state of what the plan with this id has computed, and the plan
  * </pre>
  *
@@ -42,8 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PipelineStates {
     private static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(10);
-    private static final int ID_LENGTH = 16;
-    private static final String VERSIONS = "current";
 
     private final Path root;
     private final Addresses addresses;
@@ -190,19 +186,19 @@ public final class PipelineStates {
      * @param isBeside whether the version that ran last still runs
      */
     @Nullable
-    StateSettings open(String pipeline, PlannedScript script, boolean isBeside) {
-        boolean isToGoOn = isToGoOn(script);
-        if (!isToGoOn && script.sinks().stream().noneMatch(PipelineStates::isServedByKey)) {
+    StateSettings open(String pipeline, PlannedScript script, RestartPolicy policy, boolean isBeside) {
+        if (!policy.resumes() && !policy.writesVersionedTables()) {
             return null;
         }
         Path folder = root.resolve(pipeline);
         String id = id(script);
         PipelineVersions known = versions(pipeline);
-        boolean isInPlace = !id.equals(known.current()) && !canBeReplaced(script);
-        begin(pipeline, isBeside ? known.following(id) : known.running(id));
-        if (!isToGoOn || isInPlace) {
-            delete(folder.resolve(id)); // others have gone on where it was, or all is read again each time
+        // Another version has written to the same sinks since this state was current.
+        boolean isStale = !id.equals(known.current()) && !policy.allowsShadow();
+        if (!policy.resumes() || isStale) {
+            delete(folder.resolve(id)); // before the version file says that it is valid
         }
+        begin(pipeline, isBeside ? known.following(id) : known.running(id));
         Configuration configuration = Configuration.fromMap(script.configuration());
         Duration interval = configuration
                 .getOptional(CheckpointingOptions.CHECKPOINTING_INTERVAL)
@@ -227,30 +223,6 @@ public final class PipelineStates {
         }
     }
 
-    /** Whether a second start may not do all again: it would never end, or write rows a second time. */
-    public static boolean isToGoOn(PlannedScript script) {
-        return Endings.isEndless(script)
-                || script.tables().stream().anyMatch(table -> table.isSink() && isAddedTo(table));
-    }
-
-    private static boolean isServedByKey(PlannedTable table) {
-        return table.connector().equals("served") && !table.primaryKey().isEmpty();
-    }
-
-    /** Whether two versions can run side by side: all that they write is kept apart until one takes over, or goes nowhere. */
-    public static boolean canBeReplaced(PlannedScript script) {
-        return script.sinks().stream()
-                .allMatch(table -> isServedByKey(table) || table.connector().equals("blackhole"));
-    }
-
-    private static boolean isAddedTo(PlannedTable table) {
-        return switch (table.connector()) {
-            case "kafka", "filesystem", "webhook" -> true;
-            case "served" -> table.primaryKey().isEmpty();
-            default -> false;
-        };
-    }
-
     /** The names of the pipelines that have run here. */
     public List<String> pipelines() {
         try (Stream<Path> folders = Files.isDirectory(root) ? Files.list(root) : Stream.empty()) {
@@ -262,6 +234,7 @@ public final class PipelineStates {
 
     /** Forgets all state of a pipeline, which must not run. */
     public void delete(String pipeline) {
+        deleteAllBut(pipeline, Set.of()); // the version file goes last
         delete(root.resolve(pipeline));
     }
 
@@ -277,11 +250,9 @@ public final class PipelineStates {
                 PlannedScript plan = runnable(pipeline, other);
                 delete(its);
                 if (plan != null) {
-                    Files.createDirectories(its);
                     KeptPlan.save(its, plan, addresses);
                 }
             }
-            Files.createDirectories(folder);
             KeptPlan.save(folder, script, addresses);
         } catch (IOException e) {
             throw failure(folder, e);
@@ -289,57 +260,44 @@ public final class PipelineStates {
     }
 
     private void begin(String pipeline, PipelineVersions versions) {
-        Path folder = root.resolve(pipeline);
         write(pipeline, versions);
-        if (Files.exists(folder)) {
-            deleteAllBut(folder, versions.all());
-        }
+        deleteAllBut(pipeline, versions.all());
     }
 
-    private static void deleteAllBut(Path folder, Set<String> ids) {
-        List<Path> old;
-        try (Stream<Path> files = Files.list(folder)) {
-            old = files.filter(file -> Files.isDirectory(file)
-                            && !ids.contains(file.getFileName().toString()))
-                    .toList();
+    private void deleteAllBut(String pipeline, Set<String> ids) {
+        Path folder = root.resolve(pipeline);
+        try {
+            for (String id : new VersionFile(folder).stateFolders()) {
+                if (!ids.contains(id)) {
+                    FileTrees.delete(folder.resolve(id));
+                }
+            }
         } catch (IOException e) {
             throw failure(folder, e);
         }
-        old.forEach(PipelineStates::delete);
     }
 
     private PipelineVersions versions(String pipeline) {
-        Path file = root.resolve(pipeline).resolve(VERSIONS);
+        Path folder = root.resolve(pipeline);
         try {
-            return Files.exists(file) ? PipelineVersions.parse(Files.readString(file)) : PipelineVersions.NONE;
+            return new VersionFile(folder).read();
         } catch (IOException e) {
-            throw failure(file, e);
+            throw failure(folder, e);
         }
     }
 
     private void write(String pipeline, PipelineVersions versions) {
-        if (versions.equals(versions(pipeline))) {
-            return;
-        }
         Path folder = root.resolve(pipeline);
         try {
-            Files.createDirectories(folder);
-            Path written = folder.resolve(VERSIONS + ".new");
-            Files.writeString(written, versions.text());
-            Files.move(written, folder.resolve(VERSIONS), StandardCopyOption.REPLACE_EXISTING);
+            new VersionFile(folder).write(versions);
         } catch (IOException e) {
             throw failure(folder, e);
         }
     }
 
     private static void delete(Path folder) {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
+        try {
+            FileTrees.delete(folder);
         } catch (IOException e) {
             throw failure(folder, e);
         }
@@ -365,7 +323,7 @@ public final class PipelineStates {
         try {
             byte[] digest = MessageDigest.getInstance("SHA-256")
                     .digest(addresses.meaning(meaning).getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest).substring(0, ID_LENGTH);
+            return HexFormat.of().formatHex(digest).substring(0, PipelineVersions.ID_LENGTH);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM has SHA-256", e);
         }

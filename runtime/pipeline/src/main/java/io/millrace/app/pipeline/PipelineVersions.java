@@ -3,7 +3,12 @@ package io.millrace.app.pipeline;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Which versions of a pipeline there are, by the ids of their plans; empty where there is none. As a file:
@@ -18,21 +23,24 @@ import java.util.Set;
 record PipelineVersions(String current, String next, String before, String undone) {
     static final PipelineVersions NONE = new PipelineVersions("", "", "", "");
 
-    static PipelineVersions parse(String text) {
-        String current = "";
-        String next = "";
-        String before = "";
-        String undone = "";
-        for (String line : text.lines().toList()) {
-            String[] words = line.strip().split(" ");
-            switch (words[0]) {
-                case "next" -> next = words[1];
-                case "before" -> before = words[1];
-                case "undone" -> undone = words[1];
-                default -> current = words[0];
-            }
+    static final int ID_LENGTH = 16;
+
+    private static final String ID = "[0-9a-f]{" + ID_LENGTH + "}";
+    private static final Pattern FORMAT =
+            Pattern.compile("(ID)?\\s*(?:next (ID)\\s*)?(?:before (ID)\\s*)?(?:undone (ID)\\s*)?".replace("ID", ID));
+
+    static boolean isId(String text) {
+        return text.matches(ID);
+    }
+
+    /** Empty if the text is damaged. An intact file names at least one version. */
+    static Optional<PipelineVersions> parse(String text) {
+        Matcher ids = FORMAT.matcher(text);
+        if (text.isBlank() || !ids.matches()) {
+            return Optional.empty();
         }
-        return new PipelineVersions(current, next, before, undone);
+        IntFunction<String> id = group -> Objects.requireNonNullElse(ids.group(group), "");
+        return Optional.of(new PipelineVersions(id.apply(1), id.apply(2), id.apply(3), id.apply(4)));
     }
 
     String text() {

@@ -5,7 +5,7 @@ import io.millrace.planner.PlannedTable;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** The Kafka brokers that a plan needs, read off the options of the tables it uses. */
+/** The Kafka brokers that a plan needs. */
 public final class PlanBrokers {
     private static final String BOOTSTRAP_SERVERS = "properties.bootstrap.servers";
 
@@ -16,20 +16,13 @@ public final class PlanBrokers {
      *
      * @param own the address of tables that name none, such as served ones
      */
-    public static Set<String> of(PlannedScript script, String own) {
+    public static Set<String> of(PlannedScript script, TableTraits traits, String own) {
         Set<String> brokers = new LinkedHashSet<>();
         for (PlannedTable table : script.tables()) {
-            if ((table.isSource() || table.isSink()) && isInKafka(table)) {
+            if (traits.needsBroker(table)) {
                 brokers.add(table.options().getOrDefault(BOOTSTRAP_SERVERS, own));
             }
         }
         return brokers;
-    }
-
-    private static boolean isInKafka(PlannedTable table) {
-        return switch (table.connector()) {
-            case "kafka", "upsert-kafka", "served" -> true;
-            default -> false;
-        };
     }
 }

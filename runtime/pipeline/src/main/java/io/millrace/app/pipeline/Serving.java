@@ -88,7 +88,7 @@ public final class Serving implements AutoCloseable {
     public List<ServedTable> serve(PlannedScript script) {
         List<ServedTable> served = new ArrayList<>();
         for (PlannedTable table : script.tables()) {
-            if (table.connector().equals("served")) {
+            if (table.isServed()) {
                 served.add(server.tables().register(descriptor(table)));
             }
         }

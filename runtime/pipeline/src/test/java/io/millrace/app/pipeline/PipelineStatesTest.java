@@ -3,20 +3,29 @@ package io.millrace.app.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.engine.recovery.StateFolder;
+import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.StateSettings;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PipelineStatesTest {
     private static final String SQL = "INSERT INTO copies SELECT * FROM votes";
     private static final PlannedTable COPIES = new PlannedTable(
             "c.d.copies", "copies", false, List.of(), List.of(), Map.of("connector", "kafka"), false, true);
+    private static final RestartPolicy RESUMES = new RestartPolicy(true, false, false);
 
     @TempDir
     private Path folder;
@@ -89,8 +98,67 @@ class PipelineStatesTest {
         assertThat(states.choose("votes", other)).isEqualTo(new PipelineStates.Versions(null, other, false));
     }
 
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = {"", "\n", "5f0c", "\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0\0", "next"})
+    void theOnlyStateSurvivesALostOrDamagedVersionFile(@Nullable String content) throws IOException {
+        PlannedScript script = script("a plan", SQL);
+        open("localhost:9092", script);
+        PipelineStates states = new PipelineStates(folder, "localhost:9092");
+        Path lineage = states.folderOf("votes").orElseThrow().resolve(StateFolder.LINEAGE);
+        String before = Files.readString(lineage);
+        Path file = folder.resolve("votes/current");
+        String intact = Files.readString(file);
+        Files.delete(file);
+        if (content != null) {
+            Files.writeString(file, content);
+        }
+
+        open("localhost:9092", script);
+
+        assertThat(lineage).hasContent(before);
+        assertThat(file).hasContent(intact);
+    }
+
+    @Test
+    void amongSeveralStatesTheUserChoosesAndNothingIsDeleted() throws IOException {
+        PlannedScript second = script("another plan", SQL + " WHERE n > 1");
+        open("localhost:9092", script("a plan", SQL));
+        open("localhost:9092", second);
+        PipelineStates states = new PipelineStates(folder, "localhost:9092");
+        Path state = states.folderOf("votes").orElseThrow();
+        String lineage = Files.readString(state.resolve(StateFolder.LINEAGE));
+        Path file = Files.writeString(folder.resolve("votes/current"), "");
+
+        assertThatThrownBy(() -> open("localhost:9092", second))
+                .isInstanceOfSatisfying(UnusableStateException.class, e -> assertThat(e.hint())
+                        .contains(state.getFileName().toString()))
+                .hasMessageContaining(file + " is missing or damaged");
+
+        Files.writeString(file, state.getFileName().toString());
+        open("localhost:9092", second);
+        assertThat(state.resolve(StateFolder.LINEAGE)).hasContent(lineage);
+    }
+
+    @Test
+    void aDamagedPlanIsReportedOrWrittenAgain() throws IOException {
+        PlannedScript script = script("a plan", SQL);
+        open("localhost:9092", script);
+        PipelineStates states = new PipelineStates(folder, "localhost:9092");
+        Path plan = Files.writeString(states.folderOf("votes").orElseThrow().resolve("plan.json"), "");
+        PlannedScript replanned = script("the plan of a later release", SQL);
+
+        assertThatThrownBy(() -> states.choose("votes", replanned))
+                .isInstanceOf(UnusableStateException.class)
+                .hasMessageContaining(plan + " is damaged");
+
+        assertThat(states.choose("votes", script).wanted()).isEqualTo(script);
+        open("localhost:9092", script);
+        assertThat(states.withKeptPlan("votes", replanned)).isEqualTo(script);
+    }
+
     private void open(String bootstrapServers, PlannedScript script) {
-        StateSettings opened = new PipelineStates(folder, bootstrapServers).open("votes", script, false);
+        StateSettings opened = new PipelineStates(folder, bootstrapServers).open("votes", script, RESUMES, false);
         Objects.requireNonNull(opened).folder().close();
     }
 

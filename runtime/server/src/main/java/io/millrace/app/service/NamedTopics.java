@@ -1,6 +1,8 @@
 package io.millrace.app.service;
 
+import io.millrace.app.pipeline.TableTraits;
 import io.millrace.backbone.TopicSpec;
+import io.millrace.connect.kafka.KafkaBackedConnector.NamedTopic;
 import io.millrace.planner.PlannedTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,8 +12,6 @@ import java.util.TreeMap;
 
 /** The Kafka topics that tables name. */
 final class NamedTopics {
-    private static final String UPSERTS = "upsert-kafka";
-    private static final Set<String> CONNECTORS = Set.of("kafka", UPSERTS);
     private static final Set<String> LOOPBACK = Set.of("localhost", "127.0.0.1", "[::1]");
 
     private NamedTopics() {}
@@ -22,16 +22,13 @@ final class NamedTopics {
      *
      * @param broker {@code host:port}
      */
-    static List<TopicSpec> on(String broker, List<PlannedTable> tables) {
+    static List<TopicSpec> on(String broker, List<PlannedTable> tables, TableTraits traits) {
         Map<String, Boolean> holdsUpsertsOnly = new TreeMap<>();
         for (PlannedTable table : tables) {
             String servers = table.options().getOrDefault("properties.bootstrap.servers", "");
-            if (CONNECTORS.contains(table.connector()) && isSame(broker, servers)) {
-                boolean isUpserts = table.connector().equals(UPSERTS);
-                for (String topic : table.options().getOrDefault("topic", "").split(";")) {
-                    if (!topic.isBlank()) {
-                        holdsUpsertsOnly.merge(topic.strip(), isUpserts, Boolean::logicalAnd);
-                    }
+            if (isSame(broker, servers)) {
+                for (NamedTopic topic : traits.namedTopics(table)) {
+                    holdsUpsertsOnly.merge(topic.name(), topic.holdsUpserts(), Boolean::logicalAnd);
                 }
             }
         }

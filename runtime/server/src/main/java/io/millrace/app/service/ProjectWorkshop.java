@@ -5,6 +5,7 @@ import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStarter;
 import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.RestartPolicy;
 import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicSpec;
@@ -102,7 +103,7 @@ final class ProjectWorkshop implements Workshop {
         if (!project.ownsLog()) {
             return;
         }
-        List<TopicSpec> wanted = NamedTopics.on(project.bootstrapServers(), script.tables());
+        List<TopicSpec> wanted = NamedTopics.on(project.bootstrapServers(), script.tables(), runtime.traits());
         if (wanted.isEmpty()) {
             return;
         }
@@ -128,8 +129,8 @@ final class ProjectWorkshop implements Workshop {
         PlannedScript wanted = chosen.wanted();
         boolean isBeside = now != null
                 && project.engine() != EngineChoice.FLINK
-                && PipelineStates.canBeReplaced(now)
-                && PipelineStates.canBeReplaced(wanted)
+                && RestartPolicy.of(now, runtime.traits()).allowsShadow()
+                && RestartPolicy.of(wanted, runtime.traits()).allowsShadow()
                 && runtime.coverage(wanted).stream().allMatch(NodeCoverage::isNative);
         return isBeside ? new Versions(now, wanted, chosen.isUndone()) : new Versions(wanted, null, chosen.isUndone());
     }
@@ -171,7 +172,7 @@ final class ProjectWorkshop implements Workshop {
     private static Map<String, String> served(PlannedScript script) {
         Map<String, String> tables = new HashMap<>();
         for (PlannedTable table : script.tables()) {
-            if (table.isSink() && table.connector().equals(ServedOptions.IDENTIFIER)) {
+            if (table.isSink() && table.isServed()) {
                 tables.put(ServedOptions.topic(table.name(), table.options()), table.name());
             }
         }

@@ -28,11 +28,7 @@ final class ShownTables {
 
     /** Shows the tables of a pipeline, in place of those that it had. */
     synchronized void show(String pipeline, List<PlannedTable> tables) {
-        byPipeline.put(
-                pipeline,
-                tables.stream()
-                        .filter(table -> table.connector().equals("served"))
-                        .toList());
+        byPipeline.put(pipeline, tables.stream().filter(PlannedTable::isServed).toList());
         update();
     }
 

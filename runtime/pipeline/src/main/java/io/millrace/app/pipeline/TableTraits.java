@@ -1,0 +1,107 @@
+package io.millrace.app.pipeline;
+
+import io.millrace.connect.Connector;
+import io.millrace.connect.ConnectorRegistry;
+import io.millrace.connect.OptionalLibraries;
+import io.millrace.connect.kafka.FedConnector;
+import io.millrace.connect.kafka.KafkaBackedConnector;
+import io.millrace.connect.kafka.ServedVersion;
+import io.millrace.dataflow.TableDefinition;
+import io.millrace.planner.PlannedTable;
+import java.util.List;
+import org.apache.flink.table.api.TableException;
+import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.NullType;
+import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers questions about the tables of a script by asking their connectors. Nothing above the connectors knows one by name.
+ *
+ * <p>A table of one of Flink's own connectors has no {@link Connector} to ask; each method says what holds for it.
+ */
+public final class TableTraits {
+    private final ClassLoader userClasses;
+    private @Nullable ConnectorRegistry connectors;
+
+    /** @param userClasses finds the connectors of Millrace and those in {@code lib/} */
+    public TableTraits(ClassLoader userClasses) {
+        this.userClasses = userClasses;
+    }
+
+    /** Whether reading the table ends by itself. A lookup table is never scanned; a table of Flink's may be unbounded. */
+    boolean isBounded(PlannedTable table) {
+        Connector connector = connector(table);
+        return connector == null
+                ? table.isView()
+                : connector.isOnlyLookedUp() || connector.isBounded(definition(table));
+    }
+
+    /** See {@link Connector#isRereadOnRestart}. */
+    boolean isRereadOnRestart(PlannedTable table) {
+        Connector connector = connector(table);
+        return connector == null ? table.isView() : connector.isRereadOnRestart(definition(table));
+    }
+
+    /** See {@link Connector#isIdempotent}. By Flink's convention, its sinks upsert if they have a primary key. */
+    boolean isIdempotent(PlannedTable table) {
+        Connector connector = connector(table);
+        return connector == null ? !table.primaryKey().isEmpty() : connector.isIdempotent(definition(table));
+    }
+
+    /** See {@link Connector#discardsRows}. */
+    boolean discardsRows(PlannedTable table) {
+        Connector connector = connector(table);
+        return connector != null && connector.discardsRows();
+    }
+
+    /** Whether the script's use of the table needs a Kafka broker. */
+    boolean needsBroker(PlannedTable table) {
+        return (table.isSource() || table.isSink())
+                && connector(table) instanceof KafkaBackedConnector kafka
+                && (table.isSource() || kafka.writesToKafka());
+    }
+
+    /** Whether the table is read through a feed, which copies its events into Kafka first. */
+    public boolean isFed(PlannedTable table) {
+        return connector(table) instanceof FedConnector;
+    }
+
+    /** See {@link KafkaBackedConnector#namedTopics}. */
+    public List<KafkaBackedConnector.NamedTopic> namedTopics(PlannedTable table) {
+        return connector(table) instanceof KafkaBackedConnector kafka
+                ? kafka.namedTopics(definition(table))
+                : List.of();
+    }
+
+    /** Null for a view, and for a table of one of Flink's connectors. */
+    private synchronized @Nullable Connector connector(PlannedTable table) {
+        if (connectors == null) {
+            connectors = ConnectorSet.registry(userClasses, ServedVersion.alone());
+        }
+        if (table.isSource() || table.isSink()) {
+            OptionalLibraries.ofThisProcess().check(table.connector(), table.name());
+        }
+        return connectors.find(table.connector());
+    }
+
+    private TableDefinition definition(PlannedTable table) {
+        List<RowType.RowField> columns = table.columns().stream()
+                .filter(column -> column.kind() == PlannedTable.Kind.PHYSICAL)
+                .map(column -> new RowType.RowField(column.name(), type(column)))
+                .toList();
+        return new TableDefinition(
+                table.identifier(), table.name(), new RowType(columns), table.primaryKey(), List.of(), table.options());
+    }
+
+    /** A script keeps only the summary of a type, from which a RAW type cannot be restored. */
+    private LogicalType type(PlannedTable.Column column) {
+        try {
+            return LogicalTypeParser.parse(column.type(), userClasses);
+        } catch (ValidationException | TableException e) {
+            return new NullType();
+        }
+    }
+}
