@@ -20,6 +20,8 @@
   <logger name="io.millrace.engine" level="INFO" additivity="false"><appender-ref ref="notices"/></logger>
   <logger name="io.millrace.backbone" level="INFO" additivity="false"><appender-ref ref="notices"/></logger>
   <logger name="io.millrace.sql" level="INFO" additivity="false"><appender-ref ref="notices"/></logger>
+  <!-- An exception that ends a thread is a defect: it is always shown, with its stack trace. -->
+  <logger name="io.millrace.base.Threads" level="ERROR"/>
   <root level="${millrace.log:-OFF}">
     <appender-ref ref="stderr"/>
   </root>

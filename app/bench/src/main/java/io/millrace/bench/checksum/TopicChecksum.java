@@ -1,13 +1,13 @@
 package io.millrace.bench.checksum;
 
+import io.millrace.kafka.ConsumerProfile;
+import io.millrace.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** What is in a topic for readers of committed events. */
 public final class TopicChecksum {
@@ -21,18 +21,12 @@ public final class TopicChecksum {
      * @param isKeyed whether only the newest event of each key counts
      */
     public static Checksum of(String bootstrapServers, String topic, boolean isKeyed) {
-        Map<String, Object> settings = Map.of(
-                ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers,
-                ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed",
-                ConsumerConfig.MAX_POLL_RECORDS_CONFIG, "5000",
-                ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false",
-                ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, "false");
         long rows = 0;
         long sum = 0;
         long changes = 0;
         KeyedHashes newest = new KeyedHashes();
-        try (KafkaConsumer<byte[], byte[]> consumer =
-                new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+        try (Consumer<byte[], byte[]> consumer =
+                KafkaClients.of(bootstrapServers, "millrace-checksum").consumer(ConsumerProfile.SCAN)) {
             List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
                     .map(one -> new TopicPartition(topic, one.partition()))
                     .toList();

@@ -1,6 +1,8 @@
 package io.millrace.bench.run;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
+import io.millrace.base.Threads;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.DoubleAdder;
@@ -22,11 +24,11 @@ public final class CoresProcess {
 
     /** @param arguments a file with the number of threads, and the file for the steps that they make in a second; both JSON */
     public static void main(String[] arguments) throws Exception {
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = Json.mapper();
         int threads = json.readValue(Path.of(arguments[0]).toFile(), Integer.class);
         DoubleAdder perSecond = new DoubleAdder();
         Thread[] all = IntStream.range(0, threads)
-                .mapToObj(i -> new Thread(() -> {
+                .mapToObj(i -> Threads.daemon("core-" + i, () -> {
                     stepsPerSecond(WARM_UP_NANOS);
                     perSecond.add(stepsPerSecond(COUNTED_NANOS));
                 }))

@@ -1,8 +1,9 @@
 package io.millrace.bench.run;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
+import io.millrace.base.FileTrees;
+import io.millrace.base.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ public final class LatencyBench {
                 listener.accept(run(engine, servers, folder));
             }
         } finally {
-            NexmarkBench.delete(folder);
+            FileTrees.delete(folder);
         }
     }
 
@@ -71,7 +72,7 @@ public final class LatencyBench {
                 settings.isSynced());
         LatencyProcess.plan(run);
         Path request = folder.resolve(engine.id() + ".json");
-        new ObjectMapper().writeValue(request.toFile(), run);
+        Json.mapper().writeValue(request.toFile(), run);
         List<String> options = new ArrayList<>(engine.jvmOptions());
         options.addAll(settings.jvmOptions());
         options.add(0, "-Xmx" + settings.heap());

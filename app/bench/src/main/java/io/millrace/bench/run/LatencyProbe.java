@@ -1,13 +1,15 @@
 package io.millrace.bench.run;
 
+import io.millrace.base.Threads;
 import io.millrace.connect.format.ByteSink;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.ConsumerProfile;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -15,17 +17,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Writes events with the time in them to one topic, at a steady rate, and takes the time when they are in another. The
@@ -71,11 +71,9 @@ final class LatencyProbe {
 
     /** @param between what is said to be between the topics */
     LatencyResult run(String between) throws InterruptedException {
-        Thread consumer = new Thread(this::consume, "consumer");
-        consumer.setDaemon(true);
-        consumer.start();
+        Thread consumer = Threads.startDaemon("consumer", this::consume);
         double perSecond;
-        try (KafkaProducer<byte[], byte[]> producer = producer()) {
+        try (Producer<byte[], byte[]> producer = producer()) {
             awaitFirst(producer);
             perSecond = produce(producer);
         }
@@ -98,7 +96,7 @@ final class LatencyProbe {
     }
 
     /** One event now and then until one has come through: whatever is between has started. */
-    private void awaitFirst(KafkaProducer<byte[], byte[]> producer) throws InterruptedException {
+    private void awaitFirst(Producer<byte[], byte[]> producer) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(FIRST_EVENT_TIMEOUT_SECONDS);
         do {
             if (System.nanoTime() > deadline) {
@@ -113,7 +111,7 @@ final class LatencyProbe {
     }
 
     /** Writes at the rate, warm-up first, and returns the rate that was kept while latencies counted. */
-    private double produce(KafkaProducer<byte[], byte[]> producer) {
+    private double produce(Producer<byte[], byte[]> producer) {
         long warmUp = (long) settings.warmUpSeconds() * settings.eventsPerSecond();
         long all = warmUp + counted();
         long startNanos = System.nanoTime();
@@ -136,7 +134,7 @@ final class LatencyProbe {
         return (all - warmUp) * 1e9 / (System.nanoTime() - countedNanos);
     }
 
-    private void send(KafkaProducer<byte[], byte[]> producer, long id) {
+    private void send(Producer<byte[], byte[]> producer, long id) {
         ByteSink event = new ByteSink();
         event.putAscii("{\"id\":");
         event.putDecimal(id);
@@ -165,7 +163,7 @@ final class LatencyProbe {
     }
 
     private void consume() {
-        try (KafkaConsumer<byte[], byte[]> consumer = consumer()) {
+        try (Consumer<byte[], byte[]> consumer = consumer()) {
             List<TopicPartition> all = IntStream.range(0, partitions)
                     .mapToObj(partition -> new TopicPartition(to, partition))
                     .toList();
@@ -225,26 +223,17 @@ final class LatencyProbe {
         return stamp;
     }
 
-    private KafkaProducer<byte[], byte[]> producer() {
-        Properties properties = new Properties();
-        properties.putAll(Map.of(
-                ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers,
-                ProducerConfig.LINGER_MS_CONFIG, "0",
-                ProducerConfig.ENABLE_METRICS_PUSH_CONFIG, "false"));
-        return new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer());
+    private Producer<byte[], byte[]> producer() {
+        return KafkaClients.of(bootstrapServers, "millrace-latency")
+                .with(ProducerConfig.LINGER_MS_CONFIG, 0)
+                .producer(ProducerProfile.INTERACTIVE);
     }
 
-    private KafkaConsumer<byte[], byte[]> consumer() {
-        Properties properties = new Properties();
-        properties.putAll(Map.of(
-                ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                bootstrapServers,
-                ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
-                "false",
-                ConsumerConfig.ISOLATION_LEVEL_CONFIG,
-                settings.isExactlyOnce() ? "read_committed" : "read_uncommitted",
-                ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG,
-                "false"));
-        return new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    private Consumer<byte[], byte[]> consumer() {
+        return KafkaClients.of(bootstrapServers, "millrace-latency")
+                .with(
+                        ConsumerConfig.ISOLATION_LEVEL_CONFIG,
+                        settings.isExactlyOnce() ? "read_committed" : "read_uncommitted")
+                .consumer(ConsumerProfile.FOLLOW);
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.bench.run;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
+import io.millrace.base.Threads;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
@@ -17,12 +18,10 @@ public final class LatencyProcess {
 
     /** @param arguments the file with the {@link LatencyRun} as JSON */
     public static void main(String[] arguments) throws Exception {
-        LatencyRun run = new ObjectMapper().readValue(Path.of(arguments[0]).toFile(), LatencyRun.class);
+        LatencyRun run = Json.mapper().readValue(Path.of(arguments[0]).toFile(), LatencyRun.class);
         PlannedScript planned = plan(run);
         AtomicBoolean isWanted = new AtomicBoolean(true);
-        Thread watch = new Thread(() -> awaitEndOfInput(isWanted), "watch");
-        watch.setDaemon(true);
-        watch.start();
+        Threads.startDaemon("watch", () -> awaitEndOfInput(isWanted));
         try (Job job = run.engine().isFlink()
                 ? FlinkJob.start(planned, run.workers())
                 : NativeJob.start(NativeJob.translate(planned), run.workers(), run.state())) {

@@ -2,21 +2,19 @@ package io.millrace.bench.run;
 
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
+import io.millrace.base.FileTrees;
 import io.millrace.bench.nexmark.EventInput;
 import io.millrace.bench.nexmark.NexmarkQuery;
 import io.millrace.bench.nexmark.SideInput;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Runs every query on every engine, one after the other, each in a process of its own. A machine may change its speed from
@@ -65,7 +63,7 @@ public final class NexmarkBench {
                 }
             }
         } finally {
-            delete(folder);
+            FileTrees.delete(folder);
         }
     }
 
@@ -131,7 +129,7 @@ public final class NexmarkBench {
             topics.create(TopicSpec.of(topic).withPartitions(settings.workers()));
             QueryResult result = runOne(run, places.folder(), output);
             topics.delete(topic);
-            delete(state);
+            FileTrees.delete(state);
             return result;
         }
     }
@@ -158,22 +156,7 @@ public final class NexmarkBench {
         try {
             return QueryProcess.start(run, settings.heap(), settings.jvmOptions(), settings.timeoutSeconds(), folder);
         } finally {
-            delete(output);
-        }
-    }
-
-    static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(folder)) {
-            files.sorted(Comparator.reverseOrder()).forEach(file -> {
-                try {
-                    Files.deleteIfExists(file);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
+            FileTrees.delete(output);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.bench.run;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import io.millrace.bench.checksum.Checksum;
 import io.millrace.bench.checksum.Checksums;
 import io.millrace.bench.checksum.TopicChecksum;
@@ -29,7 +30,7 @@ public final class QueryProcess {
 
     /** @param arguments the file with the {@link QueryRun}, and the file for the {@link QueryResult}, both JSON */
     public static void main(String[] arguments) throws Exception {
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = Json.mapper();
         QueryRun run = json.readValue(Path.of(arguments[0]).toFile(), QueryRun.class);
         QueryResult result = run(run);
         json.writeValue(Path.of(arguments[1]).toFile(), result);
@@ -48,7 +49,7 @@ public final class QueryProcess {
     static QueryResult start(QueryRun run, String heap, List<String> jvmOptions, long timeoutSeconds, Path folder)
             throws IOException, InterruptedException {
         plan(run);
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = Json.mapper();
         Path request = folder.resolve("run.json");
         Path answer = folder.resolve("result.json");
         Files.deleteIfExists(answer);

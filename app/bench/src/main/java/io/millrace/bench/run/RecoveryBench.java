@@ -1,6 +1,8 @@
 package io.millrace.bench.run;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.FileTrees;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
@@ -22,7 +24,7 @@ public final class RecoveryBench {
     private final String heap;
     private final List<String> jvmOptions;
     private final Consumer<String> progress;
-    private final ObjectMapper json = new ObjectMapper();
+    private final ObjectMapper json = Json.mapper();
 
     /**
      * @param keys sizes of state
@@ -56,10 +58,10 @@ public final class RecoveryBench {
                 long killed = System.nanoTime();
                 start(new RecoveryRun(state, kept, true), folder);
                 results.accept(first.restartedAfter(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - killed)));
-                NexmarkBench.delete(Path.of(kept));
+                FileTrees.delete(Path.of(kept));
             }
         } finally {
-            NexmarkBench.delete(folder);
+            FileTrees.delete(folder);
         }
     }
 

@@ -1,13 +1,13 @@
 package io.millrace.bench.run;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.AtomicFile;
+import io.millrace.base.Json;
 import io.millrace.bench.keys.Hold;
 import io.millrace.engine.recovery.StateKeeper;
 import io.millrace.planner.PlannedScript;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -21,16 +21,14 @@ public final class RecoveryProcess {
 
     /** @param arguments the file with the {@link RecoveryRun}, and the file for the {@link RecoveryResult}, both JSON */
     public static void main(String[] arguments) throws Exception {
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = Json.mapper();
         RecoveryRun run = json.readValue(Path.of(arguments[0]).toFile(), RecoveryRun.class);
         PlannedScript planned = StateProcess.plan(run.state());
         long keys = run.state().keys();
         Hold.at(run.isRestart() ? Long.MAX_VALUE : keys);
         try (NativeJob job = NativeJob.start(planned, run.state().workers(), run.folder(), SNAPSHOT_MILLIS)) {
             RecoveryResult result = run.isRestart() ? awaitNewResult(job, keys) : look(job, keys);
-            Path whole = Path.of(arguments[1] + ".new");
-            json.writeValue(whole.toFile(), result);
-            Files.move(whole, Path.of(arguments[1]), StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.write(Path.of(arguments[1]), json.writeValueAsBytes(result));
             while (!job.await(TimeUnit.MINUTES.toMillis(1))) {
                 // until it is killed
             }

@@ -1,6 +1,8 @@
 package io.millrace.bench.run;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.FileTrees;
+import io.millrace.base.Json;
 import io.millrace.bench.nexmark.EventInput;
 import io.millrace.bench.nexmark.NexmarkQuery;
 import io.millrace.data.ErrorCode;
@@ -35,7 +37,7 @@ public final class ScalingBench {
 
     private final ScalingSettings settings;
     private final Consumer<String> progress;
-    private final ObjectMapper json = new ObjectMapper();
+    private final ObjectMapper json = Json.mapper();
 
     /** @param times how many times the events of the settings the query reads */
     private record Load(NexmarkQuery query, int times) {}
@@ -73,7 +75,7 @@ public final class ScalingBench {
                 }
             }
         } finally {
-            NexmarkBench.delete(folder);
+            FileTrees.delete(folder);
         }
     }
 

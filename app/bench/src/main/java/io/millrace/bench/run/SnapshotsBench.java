@@ -1,5 +1,6 @@
 package io.millrace.bench.run;
 
+import io.millrace.base.FileTrees;
 import io.millrace.bench.nexmark.EventInput;
 import io.millrace.bench.nexmark.NexmarkQuery;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public final class SnapshotsBench {
                 results.accept(rounds.get(ROUNDS / 2));
             }
         } finally {
-            NexmarkBench.delete(folder);
+            FileTrees.delete(folder);
         }
     }
 
@@ -69,7 +70,7 @@ public final class SnapshotsBench {
                 folder.toString(),
                 lasting);
         QueryResult result = QueryProcess.start(run, settings.heap(), settings.jvmOptions(), TIMEOUT_SECONDS, folder);
-        NexmarkBench.delete(state);
+        FileTrees.delete(state);
         return result;
     }
 

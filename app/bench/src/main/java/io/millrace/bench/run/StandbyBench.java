@@ -2,8 +2,13 @@ package io.millrace.bench.run;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.FileTrees;
+import io.millrace.base.HttpClients;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,16 +18,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -41,9 +46,8 @@ public final class StandbyBench {
 
     private final Class<?> program;
     private final long keys;
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final ObjectMapper json = new ObjectMapper();
+    private final HttpClient http = HttpClients.create(Duration.ofSeconds(5));
+    private final ObjectMapper json = Json.mapper();
     private final List<Process> processes = new ArrayList<>();
     private final AtomicLong sent = new AtomicLong();
     private volatile boolean isSending = true;
@@ -95,7 +99,7 @@ public final class StandbyBench {
             for (Process process : processes) {
                 process.destroyForcibly().waitFor();
             }
-            NexmarkBench.delete(folder);
+            FileTrees.delete(folder);
         }
     }
 
@@ -121,8 +125,8 @@ public final class StandbyBench {
 
     /** Every key once, as fast as it goes; then at a steady rate. */
     private void send(String brokers) {
-        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", brokers), new StringSerializer(), new StringSerializer())) {
+        try (Producer<String, String> producer = KafkaClients.of(brokers, "millrace-bench")
+                .producer(ProducerProfile.BULK, new StringSerializer(), new StringSerializer())) {
             while (isSending) {
                 long number = sent.getAndIncrement();
                 var unused =

@@ -1,6 +1,7 @@
 package io.millrace.bench.run;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import io.millrace.bench.keys.Hold;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Planner;
@@ -21,7 +22,7 @@ public final class StateProcess {
 
     /** @param arguments the file with the {@link StateRun}, and the file for the {@link StateResult}, both JSON */
     public static void main(String[] arguments) throws Exception {
-        ObjectMapper json = new ObjectMapper();
+        ObjectMapper json = Json.mapper();
         StateRun run = json.readValue(Path.of(arguments[0]).toFile(), StateRun.class);
         json.writeValue(Path.of(arguments[1]).toFile(), run(run));
         System.exit(0);

@@ -7,17 +7,16 @@ import io.millrace.bench.event.EventStream;
 import io.millrace.connect.format.ByteSink;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
 import java.util.List;
-import java.util.Map;
-import java.util.Properties;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Writes events to a topic as JSON; a partition gets the events of a split, in their order. */
 final class TopicFill {
@@ -25,7 +24,7 @@ final class TopicFill {
 
     private final String topic;
     private final int partitions;
-    private final Properties properties = new Properties();
+    private final KafkaClients clients;
     private final AtomicReference<Exception> failure = new AtomicReference<>();
     private final ByteSink text = new ByteSink();
     private long bytes;
@@ -33,23 +32,12 @@ final class TopicFill {
     TopicFill(String bootstrapServers, String topic, int partitions) {
         this.topic = topic;
         this.partitions = partitions;
-        properties.putAll(Map.of(
-                ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                bootstrapServers,
-                ProducerConfig.LINGER_MS_CONFIG,
-                "20",
-                ProducerConfig.BATCH_SIZE_CONFIG,
-                String.valueOf(1 << 18),
-                ProducerConfig.BUFFER_MEMORY_CONFIG,
-                String.valueOf(64 << 20),
-                ProducerConfig.ENABLE_METRICS_PUSH_CONFIG,
-                "false"));
+        this.clients = KafkaClients.of(bootstrapServers, "millrace-bench").with(ProducerConfig.LINGER_MS_CONFIG, 20);
     }
 
     /** Writes all events and returns their bytes. */
     long write(EventSettings settings, long events) {
-        try (KafkaProducer<byte[], byte[]> producer =
-                new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer())) {
+        try (Producer<byte[], byte[]> producer = clients.producer(ProducerProfile.BULK)) {
             EventJson json = new EventJson();
             List<EventStream> streams = IntStream.range(0, partitions)
                     .mapToObj(partition -> new EventStream(settings, partition, partitions, 0, events, BLOCK_ROWS))
@@ -75,7 +63,7 @@ final class TopicFill {
         return bytes;
     }
 
-    private void write(EventBlock block, EventJson json, int partition, KafkaProducer<byte[], byte[]> producer) {
+    private void write(EventBlock block, EventJson json, int partition, Producer<byte[], byte[]> producer) {
         for (int row = 0; row < block.size(); row++) {
             text.clear();
             json.write(block, row, text);

@@ -1,7 +1,7 @@
 package io.millrace.app.command;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.management.OperatingSystemMXBean;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
@@ -69,7 +69,7 @@ final class BenchProcessOptions {
             return;
         }
         try {
-            new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(jsonFile.toFile(), results);
+            Json.prettyWriter().writeValue(jsonFile.toFile(), results);
         } catch (IOException e) {
             throw new MillraceException(
                     ErrorCode.IO, "The results cannot be written to " + jsonFile + ": " + e.getMessage(), null, e);

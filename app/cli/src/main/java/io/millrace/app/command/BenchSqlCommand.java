@@ -10,6 +10,7 @@ import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.app.pipeline.Serving;
 import io.millrace.app.pipeline.SqlService;
 import io.millrace.app.pipeline.Terminal;
+import io.millrace.base.FileTrees;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedScript;
@@ -25,7 +26,6 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.flink.util.FileUtils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -111,7 +111,7 @@ final class BenchSqlCommand implements Callable<Integer> {
                     table.counts().rows(),
                     readers.run(rate, 4 * TURN_SECONDS).text());
         } finally {
-            FileUtils.deleteDirectory(folder.toFile());
+            FileTrees.delete(folder);
         }
         return 0;
     }

@@ -1,9 +1,9 @@
 package io.millrace.app.command;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.settings.Settings;
 import io.millrace.app.sql.Grid;
+import io.millrace.base.Json;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -35,8 +35,7 @@ final class ConfigCommand implements Callable<Integer> {
     public Integer call() throws JsonProcessingException {
         List<Settings.Shown> all = ServiceSettings.of(folder).shown();
         if (isJson) {
-            System.out.println(
-                    new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(all));
+            System.out.println(Json.prettyWriter().writeValueAsString(all));
             return 0;
         }
         List<List<String>> rows = all.stream()

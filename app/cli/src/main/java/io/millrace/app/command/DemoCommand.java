@@ -11,6 +11,7 @@ import io.millrace.app.pipeline.SqlService;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
+import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedScript;
@@ -272,10 +273,7 @@ final class DemoCommand implements Callable<Integer> {
     }
 
     private static Thread startReplay(RetailReplay replay, Terminal terminal) {
-        Thread thread = new Thread(() -> replay(replay, terminal), "replay");
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+        return Threads.startDaemon("replay", () -> replay(replay, terminal));
     }
 
     private static void replay(RetailReplay replay, Terminal terminal) {

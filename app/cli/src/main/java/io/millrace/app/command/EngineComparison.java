@@ -1,13 +1,14 @@
 package io.millrace.app.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.Main;
 import io.millrace.app.demo.TopicContents;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.backbone.Topics;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.ServedFormat;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -73,7 +74,7 @@ final class EngineComparison {
                         ErrorCode.INTERNAL,
                         "The run on " + engine + " has failed with exit code " + process.exitValue());
             }
-            return new ObjectMapper().readTree(summary.toFile());
+            return Json.mapper().readTree(summary.toFile());
         } finally {
             Files.deleteIfExists(summary);
         }
@@ -83,11 +84,11 @@ final class EngineComparison {
     private Map<String, TopicContents> takeResults() {
         Map<String, TopicContents> results = new TreeMap<>();
         for (String table : TABLES) {
-            results.put(table, TopicContents.latestByKey(bootstrapServers, "millrace.served." + table));
+            results.put(table, TopicContents.latestByKey(bootstrapServers, ServedFormat.topic(table)));
         }
         results.put(EVENTS, TopicContents.allEvents(bootstrapServers, EVENTS));
         try (Topics topics = new Topics(bootstrapServers, Duration.ofSeconds(30))) {
-            TABLES.forEach(table -> topics.delete("millrace.served." + table));
+            TABLES.forEach(table -> topics.delete(ServedFormat.topic(table)));
             topics.delete(EVENTS);
             DemoCommand.createTopics(topics);
         }

@@ -10,11 +10,12 @@ import io.millrace.app.pipeline.SqlService;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.service.Project;
 import io.millrace.app.service.Service;
+import io.millrace.base.FileTrees;
+import io.millrace.base.HttpClients;
 import io.millrace.serve.ServeOptions;
 import io.millrace.serve.http.HttpAddress;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -22,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.flink.util.FileUtils;
 
 /**
  * A small pipeline over a broker of its own, started, stopped and started again on what it has kept. Nothing is left of it, but Java
@@ -52,7 +52,7 @@ final class Rehearsal {
                 start(project, kafka.bootstrapServers(), workers, terminal);
             }
         } finally {
-            FileUtils.deleteDirectory(folder.toFile());
+            FileTrees.delete(folder);
         }
     }
 
@@ -92,7 +92,7 @@ final class Rehearsal {
 
     private static void read(String url) throws InterruptedException {
         try {
-            HttpClient.newHttpClient()
+            HttpClients.create(START_LIMIT)
                     .send(
                             HttpRequest.newBuilder(URI.create(url))
                                     .timeout(START_LIMIT)

@@ -1,6 +1,5 @@
 package io.millrace.app.command;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.pipeline.DeadLetterReport;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
@@ -9,6 +8,7 @@ import io.millrace.app.pipeline.RunSummary;
 import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.sql.ResultFormat;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedScript;
@@ -94,7 +94,7 @@ final class RunCommand implements Callable<Integer> {
         terminal.say(SummaryText.of(summary));
         if (summaryFile != null) {
             try {
-                new ObjectMapper().writerWithDefaultPrettyPrinter().writeValue(summaryFile.toFile(), summary);
+                Json.prettyWriter().writeValue(summaryFile.toFile(), summary);
             } catch (IOException e) {
                 throw new MillraceException(
                         ErrorCode.IO,

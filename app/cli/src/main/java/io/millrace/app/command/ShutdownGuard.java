@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.base.Threads;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,7 @@ final class ShutdownGuard implements AutoCloseable {
     private volatile boolean isStopping;
 
     private ShutdownGuard(List<AutoCloseable> running) {
-        this.hook = new Thread(() -> closeAll(running), "shutdown");
+        this.hook = Threads.nonDaemon("shutdown", () -> closeAll(running));
     }
 
     /** @param running closed in this order */

@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.base.Threads;
 import io.millrace.sql.text.SqlState;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -49,7 +50,7 @@ final class SqlReaders {
 
     Turn run(int lookUpsPerSecond, int seconds) throws SQLException, InterruptedException, ExecutionException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        ExecutorService thread = Executors.newSingleThreadExecutor();
+        ExecutorService thread = Executors.newSingleThreadExecutor(Threads.daemonFactory("heavy-reader"));
         try {
             Future<List<Long>> heavy = thread.submit(() -> groupUntil(end));
             return new Turn(seconds, lookUpUntil(end, TimeUnit.SECONDS.toNanos(1) / lookUpsPerSecond), heavy.get());

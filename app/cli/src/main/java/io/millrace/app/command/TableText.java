@@ -3,6 +3,7 @@ package io.millrace.app.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.sql.Grid;
+import io.millrace.base.Json;
 import io.millrace.serve.table.QueryResult;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.StoredRow;
@@ -20,7 +21,7 @@ import java.util.regex.Pattern;
 final class TableText {
     private static final int SHOWN_ROWS = 10;
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?(E[+-]?\\d+)?");
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     private TableText() {}
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.access.AuditEntry;
 import io.millrace.access.AuditSpool;
 import io.millrace.app.deploy.DeployedPipelines;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.pipeline.PipelineControl;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Pipelines on clusters, without a {@code millrace up} that knows them. */
 final class DeployedAccess implements PipelineAccess {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     private final Path folder;
 

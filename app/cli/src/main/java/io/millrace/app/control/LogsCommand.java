@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.deploy.DeployedPipelines;
 import io.millrace.app.service.FolderClaim;
 import io.millrace.app.service.Journal;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
@@ -36,7 +37,7 @@ public final class LogsCommand implements Callable<Integer> {
     private static final long LOOKS_AT_CLUSTERS = 10;
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     @Parameters(paramLabel = "NAME", arity = "0..*", description = "Only these pipelines. Default: all, and the rest.")
     private List<String> names = new ArrayList<>();

@@ -1,18 +1,18 @@
 package io.millrace.app.control;
 
-import io.millrace.data.BrokerLogins;
+import io.millrace.kafka.ConsumerProfile;
+import io.millrace.kafka.KafkaClients;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,6 +26,7 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 public final class ReadCommand implements Callable<Integer> {
+    private static final Duration OUTAGE_LIMIT = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(200);
 
     @Parameters(paramLabel = "TOPIC", description = "The topic.")
@@ -71,18 +72,9 @@ public final class ReadCommand implements Callable<Integer> {
         begin.check();
         broker.requireTopic(topic);
         byte[] wantedKey = key == null ? null : key.getBytes(StandardCharsets.UTF_8);
-        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
-                new HashMap<String, Object>(BrokerLogins.into(Map.of(
-                        "bootstrap.servers",
-                        broker.address(),
-                        "isolation.level",
-                        "read_committed",
-                        "allow.auto.create.topics",
-                        "false",
-                        "enable.metrics.push",
-                        "false"))),
-                new ByteArrayDeserializer(),
-                new ByteArrayDeserializer())) {
+        try (Consumer<byte[], byte[]> consumer = KafkaClients.of(broker.address(), "millrace-read")
+                .with(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, OUTAGE_LIMIT.toMillis())
+                .consumer(ConsumerProfile.FOLLOW)) {
             List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
                     .map(partition -> new TopicPartition(topic, partition.partition()))
                     .toList();
@@ -104,7 +96,7 @@ public final class ReadCommand implements Callable<Integer> {
         return 0;
     }
 
-    private static boolean isBefore(KafkaConsumer<?, ?> consumer, Map<TopicPartition, Long> ends) {
+    private static boolean isBefore(Consumer<?, ?> consumer, Map<TopicPartition, Long> ends) {
         return ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue());
     }
 }

@@ -1,24 +1,22 @@
 package io.millrace.app.control;
 
-import io.millrace.data.BrokerLogins;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -65,11 +63,8 @@ public final class SendCommand implements Callable<Integer> {
                     ErrorCode.USAGE, "--delete takes a --key and no events", "Such as: --delete --key 17", null);
         }
         broker.requireTopic(topic);
-        try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
-                new HashMap<String, Object>(BrokerLogins.into(Map.of(
-                        "bootstrap.servers", broker.address(), "enable.metrics.push", "false", "linger.ms", "5"))),
-                new ByteArraySerializer(),
-                new ByteArraySerializer())) {
+        try (Producer<byte[], byte[]> producer =
+                KafkaClients.of(broker.address(), "millrace-send").producer(ProducerProfile.BULK)) {
             if (isDeletion) {
                 send(producer, null);
             } else if (events.isEmpty()) {
@@ -99,7 +94,7 @@ public final class SendCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void send(KafkaProducer<byte[], byte[]> producer, @Nullable String event) {
+    private void send(Producer<byte[], byte[]> producer, @Nullable String event) {
         byte[] value = event == null ? null : event.getBytes(StandardCharsets.UTF_8);
         byte[] keyBytes = key == null ? null : key.getBytes(StandardCharsets.UTF_8);
         Future<?> unused = producer.send(new ProducerRecord<>(topic, keyBytes, value), (position, problem) -> {

@@ -2,6 +2,8 @@ package io.millrace.app.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.HttpClients;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
@@ -19,11 +21,10 @@ final class ServiceClient implements PipelineAccess {
     /** A pipeline that starts may have to wait for its sources. */
     private static final Duration ANSWER_LIMIT = Duration.ofMinutes(2);
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     private final URI address;
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(CONNECT_LIMIT).build();
+    private final HttpClient http = HttpClients.create(CONNECT_LIMIT);
 
     ServiceClient(URI address) {
         this.address = address;

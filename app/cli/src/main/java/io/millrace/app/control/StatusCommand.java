@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.app.service.FolderClaim;
+import io.millrace.base.Json;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -32,7 +33,7 @@ public final class StatusCommand implements Callable<Integer> {
         Optional<FolderClaim.Place> place =
                 service.place().filter(found -> found.url().equals(String.valueOf(client.address())));
         if (isJson) {
-            ObjectMapper json = new ObjectMapper();
+            ObjectMapper json = Json.mapper();
             ObjectNode answer = json.createObjectNode();
             if (client.address() != null) {
                 answer.put("url", client.address().toString());

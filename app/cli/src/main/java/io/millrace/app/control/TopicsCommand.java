@@ -1,9 +1,9 @@
 package io.millrace.app.control;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.sql.Grid;
 import io.millrace.backbone.TopicInfo;
 import io.millrace.backbone.Topics;
+import io.millrace.base.Json;
 import io.millrace.connect.kafka.VersionTopics;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,8 +81,7 @@ public final class TopicsCommand implements Callable<Integer> {
             }
         }
         if (isJson) {
-            System.out.println(
-                    new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(lines));
+            System.out.println(Json.prettyWriter().writeValueAsString(lines));
             return 0;
         }
         List<List<String>> rows = new ArrayList<>();

@@ -6,8 +6,11 @@ import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.dataformat.csv.CsvMapper;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,15 +24,13 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.GZIPInputStream;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +55,8 @@ public final class RetailReplay implements AutoCloseable {
     private final Path file;
     private final double speed;
     private final int years;
-    private final KafkaProducer<byte[], byte[]> producer;
-    private final JsonFactory json = new JsonFactory();
+    private final Producer<byte[], byte[]> producer;
+    private final JsonFactory json = Json.factory();
     private long next;
     private final AtomicLong sent = new AtomicLong();
     private volatile @Nullable Exception failure;
@@ -68,16 +69,9 @@ public final class RetailReplay implements AutoCloseable {
         this.file = file;
         this.speed = speed;
         this.years = years;
-        this.producer = new KafkaProducer<>(
-                Map.of(
-                        ProducerConfig.BOOTSTRAP_SERVERS_CONFIG,
-                        bootstrapServers,
-                        ProducerConfig.LINGER_MS_CONFIG,
-                        1,
-                        ProducerConfig.BATCH_SIZE_CONFIG,
-                        256 << 10),
-                new ByteArraySerializer(),
-                new ByteArraySerializer());
+        this.producer = KafkaClients.of(bootstrapServers, "millrace-demo")
+                .with(ProducerConfig.LINGER_MS_CONFIG, 1)
+                .producer(ProducerProfile.BULK);
     }
 
     /** Lines sent so far. */

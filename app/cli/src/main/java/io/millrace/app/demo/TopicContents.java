@@ -1,14 +1,14 @@
 package io.millrace.app.demo;
 
-import java.nio.charset.StandardCharsets;
+import io.millrace.kafka.ConsumerProfile;
+import io.millrace.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.BiConsumer;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 
@@ -45,17 +45,8 @@ public final class TopicContents {
     }
 
     private static void read(String bootstrapServers, String topic, BiConsumer<String, String> consumer) {
-        Map<String, Object> properties = Map.of(
-                "bootstrap.servers",
-                bootstrapServers,
-                "group.id",
-                "compare-" + UUID.nameUUIDFromBytes(topic.getBytes(StandardCharsets.UTF_8)),
-                "enable.auto.commit",
-                "false",
-                "isolation.level",
-                "read_committed");
-        try (KafkaConsumer<String, String> client =
-                new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer())) {
+        try (Consumer<String, String> client = KafkaClients.of(bootstrapServers, "millrace-compare")
+                .consumer(ConsumerProfile.SCAN, new StringDeserializer(), new StringDeserializer())) {
             var partitions = client.partitionsFor(topic).stream()
                     .map(partition -> new TopicPartition(topic, partition.partition()))
                     .toList();

@@ -10,6 +10,9 @@ import io.millrace.app.pipeline.Serving;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
+import io.millrace.base.FileTrees;
+import io.millrace.base.Json;
+import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedScript;
@@ -26,12 +29,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.flink.util.FileUtils;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a use case: its topics, its companion, its pipeline, and the replay of its events. */
 public final class UseCaseRun implements AutoCloseable {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
     private static final long QUIET_MILLIS = 300;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -90,10 +92,7 @@ public final class UseCaseRun implements AutoCloseable {
             awaitHistory(started, history);
         }
         companion.watch(this);
-        Thread thread = new Thread(() -> replay(events.subList(history, events.size())), "replay");
-        thread.setDaemon(true);
-        thread.start();
-        replay = thread;
+        replay = Threads.startDaemon("replay", () -> replay(events.subList(history, events.size())));
         return started;
     }
 
@@ -225,6 +224,6 @@ public final class UseCaseRun implements AutoCloseable {
         Optional.ofNullable(replay).ifPresent(Thread::interrupt);
         Optional.ofNullable(pipeline).ifPresent(RunningPipeline::close);
         companion.close();
-        FileUtils.deleteDirectoryQuietly(scratch.toFile());
+        FileTrees.deleteQuietly(scratch);
     }
 }

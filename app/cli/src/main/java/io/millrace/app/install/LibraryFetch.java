@@ -1,5 +1,6 @@
 package io.millrace.app.install;
 
+import io.millrace.base.AtomicFile;
 import io.millrace.connect.OptionalLibrary;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -23,7 +24,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
@@ -106,7 +106,7 @@ final class LibraryFetch {
                 channel.truncate(0);
                 copy(library, Channels.newOutputStream(channel));
                 channel.force(true);
-                Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                AtomicFile.rename(part, target);
             } finally {
                 Files.deleteIfExists(part);
             }

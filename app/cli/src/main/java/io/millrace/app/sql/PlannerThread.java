@@ -1,5 +1,6 @@
 package io.millrace.app.sql;
 
+import io.millrace.base.Threads;
 import io.millrace.planner.SqlSession;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -13,11 +14,7 @@ import java.util.function.Supplier;
  * statement is typed; and a session is for one thread.
  */
 final class PlannerThread implements AutoCloseable {
-    private final ExecutorService thread = Executors.newSingleThreadExecutor(task -> {
-        Thread planner = new Thread(task, "planner");
-        planner.setDaemon(true);
-        return planner;
-    });
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(Threads.daemonFactory("planner"));
     private final Future<SqlSession> session;
 
     PlannerThread(Supplier<SqlSession> load) {

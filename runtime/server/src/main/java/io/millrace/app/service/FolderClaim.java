@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.pipeline.SchemaRegistry;
 import io.millrace.backbone.BrokerOptions;
+import io.millrace.base.AtomicFile;
+import io.millrace.base.Json;
 import io.millrace.data.BrokerLogins;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -13,7 +15,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Set;
@@ -38,7 +39,7 @@ public final class FolderClaim implements AutoCloseable {
     private static final String JOURNAL_FILE = "up.log";
     private static final int LOCK_ATTEMPTS = 5;
     private static final long LOCK_PAUSE_NANOS = 50_000_000;
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
     /** What this process holds: a system may let go of a file's locks when the process closes any channel to it. */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
@@ -166,9 +167,7 @@ public final class FolderClaim implements AutoCloseable {
 
     /** Tells others where this process is. */
     public void announce(Place place) throws IOException {
-        Path written = marks.resolve(PLACE_FILE + ".new");
-        JSON.writeValue(written.toFile(), place);
-        Files.move(written, marks.resolve(PLACE_FILE), StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.write(marks.resolve(PLACE_FILE), JSON.writeValueAsBytes(place));
     }
 
     /** Where to write down what is said. */

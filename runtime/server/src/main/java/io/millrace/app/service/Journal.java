@@ -4,12 +4,13 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.AtomicFile;
+import io.millrace.base.Json;
 import io.millrace.data.Secrets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -29,7 +30,7 @@ public final class Journal implements AutoCloseable {
     private static final List<String> HEARD =
             List.of("io.millrace.connect", "io.millrace.engine", "io.millrace.backbone");
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     private final Path file;
     private final Supplier<List<String>> pipelines;
@@ -77,7 +78,7 @@ public final class Journal implements AutoCloseable {
     public synchronized void write(@Nullable String pipeline, String text) {
         try {
             if (Files.exists(file) && Files.size(file) >= FULL_BYTES) {
-                Files.move(file, old(file), StandardCopyOption.REPLACE_EXISTING);
+                AtomicFile.rename(file, old(file));
             }
             String now = Instant.now().truncatedTo(ChronoUnit.MILLIS).toString();
             String line = JSON.writeValueAsString(new Entry(now, pipeline, Secrets.hide(text))) + "\n";

@@ -17,7 +17,7 @@ final class NextVersion implements AutoCloseable {
     private final String name;
     private final Notices notices;
     private final Function<PlannedScript, RunningPipeline> starter;
-    private final RetryPauses pauses = new RetryPauses();
+    private final RestartBackoff backoff = new RestartBackoff();
     private volatile @Nullable View view;
     private long startedNanos;
     private long retryNanos;
@@ -39,7 +39,7 @@ final class NextVersion implements AutoCloseable {
     /** This is to take over; null: nothing is. */
     void want(@Nullable PlannedScript script) {
         close();
-        pauses.reset();
+        backoff.reset();
         retryNanos = System.nanoTime();
         view = script == null ? null : new View(script, System.currentTimeMillis(), null, null);
     }
@@ -90,7 +90,7 @@ final class NextVersion implements AutoCloseable {
         long time = System.currentTimeMillis();
         Long retryAt = null;
         if (Failures.isMendedByWaiting(failure)) {
-            long pause = pauses.next(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos));
+            long pause = backoff.nextMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos));
             retryAt = time + pause;
             retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pause);
         }

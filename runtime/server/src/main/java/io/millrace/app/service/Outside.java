@@ -1,15 +1,14 @@
 package io.millrace.app.service;
 
-import io.millrace.data.BrokerLogins;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
+import io.millrace.kafka.KafkaClients;
 import io.millrace.planner.PlannedTable;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,14 +55,9 @@ final class Outside implements Surroundings {
     }
 
     private void watch(Map<String, String> properties, List<PlannedTable> tables) {
-        Map<String, Object> settings = new HashMap<>();
-        settings.put("client.id", "millrace-waiting");
-        settings.put("request.timeout.ms", ANSWER_MILLIS);
-        settings.put("default.api.timeout.ms", ANSWER_MILLIS);
-        settings.put("enable.metrics.push", "false");
         try {
-            settings.putAll(BrokerLogins.into(Secrets.resolve(properties)));
-            Admin admin = Admin.create(settings);
+            Admin admin = KafkaClients.of(Secrets.resolve(properties), "millrace-waiting")
+                    .admin(Duration.ofMillis(ANSWER_MILLIS));
             admins.add(admin);
             boolean isOpen = tables.stream().anyMatch(table -> table.options().containsKey("topic-pattern"));
             Set<String> topics = Set.copyOf(tables.stream()

@@ -4,23 +4,23 @@ import io.millrace.access.Audit;
 import io.millrace.access.AuditSpool;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
-import io.millrace.data.BrokerLogins;
+import io.millrace.base.Threads;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
 import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.table.ServedTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
@@ -63,9 +63,7 @@ public final class Publisher implements AutoCloseable {
                 : AuditSpool.of(project);
         this.tables = tables;
         Audit.recordTo(spool);
-        Thread thread = new Thread(this::run, "publisher");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.startDaemon("publisher", this::run);
     }
 
     private void run() {
@@ -117,10 +115,8 @@ public final class Publisher implements AutoCloseable {
                 topics.create(topic);
             }
         }
-        Map<String, Object> settings = new HashMap<>(BrokerLogins.of(bootstrapServers));
-        settings.putAll(Map.of("client.id", "millrace-publisher", "enable.metrics.push", "false"));
-        try (KafkaProducer<String, String> producer =
-                new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+        try (Producer<String, String> producer = KafkaClients.of(bootstrapServers, "millrace-publisher")
+                .producer(ProducerProfile.BULK, new StringSerializer(), new StringSerializer())) {
             for (Future<RecordMetadata> sent :
                     events.stream().map(producer::send).toList()) {
                 sent.get();

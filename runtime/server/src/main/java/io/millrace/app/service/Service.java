@@ -4,6 +4,7 @@ import io.millrace.access.Audit;
 import io.millrace.access.AuditEntry;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedTable;
@@ -91,9 +92,7 @@ public final class Service implements PipelineControl, AutoCloseable {
         workshop.alertWith(alerts, elsewhere::has);
         showElsewhere(workshop);
         files.first().forEach(change -> take(change, workshop, ""));
-        Thread thread = new Thread(() -> follow(files, workshop), "sql-files");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.startDaemon("sql-files", () -> follow(files, workshop));
     }
 
     private void follow(SqlFolder files, Workshop workshop) {

@@ -1,6 +1,7 @@
 package io.millrace.app.service;
 
 import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.base.Threads;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.run.Follower;
@@ -59,9 +60,7 @@ public final class Standby implements AutoCloseable {
         this.notices = notices;
         this.files = new SqlFolder(project.folder(), file -> !elsewhere.has(Service.nameOf(file)));
         look(files.first());
-        Thread thread = new Thread(this::watch, "standby");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.startDaemon("standby", this::watch);
     }
 
     private synchronized void watch() {

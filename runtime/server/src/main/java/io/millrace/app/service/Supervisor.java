@@ -3,6 +3,7 @@ package io.millrace.app.service;
 import io.millrace.app.pipeline.ResumedText;
 import io.millrace.app.pipeline.RunSummary;
 import io.millrace.app.pipeline.RunningPipeline;
+import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.ChangedInputException;
@@ -44,7 +45,7 @@ final class Supervisor implements AutoCloseable {
     private final String name;
     private final Workshop workshop;
     private final Notices notices;
-    private final RetryPauses pauses = new RetryPauses();
+    private final RestartBackoff backoff = new RestartBackoff();
     private final BlockingQueue<Runnable> orders = new LinkedBlockingQueue<>();
     private final Thread thread;
     private final Object startLock = new Object();
@@ -89,8 +90,7 @@ final class Supervisor implements AutoCloseable {
         this.workshop = workshop;
         this.notices = notices;
         this.next = new NextVersion(name, notices, following -> startInterruptibly(following, true));
-        this.thread = new Thread(this::supervise, name);
-        thread.setDaemon(true);
+        this.thread = Threads.daemon(name, this::supervise);
         thread.start();
     }
 
@@ -447,7 +447,7 @@ final class Supervisor implements AutoCloseable {
 
     /** What comes now is not a further attempt. */
     private void beginAnew() {
-        pauses.reset();
+        backoff.reset();
         isPrepared = false;
     }
 
@@ -487,7 +487,7 @@ final class Supervisor implements AutoCloseable {
         long now = System.currentTimeMillis();
         Long retryAt = null;
         if (isTriedAgain) {
-            long pause = pauses.next(TimeUnit.NANOSECONDS.toMillis(ranNanos));
+            long pause = backoff.nextMillis(TimeUnit.NANOSECONDS.toMillis(ranNanos));
             retryAt = now + pause;
             retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pause);
             surroundings = workshop.surroundings(running == null ? List.of() : running.tables());
