@@ -3,6 +3,7 @@ package io.millrace.state;
 import io.millrace.data.ByteSearch;
 import io.millrace.data.BytesColumn;
 import io.millrace.data.Column;
+import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
@@ -322,6 +323,35 @@ public final class BytesStateColumn extends StateColumn {
             if ((int) location > 0 && !absent.get(slot)) {
                 out.write(pages[pageOf(location)], startOf(location), (int) location);
             }
+        }
+    }
+
+    /** Reads each value straight into a page: together they can exceed the 2 GiB of an array. */
+    @Override
+    void read(SlotBits free, LogicalType type, DataInput in) throws IOException {
+        int slots = in.readInt();
+        boolean hasNulls = in.readBoolean();
+        for (int slot = 0; hasNulls && slot < slots; slot++) {
+            if (in.readBoolean() && !free.get(slot)) {
+                setNull(slot);
+            }
+        }
+        int[] lengths = new int[slots];
+        for (int slot = 0; slot < slots; slot++) {
+            lengths[slot] = in.readInt();
+        }
+        for (int slot = 0; slot < slots; slot++) {
+            int length = lengths[slot];
+            if (length == 0) {
+                continue;
+            }
+            if (!hasValues) {
+                hasValues = true;
+                locations.ensureCapacity(capacity());
+            }
+            long location = ((long) reserve(unitsOf(length) << UNIT_BITS) << Integer.SIZE) | length;
+            in.readFully(pages[pageOf(location)], startOf(location), length);
+            locations.set(slot, location);
         }
     }
 

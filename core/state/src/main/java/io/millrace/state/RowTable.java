@@ -175,24 +175,19 @@ public final class RowTable {
         out.writeInt(slotLimit);
         out.writeInt(freeCount);
         StateOutput.writeInts(freeSlots, 0, freeCount, out);
-        SlotBits free = new SlotBits();
-        free.ensureCapacity(slotLimit);
-        for (int i = 0; i < freeCount; i++) {
-            free.on(freeSlots[i]);
-        }
+        SlotBits free = freeSlots();
         for (int i = 0; i < columns.length; i++) {
             columns[i].write(slotLimit, free, types[i], out);
         }
     }
 
-    /** By slot: the slot itself, or -1 if it is free. */
-    private int[] rowsOrFree() {
-        int[] rows = new int[slotLimit];
-        Arrays.setAll(rows, slot -> slot);
+    private SlotBits freeSlots() {
+        SlotBits free = new SlotBits();
+        free.ensureCapacity(slotLimit);
         for (int i = 0; i < freeCount; i++) {
-            rows[freeSlots[i]] = -1;
+            free.on(freeSlots[i]);
         }
-        return rows;
+        return free;
     }
 
     /** Reads what {@link #snapshot} wrote, into a table without rows. */
@@ -208,13 +203,9 @@ public final class RowTable {
             freeSlots[i] = in.readInt();
         }
         ensureCapacity();
+        SlotBits free = freeSlots();
         for (int i = 0; i < columns.length; i++) {
-            Column column = ColumnSerializer.read(types[i], in);
-            for (int slot : rowsOrFree()) {
-                if (slot >= 0) {
-                    columns[i].set(slot, column, slot);
-                }
-            }
+            columns[i].read(free, types[i], in);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.state;
 import io.millrace.data.Column;
 import io.millrace.data.ColumnBuilder;
 import io.millrace.data.PhysicalType;
+import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -118,6 +119,20 @@ public abstract sealed class StateColumn
 
     /** Writes the values of the slots {@code [0, slots)}, of which some are null, in the form of {@link ColumnSerializer}. */
     abstract void writeValues(int slots, SlotBits absent, LogicalType type, DataOutput out) throws IOException;
+
+    /**
+     * Reads what {@link #write} wrote into a column that has no values yet, and enough capacity.
+     *
+     * @param free the slots that hold nothing; they stay unset
+     */
+    void read(SlotBits free, LogicalType type, DataInput in) throws IOException {
+        Column column = ColumnSerializer.read(type, in);
+        for (int slot = 0; slot < column.size(); slot++) {
+            if (!free.get(slot)) {
+                set(slot, column, slot);
+            }
+        }
+    }
 
     /** The values of {@code slots[0..count)} as a column. */
     public abstract Column gather(int[] slots, int count);

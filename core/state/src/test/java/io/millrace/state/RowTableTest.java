@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.BatchRow;
+import io.millrace.data.BytesColumn;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.apache.flink.table.data.GenericRowData;
@@ -25,6 +31,8 @@ import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.VarCharType;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 
 class RowTableTest {
     private static final List<LogicalType> TYPES = List.of(
@@ -34,6 +42,7 @@ class RowTableTest {
             new FloatType(),
             new BooleanType(),
             VarCharType.STRING_TYPE);
+    private static final List<LogicalType> STRINGS = List.of(VarCharType.STRING_TYPE);
 
     /** More rows than a page has slots, of which some are freed and their slots used again; nulls come and go. */
     @Test
@@ -58,6 +67,61 @@ class RowTableTest {
         }
         assertThat(table.slotLimit()).isGreaterThan(IntPages.PAGE_SLOTS);
         check(table, expected);
+    }
+
+    /** A string column can hold more bytes than an array, so a restore must not read it into one. */
+    @Test
+    void restoresStringsWithoutAnArrayForTheWholeColumn() throws IOException {
+        RowTable table = new RowTable(STRINGS);
+        byte[] value = new byte[50_000];
+        for (int row = 0; row < 200; row++) {
+            Arrays.fill(value, (byte) row);
+            int slot = table.allocate();
+            ((BytesStateColumn) table.column(0)).set(slot, value, 0, value.length - row);
+        }
+        byte[] snapshot = snapshot(table);
+
+        RowTable restored = new RowTable(STRINGS);
+        restored.restore(new DataInputStream(new ByteArrayInputStream(snapshot) {
+            @Override
+            public synchronized int read(byte[] into, int offset, int length) {
+                assertThat(into.length).isLessThan(1 << 20);
+                return super.read(into, offset, length);
+            }
+        }));
+
+        assertThat(snapshot(restored)).isEqualTo(snapshot);
+    }
+
+    /** Runs on demand, in a heap of 3 GiB or more. */
+    @Test
+    @EnabledIfSystemProperty(named = "state.large", matches = "true")
+    void restoresMoreThanTwoGibibytesOfStrings(@TempDir Path directory) throws IOException {
+        int rows = 36_000;
+        byte[] value = new byte[64 << 10];
+        RowTable table = new RowTable(STRINGS);
+        for (int row = 0; row < rows; row++) {
+            Arrays.fill(value, (byte) row);
+            int slot = table.allocate();
+            ((BytesStateColumn) table.column(0)).set(slot, value, 0, value.length);
+        }
+        Path file = directory.resolve("snapshot");
+        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
+            table.snapshot(out);
+        }
+        assertThat(Files.size(file)).isGreaterThan(Integer.MAX_VALUE);
+
+        table = new RowTable(STRINGS);
+        try (InputStream in = Files.newInputStream(file)) {
+            table.restore(new StateInput(in));
+        }
+
+        assertThat(table.size()).isEqualTo(rows);
+        for (int row = 0; row < rows; row++) {
+            Arrays.fill(value, (byte) row);
+            BytesColumn restored = (BytesColumn) table.column(0).gather(new int[] {row}, 1);
+            assertThat(restored.bytes()).isEqualTo(value);
+        }
     }
 
     private static void add(RowTable table, Random random, List<@Nullable RowData> expected) {
