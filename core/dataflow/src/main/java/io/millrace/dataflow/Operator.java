@@ -112,7 +112,10 @@ public interface Operator extends AutoCloseable {
         return 0;
     }
 
-    /** Bytes that the state holds, about, for people. */
+    /**
+     * Approximate heap bytes of all state, including everything that {@link #snapshot} writes. The engine asks several times a second,
+     * between epochs, and uses the answer to choose the pipeline to stop when the heap is full.
+     */
     default long stateBytes() {
         return 0;
     }

@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Values of {@link ObjectColumn} by slot. */
 public final class ObjectStateColumn extends StateColumn {
-    private static final int ASSUMED_VALUE_BYTES = 48;
-
     private final @Nullable LogicalType type;
     private @Nullable Object[] values = {};
 
@@ -89,6 +87,6 @@ public final class ObjectStateColumn extends StateColumn {
 
     @Override
     long valueBytes() {
-        return (long) values.length * ASSUMED_VALUE_BYTES;
+        return HeapSize.ofArray(values);
     }
 }

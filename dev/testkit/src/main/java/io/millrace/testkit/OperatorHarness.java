@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>The final table ({@link #table}; else that of the mode of one row an epoch) is equal in all modes, and so are the
  *       number of late rows and the output's watermark.
  *   <li>A restored instance gives the same snapshot again, and the same rows as the instance that went on, twice.
+ *   <li>{@link Operator#stateBytes} is not less than the size of a snapshot.
  *   <li>No batch is empty or of another shape than the output type; none is written to once handed over.
  * </ul>
  */
@@ -253,6 +254,7 @@ public final class OperatorHarness {
                 instance = restored;
             }
             List<TestRow> rows = instance.run(epoch);
+            instance.checkStateBytes();
             if (twin != null) {
                 assertThat(twin.run(epoch))
                         .as("epoch %d run again from the same snapshot, with %s", emitted.size() + 1, name)

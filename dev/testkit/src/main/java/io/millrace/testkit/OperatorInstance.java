@@ -21,6 +21,9 @@ import org.apache.flink.table.types.logical.RowType;
 
 /** One instance of an operator, driven as the engine drives it. */
 final class OperatorInstance implements OperatorContext {
+    /** Allowance for the part of a snapshot that does not grow with the state: versions, counts, watermarks. */
+    private static final int FIXED_SNAPSHOT_BYTES = 256;
+
     private final Operator operator;
     private final ManualClock clock;
     private final List<RowType> inputTypes;
@@ -71,6 +74,16 @@ final class OperatorInstance implements OperatorContext {
             throw new UncheckedIOException(e);
         }
         return instance;
+    }
+
+    /** The engine relies on {@link Operator#stateBytes} to find the operator that fills the heap. */
+    void checkStateBytes() {
+        long reported = operator.stateBytes();
+        long written = snapshot().length;
+        if (reported + FIXED_SNAPSHOT_BYTES < written) {
+            throw new AssertionError(
+                    "stateBytes() omits state: it reports " + reported + " bytes, but a snapshot has " + written);
+        }
     }
 
     byte[] snapshot() {

@@ -107,6 +107,20 @@ class OperatorHarnessTest {
     }
 
     @Test
+    void findsStateThatIsNotCounted() {
+        assertThatThrownBy(() -> harness(() -> new RunningSum() {
+                            @Override
+                            public void snapshot(DataOutput out) throws IOException {
+                                out.write(new byte[1_000]);
+                            }
+                        })
+                        .table(row(6L), row(15L))
+                        .verify())
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("stateBytes() omits state");
+    }
+
+    @Test
     void findsAResultThatDependsOnTheCut() {
         assertThatThrownBy(() -> harness(() -> new RunningSum() {
                             @Override

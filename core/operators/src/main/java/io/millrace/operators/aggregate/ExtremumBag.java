@@ -42,6 +42,11 @@ final class ExtremumBag extends ValueBag {
     }
 
     @Override
+    int size() {
+        return occurrences.size();
+    }
+
+    @Override
     void listTo(List<@Nullable Object> values, List<Long> counts) {
         occurrences.forEach((value, count) -> {
             values.add(value);

@@ -59,6 +59,11 @@ final class FoundValuesBag extends ValueBag {
     }
 
     @Override
+    int size() {
+        return occurrences.size();
+    }
+
+    @Override
     void listTo(List<@Nullable Object> values, List<Long> counts) {
         occurrences.forEach((value, count) -> {
             values.add(valueOf(value));

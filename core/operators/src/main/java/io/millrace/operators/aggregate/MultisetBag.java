@@ -41,6 +41,11 @@ final class MultisetBag extends ValueBag {
     }
 
     @Override
+    int size() {
+        return occurrences.size();
+    }
+
+    @Override
     void listTo(List<@Nullable Object> values, List<Long> counts) {
         occurrences.forEach((value, count) -> {
             values.add(value);

@@ -50,6 +50,11 @@ final class OrderedBag extends ValueBag {
     }
 
     @Override
+    int size() {
+        return values.size() + debts.size();
+    }
+
+    @Override
     void listTo(List<@Nullable Object> others, List<Long> occurrences) {
         for (Object value : values) {
             others.add(value);

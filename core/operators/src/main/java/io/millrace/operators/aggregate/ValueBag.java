@@ -20,6 +20,9 @@ abstract class ValueBag {
     /** Appends all values, in an order that adding them again keeps, and their occurrences: 1 or more, or -1 or less. */
     abstract void listTo(List<@Nullable Object> values, List<Long> occurrences);
 
+    /** The number of values that it stores; a value that is stored with a count is one. */
+    abstract int size();
+
     /** The result as Flink's internal data structure. */
     abstract @Nullable Object result();
 

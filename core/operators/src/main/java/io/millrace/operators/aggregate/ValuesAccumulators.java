@@ -6,6 +6,7 @@ import io.millrace.data.ColumnBuilder;
 import io.millrace.data.ObjectColumn;
 import io.millrace.data.Values;
 import io.millrace.state.ColumnSerializer;
+import io.millrace.state.HeapSize;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -24,11 +25,19 @@ import org.jspecify.annotations.Nullable;
 final class ValuesAccumulators extends Accumulators {
     private static final int ASSUMED_BAG_BYTES = 128;
 
+    /** What a bag needs to hold a value: between a reference and the node of a tree. */
+    private static final int ASSUMED_ENTRY_BYTES = 32;
+
     private final LogicalType valueType;
     private final LogicalType resultType;
     private final boolean keepsNulls;
     private final Supplier<ValueBag> newBag;
     private @Nullable ValueBag[] bags = {};
+
+    private final HeapSize valueSizes = new HeapSize();
+
+    /** The sum of the sizes of all bags. */
+    private long valueCount;
 
     /** @param accumulatorType any type without a primitive form */
     ValuesAccumulators(
@@ -51,7 +60,9 @@ final class ValuesAccumulators extends Accumulators {
 
     @Override
     void reset(int slot) {
-        bags[slot] = null;
+        ValueBag bag = bags[slot];
+ valueCount -= bag == null ? 0 : bag.size();
+ bags[slot] = null;
     }
 
     private ValueBag bag(int slot) {
@@ -74,11 +85,14 @@ final class ValuesAccumulators extends Accumulators {
             if (arguments.length > 1) {
                 bag.delimiter = ((BytesColumn) arguments[1]).string(row).toString();
             }
-            if (isRetraction(rowKinds, row)) {
-                bag.retract(value);
-            } else {
-                bag.add(value);
-            }
+            int before = bag.size();
+ if (isRetraction(rowKinds, row)) {
+ bag.retract(value);
+} else {
+ bag.add(value);
+ valueSizes.sample(value);
+}
+ valueCount += bag.size() - before;
         }
     }
 
@@ -100,9 +114,16 @@ final class ValuesAccumulators extends Accumulators {
                 other.listTo(values, occurrences);
                 ValueBag bag = bag(slots[row]);
                 bag.delimiter = other.delimiter;
-                bag.addAll(values, occurrences);
+                addAll(bag, values, occurrences);
             }
         }
+    }
+
+    private void addAll(ValueBag bag, List<@Nullable Object> values, List<Long> occurrences) {
+        int before = bag.size();
+        bag.addAll(values, occurrences);
+        valueCount += bag.size() - before;
+        values.forEach(valueSizes::sample);
     }
 
     @Override
@@ -126,7 +147,7 @@ final class ValuesAccumulators extends Accumulators {
 
     @Override
     long sizeBytes() {
-        return (long) bags.length * ASSUMED_BAG_BYTES;
+        return (long) bags.length * ASSUMED_BAG_BYTES + valueCount * (ASSUMED_ENTRY_BYTES + valueSizes.meanBytes());
     }
 
     /** Bytes: for each slot the number of its values (-1: no bag), the delimiter, the values as a column, occurrences. */
@@ -167,7 +188,7 @@ final class ValuesAccumulators extends Accumulators {
                     values.add(value(column, i));
                     occurrences.add(in.readLong());
                 }
-                bag.addAll(values, occurrences);
+                addAll(bag, values, occurrences);
             }
         }
     }

@@ -359,6 +359,6 @@ public final class IntervalJoinOperator implements Operator {
 
     @Override
     public long stateBytes() {
-        return keys.sizeBytes() + sides[0].sizeBytes() + sides[1].sizeBytes();
+        return keys.sizeBytes() + sides[0].sizeBytes() + sides[1].sizeBytes() + timers.sizeBytes();
     }
 }

@@ -47,6 +47,9 @@ public final class MatchOperator implements Operator {
     private final TimeBuffer waiting;
     /** By key. */
     private @Nullable MatchPartition[] partitions = {};
+    /** The sum of the sizes of all partitions; {@link #putOut} ends every change of one, and keeps it current. */
+    private long partitionBytes;
+
     /** When matches of a key have taken too long. */
     private final TimeQueue timers = new TimeQueue();
 
@@ -181,11 +184,13 @@ public final class MatchOperator implements Operator {
             found.endRow(Batch.INSERT);
         });
         partition.forgetRows(rows::free);
+        partitionBytes += partition.takeSizeChange();
     }
 
     private void forgetIfEmpty(int key) {
         MatchPartition partition = partitions[key];
         if (partition != null && partition.isEmpty()) {
+            partitionBytes -= partition.sizeBytes();
             partitions[key] = null;
             keys.remove(key);
         }
@@ -259,6 +264,7 @@ public final class MatchOperator implements Operator {
             if (in.readBoolean()) {
                 MatchPartition partition = new MatchPartition(plan.pattern, plan.skip, plan.windowMillis);
                 partition.restore(in);
+                partitionBytes += partition.takeSizeChange();
                 partitions[key] = partition;
             }
         }
@@ -276,7 +282,7 @@ public final class MatchOperator implements Operator {
 
     @Override
     public long stateBytes() {
-        return keys.sizeBytes() + rows.sizeBytes() + waiting.sizeBytes();
+        return keys.sizeBytes() + rows.sizeBytes() + waiting.sizeBytes() + timers.sizeBytes() + (long) partitions.length * Integer.BYTES + partitionBytes;
     }
 
     @Override

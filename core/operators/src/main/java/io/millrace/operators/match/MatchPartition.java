@@ -16,6 +16,12 @@ import java.util.function.IntConsumer;
  * one that began before. Follows Flink's NFA for patterns without gaps.
  */
 final class MatchPartition {
+    /** This object with its two lists and its array. */
+    private static final int EMPTY_BYTES = 160;
+
+    /** A {@link PartialMatch}, the header of its array, and the reference to it. */
+    private static final int MATCH_BYTES = 60;
+
     private final MatchPattern pattern;
     private final SkipStrategy skip;
     private final long windowMillis;
@@ -30,6 +36,8 @@ final class MatchPartition {
     private List<PartialMatch> partials = new ArrayList<>();
 
     private final List<PartialMatch> completed = new ArrayList<>();
+
+    private long countedBytes;
 
     /** Whether the row at hand can be taken for a variable, given what a match has taken before. */
     @FunctionalInterface
@@ -51,6 +59,19 @@ final class MatchPartition {
 
     boolean isEmpty() {
         return partials.isEmpty() && completed.isEmpty();
+    }
+
+    /** Approximate bytes of this object, its row list and its matches. */
+    long sizeBytes() {
+        long matchBytes = MATCH_BYTES + (long) Integer.BYTES * pattern.variables().size();
+        return EMPTY_BYTES + (long) rows.length * Integer.BYTES + (partials.size() + completed.size()) * matchBytes;
+    }
+
+    /** The change of {@link #sizeBytes} since the last call, or all of it at the first. */
+    long takeSizeChange() {
+        long before = countedBytes;
+        countedBytes = sizeBytes();
+        return countedBytes - before;
     }
 
     /** Adds the next row; {@link #match} is to be called for it then. */

@@ -93,6 +93,10 @@ final class FunctionState {
         return next;
     }
 
+    long sizeBytes() {
+        return Arrays.stream(entries).mapToLong(StateEntry::sizeBytes).sum();
+    }
+
     void snapshot(int slots, DataOutput out) throws IOException {
         for (StateEntry entry : entries) {
             entry.snapshot(slots, out);

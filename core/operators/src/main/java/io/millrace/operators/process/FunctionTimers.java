@@ -1,5 +1,6 @@
 package io.millrace.operators.process;
 
+import io.millrace.state.HeapSize;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -20,11 +21,16 @@ import org.jspecify.annotations.Nullable;
  * advance of the watermark first those without a name, then those with one, as in Flink.
  */
 final class FunctionTimers {
+    /** A timer with its entries in both indexes, and its share of their collections. */
+    private static final int TIMER_BYTES = 256;
+
     private final NavigableMap<Long, Set<Timer>> unnamed = new TreeMap<>();
     private final NavigableMap<Long, Set<Timer>> named = new TreeMap<>();
 
     /** By slot of the partition: the times of its timers, those without a name by the time itself. */
     private final List<@Nullable Map<Object, Long>> ofPartition = new ArrayList<>();
+
+    private long timerBytes;
 
     /**
      * A timer.
@@ -37,6 +43,10 @@ final class FunctionTimers {
         Object identity() {
             return name == null ? time : name;
         }
+
+long sizeBytes() {
+ return TIMER_BYTES + HeapSize.of(name);
+}
     }
 
     private NavigableMap<Long, Set<Timer>> queue(@Nullable String name) {
@@ -58,7 +68,9 @@ final class FunctionTimers {
             ofPartition.set(slot, timers);
         }
         timers.put(timer.identity(), time);
-        queue(name).computeIfAbsent(time, at -> new LinkedHashSet<>()).add(timer);
+        if (queue(name).computeIfAbsent(time, at -> new LinkedHashSet<>()).add(timer)) {
+ timerBytes += timer.sizeBytes();
+}
     }
 
     /** Forgets the timer of a name, if there is one. */
@@ -99,9 +111,12 @@ final class FunctionTimers {
         }
         NavigableMap<Long, Set<Timer>> queue = queue(timer.name);
         Set<Timer> atTime = queue.get(timer.time);
-        if (atTime != null && atTime.remove(timer) && atTime.isEmpty()) {
-            queue.remove(timer.time);
-        }
+        if (atTime != null && atTime.remove(timer)) {
+ timerBytes -= timer.sizeBytes();
+ if (atTime.isEmpty()) {
+ queue.remove(timer.time);
+}
+}
     }
 
     /**
@@ -125,7 +140,11 @@ final class FunctionTimers {
         return times(slot).isEmpty();
     }
 
-    /** Bytes: number of timers without a name; each: time, slot; number of those with one; each: time, slot, name in UTF-8. */
+    long sizeBytes() {
+ return timerBytes + (long) ofPartition.size() * Integer.BYTES;
+}
+
+/** Bytes: number of timers without a name; each: time, slot; number of those with one; each: time, slot, name in UTF-8. */
     void snapshot(DataOutput out) throws IOException {
         out.writeInt(size(unnamed));
         for (Set<Timer> atTime : unnamed.values()) {

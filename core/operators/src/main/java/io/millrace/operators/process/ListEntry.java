@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A list a partition, which the function works on through Flink's {@code ListView}. */
 final class ListEntry extends CollectionEntry<List<ListEntry.Element>> {
+    /** An {@link Element} and the reference to it. */
+    private static final int ELEMENT_BYTES = 28;
+
     private final ValueConverter elements;
     private final KeyedStateListView<Object, Object> view;
 
@@ -36,6 +39,16 @@ final class ListEntry extends CollectionEntry<List<ListEntry.Element>> {
     }
 
     @Override
+    int sizeOf(List<Element> list) {
+        return list.size();
+    }
+
+    @Override
+    long elementBytes() {
+        return ELEMENT_BYTES + elements.meanBytes();
+    }
+
+    @Override
     long dropExpired(int ofSlot, long now) {
         List<Element> list = collections.get(ofSlot);
         if (list == null) {
@@ -45,6 +58,7 @@ final class ListEntry extends CollectionEntry<List<ListEntry.Element>> {
         if (list.isEmpty()) {
             collections.set(ofSlot, null);
         }
+        count(ofSlot);
         return list.stream().mapToLong(Element::writtenMillis).min().orElse(Long.MAX_VALUE);
     }
 

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * keys were put first.
  */
 final class MapEntry extends CollectionEntry<Map<Object, MapEntry.Value>> {
+    /** A {@link Value}, and its node and bucket in the map. */
+    private static final int ENTRY_BYTES = 72;
+
     private final ValueConverter keys;
     private final ValueConverter values;
     private final KeyedStateMapViewWithKeysNotNull<Object, Object, Object> view;
@@ -46,12 +49,23 @@ final class MapEntry extends CollectionEntry<Map<Object, MapEntry.Value>> {
     }
 
     @Override
+    int sizeOf(Map<Object, Value> map) {
+        return map.size();
+    }
+
+    @Override
+    long elementBytes() {
+        return ENTRY_BYTES + keys.meanBytes() + values.meanBytes();
+    }
+
+    @Override
     long dropExpired(int ofSlot, long now) {
         Map<Object, Value> map = collections.get(ofSlot);
         if (map == null) {
             return Long.MAX_VALUE;
         }
         map.values().removeIf(value -> isExpired(value.writtenMillis, now));
+        count(ofSlot);
         return map.values().stream().mapToLong(Value::writtenMillis).min().orElse(Long.MAX_VALUE);
     }
 

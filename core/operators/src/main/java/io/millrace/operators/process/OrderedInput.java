@@ -20,12 +20,20 @@ import java.util.TreeMap;
  * Follows Flink's InputSortBuffer.
  */
 final class OrderedInput {
+    /** An entry of {@link #byTime} with its map. */
+    private static final int TIME_BYTES = 192;
+
+    /** A {@link Waiting} with its arrays and its entry in a map. */
+    private static final int WAITING_BYTES = 192;
+
     private final int timeColumn;
     private final long ttlMillis;
     private final RowTable rows;
     private final SortOrder order;
     private final TreeMap<Long, Map<Integer, Waiting>> byTime = new TreeMap<>();
     private int[] waitingOfPartition = {};
+
+    private long waitingCount;
 
     /** Rows of one partition and one time. */
     private static final class Waiting {
@@ -79,7 +87,10 @@ final class OrderedInput {
             int slot = rows.allocate();
             rows.set(slot, batch, row);
             byTime.computeIfAbsent(time, at -> new LinkedHashMap<>())
-                    .computeIfAbsent(partitions[row], partition -> new Waiting())
+                    .computeIfAbsent(partitions[row], partition -> {
+ waitingCount++;
+ return new Waiting();
+})
                     .add(slot, batch.rowKind(row), nowMillis);
             waitingOfPartition = SlotArrays.grow(waitingOfPartition, partitions[row] + 1, 0);
             waitingOfPartition[partitions[row]]++;
@@ -92,6 +103,7 @@ final class OrderedInput {
         while (!byTime.isEmpty() && byTime.firstKey() <= watermarkMillis) {
             byTime.pollFirstEntry().getValue().forEach((partition, waiting) -> {
                 waitingOfPartition[partition] -= waiting.count;
+waitingCount--;
                 boolean isExpired = ttlMillis > 0 && waiting.writtenMillis + ttlMillis <= nowMillis;
                 if (!isExpired) {
                     handOver(partition, waiting, consumer);
@@ -120,7 +132,11 @@ final class OrderedInput {
     }
 
     long sizeBytes() {
-        return rows.sizeBytes();
+        return rows.sizeBytes()
+                + (long) byTime.size() * TIME_BYTES
+                + waitingCount * WAITING_BYTES
+                + (long) rows.size() * (Integer.BYTES + 1)
+                + (long) waitingOfPartition.length * Integer.BYTES;
     }
 
     /** Bytes: the rows; number of pairs of a time and a partition; each: time, partition, when written, slots and kinds of its rows. */
@@ -143,6 +159,7 @@ final class OrderedInput {
     void restore(DataInput in) throws IOException {
         rows.restore(in);
         int pairs = in.readInt();
+waitingCount = pairs;
         for (int i = 0; i < pairs; i++) {
             long time = in.readLong();
             int partition = in.readInt();

@@ -339,7 +339,7 @@ public final class ProcessTableFunctionOperator implements Operator {
 
     @Override
     public long stateBytes() {
-        long bytes = keys.sizeBytes();
+        long bytes = keys.sizeBytes() + state.sizeBytes() + timers.sizeBytes();
         for (OrderedInput ordered : orderedInputs) {
             bytes += ordered == null ? 0 : ordered.sizeBytes();
         }

@@ -98,6 +98,13 @@ abstract sealed class StateEntry permits ValueEntry, CollectionEntry {
     /** Drops what has expired of a partition; gives when the oldest that is left was written, Long.MAX_VALUE if nothing is. */
     abstract long dropExpired(int ofSlot, long now);
 
+    /** Approximate bytes of all partitions, in constant time. */
+    final long sizeBytes() {
+        return (long) oldestMillis.length * Long.BYTES + contentBytes();
+    }
+
+    abstract long contentBytes();
+
     /** Writes the states of {@code slots} slots. */
     abstract void snapshot(int slots, DataOutput out) throws IOException;
 

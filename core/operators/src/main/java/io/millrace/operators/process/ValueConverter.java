@@ -4,6 +4,7 @@ import io.millrace.data.Column;
 import io.millrace.data.ColumnBuilder;
 import io.millrace.data.Values;
 import io.millrace.state.ColumnSerializer;
+import io.millrace.state.HeapSize;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ValueConverter {
     private final LogicalType type;
     private final DataStructureConverter<Object, Object> converter;
+    private final HeapSize sizes = new HeapSize();
 
     /** A key of bytes, equal to another of the same bytes. */
     private record Binary(byte[] bytes) {
@@ -40,7 +42,14 @@ final class ValueConverter {
 
     @Nullable
     Object toInternal(@Nullable Object external) {
-        return converter.toInternalOrNull(external);
+        Object internal = converter.toInternalOrNull(external);
+        sizes.sample(internal);
+        return internal;
+    }
+
+    /** The mean size of the values and keys that have passed through. */
+    long meanBytes() {
+        return sizes.meanBytes();
     }
 
     @Nullable
@@ -50,7 +59,7 @@ final class ValueConverter {
 
     /** An internal value in a form that is equal to another if the values are. */
     Object toKey(@Nullable Object external) {
-        Object internal = converter.toInternalOrNull(external);
+        Object internal = toInternal(external);
         if (internal == null) {
             throw new IllegalArgumentException("a key is null");
         }
@@ -78,7 +87,9 @@ final class ValueConverter {
         Column column = ColumnSerializer.read(type, in);
         List<@Nullable Object> values = new ArrayList<>(column.size());
         for (int row = 0; row < column.size(); row++) {
-            values.add(Values.get(column, type, row));
+            Object value = Values.get(column, type, row);
+            sizes.sample(value);
+            values.add(value);
         }
         return values;
     }

@@ -2,6 +2,7 @@ package io.millrace.operators.process;
 
 import io.millrace.data.ObjectColumn;
 import io.millrace.state.ColumnSerializer;
+import io.millrace.state.HeapSize;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -37,6 +38,11 @@ final class ValueEntry extends StateEntry {
 
     private @Nullable RowData[] values = {};
     private long[] writtenMillis = {};
+
+    /** By slot: the size of the value when it was stored. */
+    private long[] valueBytes = {};
+
+    private long totalBytes;
 
     ValueEntry(DataType dataType, long ttlMillis, Converters converters) {
         super(ttlMillis);
@@ -81,6 +87,7 @@ final class ValueEntry extends StateEntry {
         if (slots > values.length) {
             int grown = Math.max(slots, Math.max(16, values.length + (values.length >> 1)));
             values = Arrays.copyOf(values, grown);
+            valueBytes = Arrays.copyOf(valueBytes, grown);
             if (ttlMillis() > 0) {
                 writtenMillis = Arrays.copyOf(writtenMillis, grown);
             }
@@ -97,7 +104,7 @@ final class ValueEntry extends StateEntry {
     void fromFunction(Object external, boolean isCleared) {
         RowData value = isCleared ? null : (RowData) converter.toInternal(external);
         if (value == null || isAllNull(value)) {
-            values[slot] = null;
+            store(slot, null);
             return;
         }
         if (ttlMillis() > 0) {
@@ -107,7 +114,19 @@ final class ValueEntry extends StateEntry {
             }
             writtenMillis[slot] = write();
         }
-        values[slot] = value;
+        store(slot, value);
+    }
+
+    private void store(int ofSlot, @Nullable RowData value) {
+        long bytes = HeapSize.of(value);
+        totalBytes += bytes - valueBytes[ofSlot];
+        valueBytes[ofSlot] = bytes;
+        values[ofSlot] = value;
+    }
+
+    @Override
+    long contentBytes() {
+        return totalBytes + (long) values.length * (Integer.BYTES + Long.BYTES) + (long) writtenMillis.length * Long.BYTES;
     }
 
     private static boolean isAllNull(RowData row) {
@@ -137,7 +156,7 @@ final class ValueEntry extends StateEntry {
     @Override
     long dropExpired(int ofSlot, long now) {
         if (values[ofSlot] != null && isExpired(writtenMillis[ofSlot], now)) {
-            values[ofSlot] = null;
+            store(ofSlot, null);
         }
         return values[ofSlot] == null ? Long.MAX_VALUE : writtenMillis[ofSlot];
     }
@@ -158,7 +177,7 @@ final class ValueEntry extends StateEntry {
         ensureCapacity(slots);
         ObjectColumn column = (ObjectColumn) ColumnSerializer.read(type, in);
         for (int i = 0; i < slots; i++) {
-            values[i] = (RowData) column.get(i);
+            store(i, (RowData) column.get(i));
         }
         if (ttlMillis() > 0) {
             for (int i = 0; i < slots; i++) {

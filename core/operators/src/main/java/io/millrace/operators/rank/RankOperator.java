@@ -401,6 +401,6 @@ public final class RankOperator implements Operator {
 
     @Override
     public long stateBytes() {
-        return keys.sizeBytes() + partitions.sizeBytes() + ttl.sizeBytes();
+        return keys.sizeBytes() + partitions.sizeBytes() + ttl.sizeBytes() + (long) rankEnds.length * Long.BYTES;
     }
 }

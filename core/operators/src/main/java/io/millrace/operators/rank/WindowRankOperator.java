@@ -248,6 +248,6 @@ public final class WindowRankOperator implements Operator {
 
     @Override
     public long stateBytes() {
-        return keys.sizeBytes() + partitions.sizeBytes();
+        return keys.sizeBytes() + partitions.sizeBytes() + timers.sizeBytes();
     }
 }

@@ -372,7 +372,7 @@ public final class GroupWindowAggregateOperator implements Operator {
 
     @Override
     public long stateBytes() {
-        long bytes = accumulators.sizeBytes() + results.sizeBytes() + delays.sizeBytes();
+        long bytes = accumulators.sizeBytes() + results.sizeBytes() + delays.sizeBytes() + cellPool.sizeBytes();
         bytes += (long) keyOf.length * (Integer.BYTES + 3 * Long.BYTES);
         for (SliceState window : openWindows.values()) {
             bytes += window.sizeBytes();

@@ -278,6 +278,6 @@ final class SessionWindowAggregateOperator implements Operator {
 
     @Override
     public long stateBytes() {
-        return keys.sizeBytes() + state.sizeBytes();
+        return keys.sizeBytes() + sessions.sizeBytes() + state.sizeBytes();
     }
 }

@@ -27,7 +27,11 @@ final class SlotPool {
         return limit;
     }
 
-    void snapshot(DataOutput out) throws IOException {
+    long sizeBytes() {
+ return (long) free.length * Integer.BYTES;
+}
+
+void snapshot(DataOutput out) throws IOException {
         out.writeInt(limit);
         out.writeInt(freeCount);
         for (int i = 0; i < freeCount; i++) {

@@ -119,7 +119,7 @@ final class WindowCells {
     }
 
     long sizeBytes(Collection<SliceState> slices) {
-        long bytes = keys.sizeBytes() + state.sizeBytes() + (long) uses.length * Integer.BYTES;
+        long bytes = keys.sizeBytes() + pool.sizeBytes() + state.sizeBytes() + (long) uses.length * Integer.BYTES;
         for (SliceState slice : slices) {
             bytes += slice.sizeBytes();
         }

@@ -61,5 +61,10 @@ public record TwoPhases(OperatorFactory local, OperatorFactory global) implement
             local.restore(in);
             global.restore(in);
         }
+
+        @Override
+        public long stateBytes() {
+            return local.stateBytes() + global.stateBytes();
+        }
     }
 }

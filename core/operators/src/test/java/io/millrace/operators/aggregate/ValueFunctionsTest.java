@@ -58,6 +58,16 @@ class ValueFunctionsTest {
                 .verify();
     }
 
+    /** The harness compares the reported bytes with the size of a snapshot. */
+    @Test
+    void theValuesOfAGroupCountAsState() {
+        OperatorHarness harness = harness("k INT, min_s STRING", true, call("MIN", "STRING", 2));
+        for (int i = 0; i < 50; i++) {
+            harness.rows(insert(1, null, "x".repeat(500 + i), null));
+        }
+        harness.table(row(1, "x".repeat(500))).seeds(0).verify();
+    }
+
     @Test
     void firstAndLastLeaveOutNulls() {
         harness("k INT, f STRING, l BIGINT", false, call("FIRST_VALUE", "STRING", 2), call("LAST_VALUE", "BIGINT", 1))

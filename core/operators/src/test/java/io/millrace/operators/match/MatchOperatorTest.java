@@ -2,10 +2,13 @@ package io.millrace.operators.match;
 
 import static io.millrace.testkit.TestRow.insert;
 import static io.millrace.testkit.TestRow.row;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.data.MillraceException;
 import io.millrace.data.NotNativeException;
+import io.millrace.dataflow.Operator;
+import io.millrace.dataflow.OperatorFactory;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.operators.Nodes;
 import io.millrace.plan.Match;
@@ -16,8 +19,10 @@ import io.millrace.plan.expression.Literal;
 import io.millrace.plan.expression.PatternReference;
 import io.millrace.plan.expression.Symbol;
 import io.millrace.plan.spec.SortField;
+import io.millrace.state.StateOutput;
 import io.millrace.testkit.OperatorHarness;
 import io.millrace.testkit.TestRows;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -127,10 +132,14 @@ class MatchOperatorTest {
                 within);
     }
 
-    private static OperatorHarness harness(Match node, RowType type) {
+    private static OperatorFactory factory(Match node, RowType type) {
         ExpressionCompiler compiler =
                 new ExpressionCompiler(new Configuration(), MatchOperatorTest.class.getClassLoader());
-        return OperatorHarness.of(MatchOperator.factory(node, type, compiler), OUTPUT, type);
+        return MatchOperator.factory(node, type, compiler);
+    }
+
+    private static OperatorHarness harness(Match node, RowType type) {
+        return OperatorHarness.of(factory(node, type), OUTPUT, type);
     }
 
     /** Rows of one key, a letter each, whose value and time are their place; then the watermark passes all. */
@@ -253,5 +262,30 @@ class MatchOperatorTest {
         assertThatThrownBy(() -> harness(byEventTime(PAST_LAST_ROW, "A*?"), BY_EVENT_TIME))
                 .isInstanceOf(NotNativeException.class)
                 .hasMessageContaining("nothing at all");
+    }
+
+    @Test
+    void partialMatchesCountAsStateUntilTheyEnd() throws IOException {
+        Match node = byEventTime(PAST_LAST_ROW, "A+ B C D E F G H I J K L M N O P Q R S T U V W X Y Z".split(" "));
+        OperatorFactory factory = factory(node, BY_EVENT_TIME);
+        try (Operator operator = factory.create();
+                Operator restored = factory.create()) {
+            for (long time = 0; time < 500; time++) {
+                feed(operator, "a", time);
+            }
+            StateOutput snapshot = StateOutput.of(operator::snapshot);
+            restored.restore(snapshot.toInput());
+
+            for (Operator each : List.of(operator, restored)) {
+                assertThat(each.stateBytes()).isBetween(snapshot.size(), 3 * snapshot.size());
+                feed(each, "x", 500);
+                assertThat(each.stateBytes()).isBetween(0L, snapshot.size() / 2);
+            }
+        }
+    }
+
+    private static void feed(Operator operator, String letter, long time) {
+        operator.process(0, TestRows.batch(BY_EVENT_TIME, List.of(row("k", letter, time, time))), batch -> {});
+        operator.advanceTime(time, batch -> {});
     }
 }

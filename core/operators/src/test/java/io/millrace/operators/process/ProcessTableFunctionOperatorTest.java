@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.data.MillraceException;
 import io.millrace.data.NotNativeException;
+import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.operators.Nodes;
@@ -18,11 +19,15 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.expression.TableArgument;
+import io.millrace.state.StateOutput;
 import io.millrace.testkit.OperatorHarness;
+import io.millrace.testkit.TestRow;
 import io.millrace.testkit.TestRows;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.TableRuntimeException;
 import org.apache.flink.table.connector.ChangelogMode;
@@ -33,6 +38,8 @@ import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.VarCharType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProcessTableFunctionOperatorTest {
     private static final RowType TYPE = TestRows.rowType("name STRING, n BIGINT");
@@ -132,6 +139,27 @@ class ProcessTableFunctionOperatorTest {
                 .rows(row("a", 16L))
                 .emits(row("a", "0 [] 0"))
                 .verify();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"value", "list", "map", "timer"})
+    void stateCountsUntilItIsCleared(String kind) throws IOException {
+        RowType output = TestRows.rowType("name STRING, `out` STRING, rowtime TIMESTAMP_LTZ(3)");
+        OperatorFactory factory = factory(TestFunctions.Hoard.class, output, onTime(), table(0, TIMED, List.of(0)));
+        List<TestRow> rows = LongStream.rangeClosed(1, 200)
+                .mapToObj(n -> row(kind, n, 0L))
+                .toList();
+        try (Operator operator = factory.create();
+                Operator restored = factory.create()) {
+            operator.process(0, TestRows.batch(TIMED, rows), batch -> {});
+            restored.restore(StateOutput.of(operator::snapshot).toInput());
+
+            for (Operator each : List.of(operator, restored)) {
+                assertThat(each.stateBytes()).isBetween(200_000L, 400_000L);
+                each.process(0, TestRows.batch(TIMED, List.of(row(kind, 0L, 0L))), batch -> {});
+                assertThat(each.stateBytes()).isLessThan(10_000L);
+            }
+        }
     }
 
     @Test

@@ -106,6 +106,31 @@ public final class TestFunctions {
         }
     }
 
+    /** Keeps a long text for each row, in the kind of state that the row names. */
+    public static final class Hoard extends ProcessTableFunction<String> {
+        public void eval(
+                Context context,
+                @StateHint(type = @DataTypeHint("ROW<text STRING>")) Row value,
+                @StateHint ListView<String> list,
+                @StateHint MapView<Long, String> map,
+                @ArgumentHint({SET_SEMANTIC_TABLE, REQUIRE_ON_TIME}) Row row)
+                throws Exception {
+            long n = row.getFieldAs("n");
+            String text = n + "x".repeat(1_000);
+            switch (row.<String>getFieldAs("name")) {
+                case "value" -> value.setField("text", text.repeat((int) n));
+                case "list" -> list.add(text);
+                case "map" -> map.put(n, text);
+                default -> context.timeContext(Long.class).registerOnTime(text, n);
+            }
+            if (n == 0) {
+                context.clearAll();
+            }
+        }
+
+        public void onTimer(Row value, ListView<String> list, MapView<Long, String> map) {}
+    }
+
     /** Says what comes from which table, with the watermarks it finds. */
     public static final class Merge extends ProcessTableFunction<String> {
         public void eval(
