@@ -8,6 +8,7 @@ import org.apache.flink.table.data.conversion.DataStructureConverters;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.StructuredType;
 import org.apache.flink.util.InstantiationUtil;
+import org.jspecify.annotations.Nullable;
 
 /** Flink's converters between internal data structures and the classes that a function declares. */
 public final class Converters {
@@ -27,20 +28,31 @@ public final class Converters {
 
     /** A converter that is ready to use. */
     public static DataStructureConverter<Object, Object> open(DataType type, ClassLoader classLoader) {
+        Class<?> structured = structuredClass(type);
         DataStructureConverter<Object, Object> converter =
-                isGenerated(type) ? copy(type, classLoader) : DataStructureConverters.getConverter(type);
+                structured == null ? DataStructureConverters.getConverter(type) : copy(type, structured, classLoader);
         converter.open(classLoader);
         return converter;
     }
 
-    private static boolean isGenerated(DataType type) {
-        return type.getLogicalType() instanceof StructuredType structured
-                && structured.getImplementationClass().orElse(null) == type.getConversionClass();
+    /** The first structured class in a type, at any depth, for which Flink generates a converter; null if there is none. */
+    private static @Nullable Class<?> structuredClass(DataType type) {
+        if (type.getLogicalType() instanceof StructuredType structured
+                && structured.getImplementationClass().orElse(null) == type.getConversionClass()) {
+            return type.getConversionClass();
+        }
+        for (DataType child : type.getChildren()) {
+            Class<?> nested = structuredClass(child);
+            if (nested != null) {
+                return nested;
+            }
+        }
+        return null;
     }
 
-    private static DataStructureConverter<Object, Object> copy(DataType type, ClassLoader classLoader) {
-        var prototype =
-                PROTOTYPES.get(type.getConversionClass()).computeIfAbsent(type, DataStructureConverters::getConverter);
+    private static DataStructureConverter<Object, Object> copy(
+            DataType type, Class<?> structured, ClassLoader classLoader) {
+        var prototype = PROTOTYPES.get(structured).computeIfAbsent(type, DataStructureConverters::getConverter);
         try {
             return InstantiationUtil.clone(prototype, classLoader);
         } catch (IOException | ClassNotFoundException e) {

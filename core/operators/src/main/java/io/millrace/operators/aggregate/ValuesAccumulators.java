@@ -61,8 +61,8 @@ final class ValuesAccumulators extends Accumulators {
     @Override
     void reset(int slot) {
         ValueBag bag = bags[slot];
- valueCount -= bag == null ? 0 : bag.size();
- bags[slot] = null;
+        valueCount -= bag == null ? 0 : bag.size();
+        bags[slot] = null;
     }
 
     private ValueBag bag(int slot) {
@@ -86,13 +86,13 @@ final class ValuesAccumulators extends Accumulators {
                 bag.delimiter = ((BytesColumn) arguments[1]).string(row).toString();
             }
             int before = bag.size();
- if (isRetraction(rowKinds, row)) {
- bag.retract(value);
-} else {
- bag.add(value);
- valueSizes.sample(value);
-}
- valueCount += bag.size() - before;
+            if (isRetraction(rowKinds, row)) {
+                bag.retract(value);
+            } else {
+                bag.add(value);
+                valueSizes.sample(value);
+            }
+            valueCount += bag.size() - before;
         }
     }
 

@@ -351,7 +351,8 @@ public final class TemporalJoinOperator implements Operator {
         return keys.sizeBytes()
                 + waiting.sizeBytes()
                 + versions.sizeBytes()
-                + idle.sizeBytes() + queue.sizeBytes()
+                + idle.sizeBytes()
+                + queue.sizeBytes()
                 + (long) timers.length * Long.BYTES;
     }
 }

@@ -282,7 +282,12 @@ public final class MatchOperator implements Operator {
 
     @Override
     public long stateBytes() {
-        return keys.sizeBytes() + rows.sizeBytes() + waiting.sizeBytes() + timers.sizeBytes() + (long) partitions.length * Integer.BYTES + partitionBytes;
+        return keys.sizeBytes()
+                + rows.sizeBytes()
+                + waiting.sizeBytes()
+                + timers.sizeBytes()
+                + (long) partitions.length * Integer.BYTES
+                + partitionBytes;
     }
 
     @Override

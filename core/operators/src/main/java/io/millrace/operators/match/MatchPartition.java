@@ -63,7 +63,8 @@ final class MatchPartition {
 
     /** Approximate bytes of this object, its row list and its matches. */
     long sizeBytes() {
-        long matchBytes = MATCH_BYTES + (long) Integer.BYTES * pattern.variables().size();
+        long matchBytes =
+                MATCH_BYTES + (long) Integer.BYTES * pattern.variables().size();
         return EMPTY_BYTES + (long) rows.length * Integer.BYTES + (partials.size() + completed.size()) * matchBytes;
     }
 

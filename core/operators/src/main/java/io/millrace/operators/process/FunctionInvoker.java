@@ -2,6 +2,7 @@ package io.millrace.operators.process;
 
 import io.millrace.expression.EvaluationContext;
 import io.millrace.expression.runtime.FunctionInstance;
+import io.millrace.expression.user.Converters;
 import io.millrace.plan.expression.TableArgument;
 import java.lang.invoke.MethodHandle;
 import java.util.List;
@@ -79,7 +80,7 @@ final class FunctionInvoker implements AutoCloseable {
         for (int i = 0; i < arguments.length; i++) {
             boolean isTable = planned.arguments().get(i) instanceof TableArgument;
             int input = isTable ? ((TableArgument) planned.arguments().get(i)).inputIndex() : -1;
-            arguments[i] = argument(input, planned.argumentTypes().get(i), planned.converters());
+            arguments[i] = argument(input, planned.argumentTypes().get(i), planned.classLoader());
         }
         evalTakesContext = planned.eval().takesContext();
         evalArguments = new @Nullable Object[(evalTakesContext ? 1 : 0) + state.count() + arguments.length];
@@ -92,12 +93,13 @@ final class FunctionInvoker implements AutoCloseable {
         function.open(planned.runtime().context());
     }
 
-    private static Argument argument(int input, DataType type, Converters converters) {
+    private static Argument argument(int input, DataType type, ClassLoader classLoader) {
         if (type.getLogicalType().is(LogicalTypeRoot.DESCRIPTOR)) {
             return new Argument(input, null, null);
         }
         boolean isRow = input >= 0 && type.getConversionClass() == RowData.class;
-        return new Argument(input, converters.create(type), isRow ? RowCopy.of(type.getLogicalType()) : null);
+        return new Argument(
+                input, Converters.open(type, classLoader), isRow ? RowCopy.of(type.getLogicalType()) : null);
     }
 
     /** Evaluates the arguments that are no tables, for the events of an epoch. */

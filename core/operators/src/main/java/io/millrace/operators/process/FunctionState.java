@@ -15,10 +15,10 @@ final class FunctionState {
     private final StateEntry[] entries;
     private final boolean[] isCleared;
 
-    FunctionState(List<StateEntry.Declaration> declarations, Converters converters) {
+    FunctionState(List<StateEntry.Declaration> declarations, ClassLoader classLoader) {
         this.declarations = declarations;
         this.entries = declarations.stream()
-                .map(declaration -> declaration.create(converters))
+                .map(declaration -> declaration.create(classLoader))
                 .toArray(StateEntry[]::new);
         this.isCleared = new boolean[entries.length];
     }

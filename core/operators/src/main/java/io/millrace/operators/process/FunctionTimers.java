@@ -44,9 +44,9 @@ final class FunctionTimers {
             return name == null ? time : name;
         }
 
-long sizeBytes() {
- return TIMER_BYTES + HeapSize.of(name);
-}
+        long sizeBytes() {
+            return TIMER_BYTES + HeapSize.of(name);
+        }
     }
 
     private NavigableMap<Long, Set<Timer>> queue(@Nullable String name) {
@@ -69,8 +69,8 @@ long sizeBytes() {
         }
         timers.put(timer.identity(), time);
         if (queue(name).computeIfAbsent(time, at -> new LinkedHashSet<>()).add(timer)) {
- timerBytes += timer.sizeBytes();
-}
+            timerBytes += timer.sizeBytes();
+        }
     }
 
     /** Forgets the timer of a name, if there is one. */
@@ -112,11 +112,11 @@ long sizeBytes() {
         NavigableMap<Long, Set<Timer>> queue = queue(timer.name);
         Set<Timer> atTime = queue.get(timer.time);
         if (atTime != null && atTime.remove(timer)) {
- timerBytes -= timer.sizeBytes();
- if (atTime.isEmpty()) {
- queue.remove(timer.time);
-}
-}
+            timerBytes -= timer.sizeBytes();
+            if (atTime.isEmpty()) {
+                queue.remove(timer.time);
+            }
+        }
     }
 
     /**
@@ -141,10 +141,10 @@ long sizeBytes() {
     }
 
     long sizeBytes() {
- return timerBytes + (long) ofPartition.size() * Integer.BYTES;
-}
+        return timerBytes + (long) ofPartition.size() * Integer.BYTES;
+    }
 
-/** Bytes: number of timers without a name; each: time, slot; number of those with one; each: time, slot, name in UTF-8. */
+    /** Bytes: number of timers without a name; each: time, slot; number of those with one; each: time, slot, name in UTF-8. */
     void snapshot(DataOutput out) throws IOException {
         out.writeInt(size(unnamed));
         for (Set<Timer> atTime : unnamed.values()) {

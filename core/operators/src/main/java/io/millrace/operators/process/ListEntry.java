@@ -22,9 +22,9 @@ final class ListEntry extends CollectionEntry<List<ListEntry.Element>> {
     record Element(@Nullable Object internal, long writtenMillis) {}
 
     /** @param listType of the list in the view */
-    ListEntry(DataType listType, long ttlMillis, Converters converters) {
+    ListEntry(DataType listType, long ttlMillis, ClassLoader classLoader) {
         super(ttlMillis);
-        elements = new ValueConverter(((CollectionDataType) listType).getElementDataType(), converters);
+        elements = new ValueConverter(((CollectionDataType) listType).getElementDataType(), classLoader);
         view = new KeyedStateListView<>(new CurrentList());
     }
 

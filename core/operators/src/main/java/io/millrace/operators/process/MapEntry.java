@@ -30,10 +30,10 @@ final class MapEntry extends CollectionEntry<Map<Object, MapEntry.Value>> {
     record Value(@Nullable Object internal, long writtenMillis) {}
 
     /** @param mapType of the map in the view */
-    MapEntry(DataType mapType, long ttlMillis, Converters converters) {
+    MapEntry(DataType mapType, long ttlMillis, ClassLoader classLoader) {
         super(ttlMillis);
-        keys = new ValueConverter(((KeyValueDataType) mapType).getKeyDataType(), converters);
-        values = new ValueConverter(((KeyValueDataType) mapType).getValueDataType(), converters);
+        keys = new ValueConverter(((KeyValueDataType) mapType).getKeyDataType(), classLoader);
+        values = new ValueConverter(((KeyValueDataType) mapType).getValueDataType(), classLoader);
         view = new KeyedStateMapViewWithKeysNotNull<>(new CurrentMap());
     }
 

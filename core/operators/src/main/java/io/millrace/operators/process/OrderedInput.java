@@ -88,9 +88,9 @@ final class OrderedInput {
             rows.set(slot, batch, row);
             byTime.computeIfAbsent(time, at -> new LinkedHashMap<>())
                     .computeIfAbsent(partitions[row], partition -> {
- waitingCount++;
- return new Waiting();
-})
+                        waitingCount++;
+                        return new Waiting();
+                    })
                     .add(slot, batch.rowKind(row), nowMillis);
             waitingOfPartition = SlotArrays.grow(waitingOfPartition, partitions[row] + 1, 0);
             waitingOfPartition[partitions[row]]++;
@@ -103,7 +103,7 @@ final class OrderedInput {
         while (!byTime.isEmpty() && byTime.firstKey() <= watermarkMillis) {
             byTime.pollFirstEntry().getValue().forEach((partition, waiting) -> {
                 waitingOfPartition[partition] -= waiting.count;
-waitingCount--;
+                waitingCount--;
                 boolean isExpired = ttlMillis > 0 && waiting.writtenMillis + ttlMillis <= nowMillis;
                 if (!isExpired) {
                     handOver(partition, waiting, consumer);
@@ -159,7 +159,7 @@ waitingCount--;
     void restore(DataInput in) throws IOException {
         rows.restore(in);
         int pairs = in.readInt();
-waitingCount = pairs;
+        waitingCount = pairs;
         for (int i = 0; i < pairs; i++) {
             long time = in.readLong();
             int partition = in.readInt();

@@ -48,7 +48,7 @@ final class PlannedFunction {
     private static final Duration FOR_EVER = Duration.ofMillis(Long.MAX_VALUE / 4);
 
     private final FunctionRuntime runtime;
-    private final Converters converters;
+
     private final FunctionCallContext call;
     private final List<TableInput> tables;
     private final boolean hasTime;
@@ -66,7 +66,7 @@ final class PlannedFunction {
 
     PlannedFunction(io.millrace.plan.ProcessTableFunction node, ExpressionCompiler compiler) {
         runtime = compiler.functions();
-        converters = new Converters(runtime.classLoader());
+
         outputMode = node.outputChangelogMode();
         outputType = node.outputType();
         SystemArguments system = SystemArguments.of(node.call());
@@ -222,8 +222,9 @@ final class PlannedFunction {
         return runtime;
     }
 
-    Converters converters() {
-        return converters;
+    /** Loads the classes of the function. */
+    ClassLoader classLoader() {
+        return runtime.classLoader();
     }
 
     String name() {

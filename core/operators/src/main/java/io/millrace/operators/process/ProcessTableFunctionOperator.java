@@ -65,7 +65,7 @@ public final class ProcessTableFunctionOperator implements Operator {
         keyColumns = tables.stream().map(TableInput::partitionByColumns).toArray(int[][]::new);
         prefixes = tables.stream().map(planned::prefix).toArray(int[][]::new);
         keys = new KeyTable(keyTypes());
-        state = new FunctionState(planned.states(), planned.converters());
+        state = new FunctionState(planned.states(), planned.classLoader());
         ttlMillis = state.shortestTtlMillis();
         orderedInputs = new @Nullable OrderedInput[tables.size()];
         for (int input = 0; input < orderedInputs.length; input++) {
@@ -81,7 +81,7 @@ public final class ProcessTableFunctionOperator implements Operator {
                 planned.hasTime(),
                 tables,
                 keys,
-                planned.converters());
+                planned.classLoader());
         function = new FunctionInvoker(planned, event, state, results);
         watermarks = new long[tables.size()];
         Arrays.fill(watermarks, Long.MIN_VALUE);

@@ -5,6 +5,7 @@ import io.millrace.data.BatchBuilder;
 import io.millrace.data.Limits;
 import io.millrace.data.LongColumnBuilder;
 import io.millrace.dataflow.Output;
+import io.millrace.expression.user.Converters;
 import io.millrace.state.KeyTable;
 import java.util.List;
 import org.apache.flink.table.api.TableRuntimeException;
@@ -56,14 +57,14 @@ final class ResultRows implements Collector<Object> {
             boolean hasTime,
             List<TableInput> tables,
             KeyTable keys,
-            Converters converters) {
+            ClassLoader classLoader) {
         this.rows = new BatchBuilder(outputType);
         this.mode = mode;
         this.hasTime = hasTime;
         this.tableCount = tables.size();
         this.keys = keys;
         this.keyColumns = tables.isEmpty() ? 0 : tables.get(0).partitionByColumns().length;
-        this.converter = converters.create(functionType);
+        this.converter = Converters.open(functionType, classLoader);
         LogicalType type = functionType.getLogicalType();
         this.isWrapped = !LogicalTypeChecks.isCompositeType(type);
         List<LogicalType> types = isWrapped ? List.of(type) : LogicalTypeChecks.getFieldTypes(type);

@@ -41,15 +41,15 @@ abstract sealed class StateEntry permits ValueEntry, CollectionEntry {
      * @param ttlMillis how long it lives after it was written; zero for ever
      */
     record Declaration(String name, DataType type, long ttlMillis) {
-        StateEntry create(Converters converters) {
+        StateEntry create(ClassLoader classLoader) {
             LogicalType logical = type.getLogicalType();
             if (!DataViewUtils.isDataView(logical, DataView.class)) {
-                return new ValueEntry(type, ttlMillis, converters);
+                return new ValueEntry(type, ttlMillis, classLoader);
             }
             DataType content = type.getChildren().get(0);
             return DataViewUtils.isDataView(logical, ListView.class)
-                    ? new ListEntry(content, ttlMillis, converters)
-                    : new MapEntry(content, ttlMillis, converters);
+                    ? new ListEntry(content, ttlMillis, classLoader)
+                    : new MapEntry(content, ttlMillis, classLoader);
         }
     }
 

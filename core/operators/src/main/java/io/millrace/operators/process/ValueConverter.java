@@ -3,6 +3,7 @@ package io.millrace.operators.process;
 import io.millrace.data.Column;
 import io.millrace.data.ColumnBuilder;
 import io.millrace.data.Values;
+import io.millrace.expression.user.Converters;
 import io.millrace.state.ColumnSerializer;
 import io.millrace.state.HeapSize;
 import java.io.DataInput;
@@ -35,9 +36,9 @@ final class ValueConverter {
         }
     }
 
-    ValueConverter(DataType dataType, Converters converters) {
+    ValueConverter(DataType dataType, ClassLoader classLoader) {
         type = dataType.getLogicalType();
-        converter = converters.create(dataType);
+        converter = Converters.open(dataType, classLoader);
     }
 
     @Nullable

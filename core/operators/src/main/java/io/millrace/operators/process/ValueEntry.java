@@ -1,6 +1,7 @@
 package io.millrace.operators.process;
 
 import io.millrace.data.ObjectColumn;
+import io.millrace.expression.user.Converters;
 import io.millrace.state.ColumnSerializer;
 import io.millrace.state.HeapSize;
 import java.io.DataInput;
@@ -44,10 +45,10 @@ final class ValueEntry extends StateEntry {
 
     private long totalBytes;
 
-    ValueEntry(DataType dataType, long ttlMillis, Converters converters) {
+    ValueEntry(DataType dataType, long ttlMillis, ClassLoader classLoader) {
         super(ttlMillis);
         type = dataType.getLogicalType();
-        converter = converters.create(dataType);
+        converter = Converters.open(dataType, classLoader);
         newObject = constructor(dataType);
         serializer = InternalSerializers.create(type);
     }
@@ -126,7 +127,9 @@ final class ValueEntry extends StateEntry {
 
     @Override
     long contentBytes() {
-        return totalBytes + (long) values.length * (Integer.BYTES + Long.BYTES) + (long) writtenMillis.length * Long.BYTES;
+        return totalBytes
+                + (long) values.length * (Integer.BYTES + Long.BYTES)
+                + (long) writtenMillis.length * Long.BYTES;
     }
 
     private static boolean isAllNull(RowData row) {

@@ -202,6 +202,10 @@ final class FirstByRowtimeOperator implements Operator {
 
     @Override
     public long stateBytes() {
-        return keys.sizeBytes() + rows.sizeBytes() + ttl.sizeBytes() + timers.sizeBytes() + (long) waiting.length * Integer.BYTES;
+        return keys.sizeBytes()
+                + rows.sizeBytes()
+                + ttl.sizeBytes()
+                + timers.sizeBytes()
+                + (long) waiting.length * Integer.BYTES;
     }
 }

@@ -302,6 +302,10 @@ final class SessionTableFunctionOperator implements Operator {
 
     @Override
     public long stateBytes() {
-        return keys.sizeBytes() + sessions.sizeBytes() + (long) firstRows.length * Integer.BYTES + rows.sizeBytes() + (long) nexts.length * 13;
+        return keys.sizeBytes()
+                + sessions.sizeBytes()
+                + (long) firstRows.length * Integer.BYTES
+                + rows.sizeBytes()
+                + (long) nexts.length * 13;
     }
 }

@@ -222,8 +222,10 @@ final class Sessions {
     }
 
     long sizeBytes() {
- return pool.sizeBytes() + (long) starts.length * (3 * Long.BYTES + 2 * Integer.BYTES) + (long) heads.length * Integer.BYTES;
-}
+        return pool.sizeBytes()
+                + (long) starts.length * (3 * Long.BYTES + 2 * Integer.BYTES)
+                + (long) heads.length * Integer.BYTES;
+    }
 
     /** Bytes: the pool, sessions opened so far, for each number start, end, key, next and opening, then the heads. */
     void snapshot(DataOutput out) throws IOException {

@@ -28,10 +28,10 @@ final class SlotPool {
     }
 
     long sizeBytes() {
- return (long) free.length * Integer.BYTES;
-}
+        return (long) free.length * Integer.BYTES;
+    }
 
-void snapshot(DataOutput out) throws IOException {
+    void snapshot(DataOutput out) throws IOException {
         out.writeInt(limit);
         out.writeInt(freeCount);
         for (int i = 0; i < freeCount; i++) {

@@ -146,9 +146,8 @@ class ProcessTableFunctionOperatorTest {
     void stateCountsUntilItIsCleared(String kind) throws IOException {
         RowType output = TestRows.rowType("name STRING, `out` STRING, rowtime TIMESTAMP_LTZ(3)");
         OperatorFactory factory = factory(TestFunctions.Hoard.class, output, onTime(), table(0, TIMED, List.of(0)));
-        List<TestRow> rows = LongStream.rangeClosed(1, 200)
-                .mapToObj(n -> row(kind, n, 0L))
-                .toList();
+        List<TestRow> rows =
+                LongStream.rangeClosed(1, 200).mapToObj(n -> row(kind, n, 0L)).toList();
         try (Operator operator = factory.create();
                 Operator restored = factory.create()) {
             operator.process(0, TestRows.batch(TIMED, rows), batch -> {});
