@@ -1,8 +1,7 @@
 package io.millrace.planner;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.plan.json.CompiledPlanJson;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -18,7 +17,6 @@ import org.apache.flink.table.api.config.OptimizerConfigOptions;
 final class JoinOrder {
     private static final ConfigOption<Boolean> REORDER = OptimizerConfigOptions.TABLE_OPTIMIZER_JOIN_REORDER_ENABLED;
     private static final Set<String> OUTER = Set.of("LEFT", "RIGHT", "FULL");
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private JoinOrder() {}
 
@@ -50,19 +48,15 @@ final class JoinOrder {
     private static int crossProducts(String planJson) {
         int joins = 0;
         int crossProducts = 0;
-        try {
-            for (JsonNode node : JSON.readTree(planJson).path("nodes")) {
-                JsonNode join = node.path("joinSpec");
-                String type = join.path("joinType").asText();
-                boolean isInner = type.equals("INNER");
-                if (OUTER.contains(type)) {
-                    return 0;
-                }
-                joins += isInner ? 1 : 0;
-                crossProducts += isInner && join.path("leftKeys").isEmpty() ? 1 : 0;
+        for (JsonNode node : CompiledPlanJson.parse(planJson).nodes()) {
+            JsonNode join = node.path("joinSpec");
+            String type = join.path("joinType").asText();
+            boolean isInner = type.equals("INNER");
+            if (OUTER.contains(type)) {
+                return 0;
             }
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Flink wrote a plan that is no JSON", e);
+            joins += isInner ? 1 : 0;
+            crossProducts += isInner && join.path("leftKeys").isEmpty() ? 1 : 0;
         }
         return joins > 1 ? crossProducts : 0;
     }

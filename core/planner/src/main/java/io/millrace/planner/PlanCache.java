@@ -1,11 +1,11 @@
 package io.millrace.planner;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.AtomicFile;
+import io.millrace.base.Json;
 import java.io.IOException;
-import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PlanCache {
     private static final Logger LOG = LoggerFactory.getLogger(PlanCache.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     private final Path directory;
 
@@ -43,35 +43,12 @@ final class PlanCache {
         return Optional.empty();
     }
 
-    /** Writes an entry whole or not at all: into a file of its own first, which then takes the entry's name. */
+    /** Writes an entry atomically. Only its owner can read it, since table options may hold passwords. */
     void store(String key, PlannedScript script) {
-        Path temporary = null;
         try {
-            Files.createDirectories(directory);
-            temporary = Files.createTempFile(directory, key.substring(0, 8), ".tmp");
-            Files.write(temporary, JSON.writeValueAsBytes(new Entry(key, script)));
-            move(temporary, file(key));
+            AtomicFile.writeOwnerOnly(file(key), out -> JSON.writeValue(out, new Entry(key, script)));
         } catch (IOException e) {
             LOG.warn("The plan was not cached in {}: {}", directory, e.toString());
-            deleteQuietly(temporary);
-        }
-    }
-
-    private static void move(Path from, Path to) throws IOException {
-        try {
-            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } catch (AtomicMoveNotSupportedException e) {
-            Files.move(from, to, StandardCopyOption.REPLACE_EXISTING);
-        }
-    }
-
-    private static void deleteQuietly(@org.jspecify.annotations.Nullable Path file) {
-        if (file != null) {
-            try {
-                Files.deleteIfExists(file);
-            } catch (IOException e) {
-                LOG.debug("Left behind: {}", file, e);
-            }
         }
     }
 

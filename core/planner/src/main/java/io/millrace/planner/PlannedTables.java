@@ -1,8 +1,7 @@
 package io.millrace.planner;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Describes the tables of a script: the catalog says what they are, the plan says how they are used. */
 final class PlannedTables {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final TableEnvironmentInternal environment;
     private final Set<String> sources = new LinkedHashSet<>();
@@ -33,19 +31,15 @@ final class PlannedTables {
     }
 
     private void readUses(String planJson) {
-        try {
-            for (JsonNode node : JSON.readTree(planJson).path("nodes")) {
-                addUse(node.path("scanTableSource"), sources);
-                addUse(node.path("temporalTable").path("lookupTableSource"), sources);
-                addUse(node.path("dynamicTableSink"), sinks);
-            }
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Flink wrote a plan that is no JSON", e);
+        for (JsonNode node : CompiledPlanJson.parse(planJson).nodes()) {
+            addUse(CompiledPlanJson.sourceTable(node), sources);
+            addUse(CompiledPlanJson.lookupTable(node), sources);
+            addUse(CompiledPlanJson.sinkTable(node), sinks);
         }
     }
 
-    private static void addUse(JsonNode spec, Set<String> uses) {
-        String identifier = spec.path("table").path("identifier").asText("");
+    private static void addUse(JsonNode table, Set<String> uses) {
+        String identifier = table.path("identifier").asText("");
         if (!identifier.isEmpty()) {
             uses.add(String.join(".", SerializedIdentifier.parts(identifier)));
         }

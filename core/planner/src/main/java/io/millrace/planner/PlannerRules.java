@@ -1,10 +1,7 @@
 package io.millrace.planner;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.util.HashMap;
-import java.util.Map;
+import io.millrace.plan.json.CompiledPlanJson;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -24,8 +21,6 @@ final class PlannerRules {
     private static final String COLUMNS_BEFORE_COMPARISON = "ProjectSetOpTransposeRule";
     /** How {@code INTERSECT ALL} and {@code EXCEPT ALL} appear in a plan. */
     private static final String COMPARES_ROWS = "$REPLICATE_ROWS$";
-
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private PlannerRules() {}
 
@@ -61,31 +56,17 @@ final class PlannerRules {
 
     /** Whether an aggregate that has no groups is joined with anything. */
     private static boolean joinsTotal(String planJson) {
-        try {
-            JsonNode plan = JSON.readTree(planJson);
-            Map<Integer, JsonNode> nodes = new HashMap<>();
-            plan.path("nodes").forEach(node -> nodes.put(node.path("id").asInt(), node));
-            Map<Integer, Integer> sources = new HashMap<>();
-            for (JsonNode edge : plan.path("edges")) {
-                sources.put(edge.path("target").asInt(), edge.path("source").asInt());
-            }
-            for (JsonNode edge : plan.path("edges")) {
-                if (nodes.get(edge.path("target").asInt()).has("joinSpec")
-                        && isTotal(edge.path("source").asInt(), nodes, sources)) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Flink wrote a plan that is no JSON", e);
-        }
+        CompiledPlanJson plan = CompiledPlanJson.parse(planJson);
+        return plan.nodes().stream()
+                .filter(node -> node.has("joinSpec"))
+                .flatMap(join -> plan.inputs(join).stream())
+                .anyMatch(input -> isTotal(plan, input));
     }
 
-    private static boolean isTotal(int id, Map<Integer, JsonNode> nodes, Map<Integer, Integer> sources) {
-        JsonNode node = nodes.get(id);
-        while (node != null && node.path("type").asText().matches("stream-exec-(exchange|calc)_.*")) {
-            node = nodes.get(sources.getOrDefault(node.path("id").asInt(), -1));
+    private static boolean isTotal(CompiledPlanJson plan, JsonNode node) {
+        if (CompiledPlanJson.type(node).matches("stream-exec-(exchange|calc)")) {
+            return plan.inputs(node).stream().anyMatch(input -> isTotal(plan, input));
         }
-        return node != null && node.has("aggCalls") && node.path("grouping").isEmpty();
+        return node.has("aggCalls") && node.path("grouping").isEmpty();
     }
 }

@@ -1,11 +1,10 @@
 package io.millrace.planner;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.data.SecretOptions;
 import io.millrace.data.Secrets;
+import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.collect.CollectTableFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +23,6 @@ import org.apache.flink.types.Row;
  * <p>For one thread.
  */
 public final class SqlSession {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final List<String> KEYWORDS = List.of(
             "SELECT",
             "FROM",
@@ -225,31 +223,26 @@ public final class SqlSession {
     }
 
     /** A served table is a table: a query gives what is in it, and does not wait for what may come. */
-    private static String untilNow(String planJson) throws JsonProcessingException {
-        JsonNode plan = JSON.readTree(planJson);
+    private static String untilNow(String planJson) {
+        CompiledPlanJson plan = CompiledPlanJson.parse(planJson);
         boolean isChanged = false;
-        for (JsonNode options : plan.findValues("options")) {
-            if (options instanceof ObjectNode table
-                    && table.path("connector").asText().equals("served")) {
-                table.put("scan.bounded.mode", "latest-offset");
+        for (ObjectNode options : plan.options()) {
+            if (options.path("connector").asText().equals("served")) {
+                options.put("scan.bounded.mode", "latest-offset");
                 isChanged = true;
             }
         }
-        return isChanged ? JSON.writeValueAsString(plan) : planJson;
+        return isChanged ? plan.toJson() : planJson;
     }
 
     private static List<String> changes(String planJson) {
-        try {
-            for (JsonNode node : JSON.readTree(planJson).path("nodes")) {
-                JsonNode modes = node.path("inputChangelogMode");
-                if (modes.isArray()) {
-                    List<String> changes = new ArrayList<>();
-                    modes.forEach(mode -> changes.add(mode.asText()));
-                    return changes;
-                }
+        for (JsonNode node : CompiledPlanJson.parse(planJson).nodes()) {
+            JsonNode modes = node.path("inputChangelogMode");
+            if (modes.isArray()) {
+                List<String> changes = new ArrayList<>();
+                modes.forEach(mode -> changes.add(mode.asText()));
+                return changes;
             }
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Flink wrote a plan that is no JSON", e);
         }
         throw new IllegalStateException("A query's plan has a sink with a changelog mode");
     }

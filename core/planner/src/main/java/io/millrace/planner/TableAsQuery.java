@@ -1,7 +1,7 @@
 package io.millrace.planner;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.collect.CollectTableFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ final class TableAsQuery {
             String json = PlannerRules.plan(flink, () -> query.insertInto(TRIAL).compilePlan());
             List<String> names = query.getResolvedSchema().getColumnNames();
             List<String> key = new ArrayList<>();
-            for (JsonNode node : new ObjectMapper().readTree(json).path("nodes")) {
+            for (JsonNode node : CompiledPlanJson.parse(json).nodes()) {
                 node.path("inputUpsertKey").forEach(index -> key.add(names.get(index.asInt())));
             }
             return key;

@@ -1,8 +1,7 @@
 package io.millrace.planner;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.plan.json.CompiledPlanJson;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * catalog that the plan does not carry. Names are as {@link PlannedScript#functions} has them.
  */
 final class TemporaryFunctions {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final TableEnvironmentInternal environment;
     private final Map<String, String> declared = new HashMap<>();
@@ -66,11 +64,7 @@ final class TemporaryFunctions {
     /** Classes by name of the functions that a plan calls without saying what they are. */
     Map<String, String> calledBy(String planJson) {
         Map<String, String> called = new TreeMap<>();
-        try {
-            collect(JSON.readTree(planJson), called);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Flink wrote a plan that is no JSON", e);
-        }
+        CompiledPlanJson.parse(planJson).nodes().forEach(node -> collect(node, called));
         return called;
     }
 

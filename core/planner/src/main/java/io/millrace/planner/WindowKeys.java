@@ -1,7 +1,5 @@
 package io.millrace.planner;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.plan.Calc;
 import io.millrace.plan.Exchange;
@@ -14,6 +12,7 @@ import io.millrace.plan.WindowAggregate;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
+import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.TableColumn;
@@ -186,15 +185,14 @@ final class WindowKeys {
     }
 
     /** Rows that are final need nobody who keeps them to restore the order of their changes. */
-    private static String withoutOrder(String json) throws Exception {
-        ObjectMapper mapper = new ObjectMapper();
-        JsonNode plan = mapper.readTree(json);
-        for (JsonNode node : plan.path("nodes")) {
+    private static String withoutOrder(String json) {
+        CompiledPlanJson plan = CompiledPlanJson.parse(json);
+        for (ObjectNode node : plan.nodes()) {
             boolean isFinal = node.path("inputChangelogMode").size() == 1 && !node.has("conflictStrategy");
             if (isFinal && node.path("requireUpsertMaterialize").asBoolean()) {
-                ((ObjectNode) node).put("requireUpsertMaterialize", false);
+                node.put("requireUpsertMaterialize", false);
             }
         }
-        return mapper.writeValueAsString(plan);
+        return plan.toJson();
     }
 }

@@ -21,7 +21,7 @@ import org.apache.flink.table.api.ValidationException;
  * Flink 1.17 to 2.3).
  */
 public final class PlanReader {
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private static final ObjectMapper MAPPER = io.millrace.base.Json.mapper();
 
     private final NodeReader nodeReader;
     private final Map<Integer, List<Integer>> sourcesByTarget = new LinkedHashMap<>();

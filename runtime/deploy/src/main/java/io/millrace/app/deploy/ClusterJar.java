@@ -1,12 +1,12 @@
 package io.millrace.app.deploy;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import io.millrace.connect.flink.ConnectorTableFactory;
 import io.millrace.connect.format.Format;
 import io.millrace.connect.kafka.ServedTableFactory;
 import io.millrace.flink.job.JobJar;
+import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.PlannedScript;
 import java.util.Collection;
 import java.util.HashSet;
@@ -24,7 +24,6 @@ import org.apache.flink.table.factories.ModelProviderFactory;
 
 /** Puts the connectors and formats of a plan's tables into the jar for a cluster. */
 final class ClusterJar {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final List<String> FORMATS = List.of("format", "key.format", "value.format");
 
     private final ClassLoader userClasses;
@@ -40,17 +39,12 @@ final class ClusterJar {
     /** @param libraries what the cluster has, as far as it says so */
     static JobJar of(PlannedScript script, ClassLoader userClasses, Collection<String> libraries) {
         ClusterJar made = new ClusterJar(userClasses, new JobJar(script, userClasses, libraries));
-        try {
-            for (JsonNode table : JSON.readTree(script.planJson()).findValues("resolvedTable")) {
-                made.add(JSON.convertValue(table.path("options"), Options.class));
-            }
-            for (JsonNode model : JSON.readTree(script.planJson()).findValues("resolvedModel")) {
-                made.add(
-                        ModelProviderFactory.class,
-                        model.at("/options/provider").asText());
-            }
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("A plan is JSON", e);
+        CompiledPlanJson plan = CompiledPlanJson.parse(script.planJson());
+        for (JsonNode table : plan.resolvedTables()) {
+            made.add(Json.mapper().convertValue(table.path("options"), Options.class));
+        }
+        for (JsonNode model : plan.resolvedModels()) {
+            made.add(ModelProviderFactory.class, model.at("/options/provider").asText());
         }
         made.addOurFormats();
         return made.jar;

@@ -1,13 +1,17 @@
 package io.millrace.app.deploy;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import static io.millrace.plan.json.CompiledPlanJson.id;
+import static io.millrace.plan.json.CompiledPlanJson.optionsOf;
+import static io.millrace.plan.json.CompiledPlanJson.sinkTable;
+import static io.millrace.plan.json.CompiledPlanJson.sourceTable;
+import static io.millrace.plan.json.CompiledPlanJson.type;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +25,6 @@ import java.util.Set;
  * would lack what was read before.
  */
 final class StateTransfer {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String SOURCE = "stream-exec-table-source-scan";
     private static final String SINK = "stream-exec-sink";
 
@@ -47,82 +50,60 @@ final class StateTransfer {
      */
     record Outcome(String planJson, List<String> lost) {}
 
-    /** A plan, by the numbers of its nodes. */
-    private static final class Graph {
-        private final ObjectNode plan;
-        private final Map<Integer, ObjectNode> nodes = new LinkedHashMap<>();
-        private final Map<Integer, List<Integer>> inputs = new HashMap<>();
-
-        private Graph(String json) {
-            try {
-                plan = JSON.readValue(json, ObjectNode.class);
-            } catch (JsonProcessingException e) {
-                throw new IllegalArgumentException("A plan is JSON", e);
-            }
-            plan.path("nodes").forEach(node -> nodes.put(node.path("id").asInt(), (ObjectNode) node));
-            plan.path("edges")
-                    .forEach(edge -> inputs.computeIfAbsent(edge.path("target").asInt(), id -> new ArrayList<>())
-                            .add(edge.path("source").asInt()));
-        }
-
-        private List<Integer> inputs(int id) {
-            return inputs.getOrDefault(id, List.of());
-        }
-    }
-
     /** Numbers for texts: equal for those that are equal. */
     private final Map<String, Integer> meanings = new HashMap<>();
 
-    private final Graph before;
-    private final Graph after;
+    private final CompiledPlanJson before;
+    private final CompiledPlanJson after;
 
-    private StateTransfer(Graph before, Graph after) {
+    private StateTransfer(CompiledPlanJson before, CompiledPlanJson after) {
         this.before = before;
         this.after = after;
     }
 
     static Outcome of(String planBefore, String planAfter) {
-        return new StateTransfer(new Graph(planBefore), new Graph(planAfter)).transfer();
+        return new StateTransfer(CompiledPlanJson.parse(planBefore), CompiledPlanJson.parse(planAfter)).transfer();
     }
 
     private Outcome transfer() {
         Map<Integer, List<Integer>> known = new HashMap<>();
         Map<Integer, Integer> meaningsBefore = meanings(before);
-        before.nodes.forEach(
-                (id, node) -> known.computeIfAbsent(stateKey(before, id, meaningsBefore), key -> new ArrayList<>())
-                        .add(id));
+        for (ObjectNode node : before.nodes()) {
+            known.computeIfAbsent(stateKey(node, meaningsBefore), key -> new ArrayList<>())
+                    .add(id(node));
+        }
         Map<Integer, Integer> meaningsAfter = meanings(after);
         Map<Integer, Integer> numbers = new HashMap<>();
-        int next =
-                before.nodes.keySet().stream().mapToInt(Integer::intValue).max().orElse(0);
+        int next = before.nodes().stream().mapToInt(CompiledPlanJson::id).max().orElse(0);
         Set<Integer> goingOn = new HashSet<>();
         List<String> lost = new ArrayList<>();
-        for (Map.Entry<Integer, ObjectNode> entry : after.nodes.entrySet()) {
-            int id = entry.getKey();
-            List<Integer> found = known.getOrDefault(stateKey(after, id, meaningsAfter), List.of());
+        for (ObjectNode node : after.nodes()) {
+            int id = id(node);
+            List<Integer> found = known.getOrDefault(stateKey(node, meaningsAfter), List.of());
             boolean isKnown = !found.isEmpty();
             numbers.put(id, isKnown ? found.remove(0) : ++next);
-            boolean isSource = isOf(entry.getValue(), SOURCE);
+            boolean isSource = isOf(node, SOURCE);
             // A node that follows one which goes on has a past, too.
-            if (isSource ? isKnown : after.inputs(id).stream().anyMatch(goingOn::contains)) {
+            if (isSource ? isKnown : after.inputs(node).stream().anyMatch(input -> goingOn.contains(id(input)))) {
                 goingOn.add(id);
             }
-            if (!isKnown && !isSource && goingOn.contains(id) && hasState(entry.getValue())) {
-                lost.add(entry.getValue().path("description").asText());
+            if (!isKnown && !isSource && goingOn.contains(id) && hasState(node)) {
+                lost.add(node.path("description").asText());
             }
         }
-        return new Outcome(renumbered(numbers), lost);
+        after.renumber(numbers);
+        return new Outcome(after.toJson(), lost);
     }
 
     /** What each node computes, all of its input included. A plan has nodes behind their inputs. */
-    private Map<Integer, Integer> meanings(Graph graph) {
+    private Map<Integer, Integer> meanings(CompiledPlanJson plan) {
         Map<Integer, Integer> found = new HashMap<>();
-        graph.nodes.forEach((id, node) -> {
-            List<Integer> inputs = graph.inputs(id).stream()
-                    .map(input -> Objects.requireNonNull(found.get(input)))
+        for (ObjectNode node : plan.nodes()) {
+            List<Integer> inputs = plan.inputs(node).stream()
+                    .map(input -> Objects.requireNonNull(found.get(id(input))))
                     .toList();
-            found.put(id, number(content(node) + inputs));
-        });
+            found.put(id(node), number(content(node) + inputs));
+        }
         return found;
     }
 
@@ -134,18 +115,17 @@ final class StateTransfer {
      * What has to be the same for state to fit. A source only remembers how far it has read its table, and a sink what is on its way to
      * its own.
      */
-    private int stateKey(Graph graph, int id, Map<Integer, Integer> meaningsOfNodes) {
-        ObjectNode node = graph.nodes.get(id);
+    private int stateKey(ObjectNode node, Map<Integer, Integer> meaningsOfNodes) {
         if (isOf(node, SOURCE)) {
-            return number(SOURCE + table(node.path("scanTableSource").path("table")));
+            return number(SOURCE + table(sourceTable(node)));
         } else if (isOf(node, SINK) && !hasState(node)) {
-            return number(SINK + table(node.path("dynamicTableSink").path("table")));
+            return number(SINK + table(sinkTable(node)));
         }
-        return meaningsOfNodes.get(id);
+        return meaningsOfNodes.get(id(node));
     }
 
     private static String table(JsonNode table) {
-        ObjectNode options = table.path("resolvedTable").path("options").deepCopy();
+        ObjectNode options = optionsOf(table).deepCopy();
         options.remove("scan.parallelism");
         return table.path("identifier").asText() + options;
     }
@@ -156,11 +136,7 @@ final class StateTransfer {
         // What a column is called does not matter to state.
         content.put("outputType", content.path("outputType").toString().replaceAll("`[^`]*` ", ""));
         content.path("aggCalls").forEach(call -> ((ObjectNode) call).remove("name"));
-        JsonNode options = content.path("scanTableSource")
-                .path("table")
-                .path("resolvedTable")
-                .path("options");
-        if (options instanceof ObjectNode changeable) {
+        if (optionsOf(sourceTable(content)) instanceof ObjectNode changeable) {
             changeable.remove("scan.parallelism"); // follows the number of partitions
         }
         return content.toString();
@@ -170,25 +146,8 @@ final class StateTransfer {
         return type(node).equals(type);
     }
 
-    /** Without the version behind it. */
-    private static String type(JsonNode node) {
-        return node.path("type").asText().replaceFirst("_\\d+$", "");
-    }
-
     private static boolean hasState(JsonNode node) {
         boolean isDeclared = !node.path("state").isEmpty();
         return isDeclared || (!isOf(node, SINK) && !WITHOUT_STATE.contains(type(node)));
-    }
-
-    private String renumbered(Map<Integer, Integer> numbers) {
-        ObjectNode plan = after.plan.deepCopy();
-        plan.path("nodes").forEach(node -> ((ObjectNode) node)
-                .put("id", numbers.get(node.path("id").asInt())));
-        for (JsonNode edge : plan.path("edges")) {
-            for (String end : List.of("source", "target")) {
-                ((ObjectNode) edge).put(end, numbers.get(edge.path(end).asInt()));
-            }
-        }
-        return plan.toString();
     }
 }

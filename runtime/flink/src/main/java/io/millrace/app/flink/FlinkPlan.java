@@ -1,8 +1,6 @@
 package io.millrace.app.flink;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.connect.flink.FileTableFactory;
@@ -14,6 +12,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.flink.job.PlanSecrets;
+import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.PlannedScript;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,7 +36,6 @@ public final class FlinkPlan {
 
     private static final String TRANSACTION_TIMEOUT = PROPERTIES + "transaction.timeout.ms";
     private static final Set<String> FILE_FORMATS = Set.of("csv", "json", "parquet");
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private FlinkPlan() {}
 
@@ -56,37 +54,32 @@ public final class FlinkPlan {
     }
 
     private static PlannedScript of(PlannedScript script, String letters, int workers, UnaryOperator<String> last) {
-        try {
-            JsonNode plan = JSON.readTree(script.planJson());
-            plan.findValues("resolvedTable").forEach(FlinkPlan::nameBroker);
-            plan.findValues("options").forEach(FlinkPlan::logIn);
-            for (JsonNode node : plan.path("nodes")) {
-                JsonNode table = node.path("scanTableSource").path("table");
-                if (table.path("resolvedTable").path("options") instanceof ObjectNode options) {
-                    readFiles(table.path("resolvedTable"), options);
-                    adapt(table.path("identifier").asText(), options, letters, workers);
-                    nameClasses(options);
-                }
-                JsonNode target = node.path("dynamicTableSink").path("table").path("resolvedTable");
-                if (target.path("options") instanceof ObjectNode options) {
-                    nameClasses(options);
-                    if (options.path("sink.delivery-guarantee").asText().equals("exactly-once")) {
-                        options.putIfAbsent(TRANSACTION_TIMEOUT, TextNode.valueOf(LONGEST_TIMEOUT_MILLIS));
-                    }
+        CompiledPlanJson plan = CompiledPlanJson.parse(script.planJson());
+        plan.resolvedTables().forEach(FlinkPlan::nameBroker);
+        plan.options().forEach(FlinkPlan::logIn);
+        for (JsonNode node : plan.nodes()) {
+            JsonNode table = CompiledPlanJson.sourceTable(node);
+            if (CompiledPlanJson.optionsOf(table) instanceof ObjectNode options) {
+                readFiles(table.path("resolvedTable"), options);
+                adapt(table.path("identifier").asText(), options, letters, workers);
+                nameClasses(options);
+            }
+            if (CompiledPlanJson.optionsOf(CompiledPlanJson.sinkTable(node)) instanceof ObjectNode options) {
+                nameClasses(options);
+                if (options.path("sink.delivery-guarantee").asText().equals("exactly-once")) {
+                    options.putIfAbsent(TRANSACTION_TIMEOUT, TextNode.valueOf(LONGEST_TIMEOUT_MILLIS));
                 }
             }
-            return new PlannedScript(
-                    last.apply(JSON.writeValueAsString(plan)),
-                    script.configuration(),
-                    script.tables(),
-                    script.inserts(),
-                    script.jars(),
-                    script.functions(),
-                    script.files(),
-                    script.sql());
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("A plan is JSON", e);
         }
+        return new PlannedScript(
+                last.apply(plan.toJson()),
+                script.configuration(),
+                script.tables(),
+                script.inserts(),
+                script.jars(),
+                script.functions(),
+                script.files(),
+                script.sql());
     }
 
     /** Of served tables that do not say where they are, since only this process knows. */
@@ -100,8 +93,8 @@ public final class FlinkPlan {
     }
 
     /** With the login of this process, where a table has none of its own. */
-    private static void logIn(JsonNode table) {
-        if (table instanceof ObjectNode options && !options.has(PROPERTIES + "security.protocol")) {
+    private static void logIn(ObjectNode options) {
+        if (!options.has(PROPERTIES + "security.protocol")) {
             BrokerLogins.written(options.path(SERVERS).asText())
                     .forEach((name, value) -> options.putIfAbsent(PROPERTIES + name, TextNode.valueOf(value)));
         }
