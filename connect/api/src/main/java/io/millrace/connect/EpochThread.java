@@ -1,5 +1,6 @@
 package io.millrace.connect;
 
+import io.millrace.base.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +31,7 @@ public final class EpochThread<T> implements AutoCloseable {
 
     public EpochThread(String name, Delivery<T> delivery) {
         this.delivery = delivery;
-        this.thread = new Thread(this::run, name);
-        thread.setDaemon(true);
+        this.thread = Threads.daemon(name, this::run);
         thread.start();
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.connect;
 
+import io.millrace.base.Backoff;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.time.Duration;
@@ -17,8 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Patience {
     private static final Logger LOG = LoggerFactory.getLogger(Patience.class);
-    private static final long FIRST_PAUSE_MILLIS = 200;
-    private static final long LONGEST_PAUSE_MILLIS = 5_000;
+    private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(200), Duration.ofSeconds(5));
     private static final long LONGEST_SILENCE_MILLIS = 300_000;
 
     private static final Duration AT_THE_START = Duration.ofSeconds(60);
@@ -34,7 +34,7 @@ public final class Patience {
     private final String limitOption;
     private long awaySinceNanos;
     private long nextReportNanos;
-    private long pauseMillis;
+    private long pauses;
     private volatile @Nullable String waitingFor;
 
     /**
@@ -80,8 +80,7 @@ public final class Patience {
      */
     public void noAnswer(Throwable cause) throws InterruptedException {
         report(cause);
-        TimeUnit.MILLISECONDS.sleep(pauseMillis);
-        pauseMillis = Math.min(pauseMillis * 2, LONGEST_PAUSE_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(BACKOFF.delay(++pauses).toMillis());
     }
 
     /** The same with another pause. */
@@ -100,7 +99,7 @@ public final class Patience {
             waitingFor = server + ", since " + Instant.now().truncatedTo(ChronoUnit.SECONDS);
             awaySinceNanos = now;
             nextReportNanos = now;
-            pauseMillis = FIRST_PAUSE_MILLIS;
+            pauses = 0;
         }
         long awayMillis = TimeUnit.NANOSECONDS.toMillis(now - awaySinceNanos);
         if (limit != null && awayMillis >= limit.toMillis()) {

@@ -1,18 +1,11 @@
 package io.millrace.connect;
 
+import io.millrace.base.TlsContexts;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import java.io.BufferedInputStream;
-import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -31,7 +24,6 @@ public record TlsStores(
         @Nullable String trustPassword,
         @Nullable String keyStore,
         @Nullable String keyPassword) {
-    private static final String PEM = "-----BEGIN";
 
     /** By {@code truststore.location}, {@code truststore.password} and the same of {@code keystore}, behind a prefix. */
     public static TlsStores of(String server, Map<String, String> options, String prefix) {
@@ -51,10 +43,8 @@ public record TlsStores(
             return null;
         }
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(
-                    keys == null ? null : keys.getKeyManagers(), trust == null ? null : trust.getTrustManagers(), null);
-            return context;
+            return TlsContexts.create(
+                    keys == null ? null : keys.getKeyManagers(), trust == null ? null : trust.getTrustManagers());
         } catch (GeneralSecurityException e) {
             throw unusable(e);
         }
@@ -66,9 +56,7 @@ public record TlsStores(
             return null;
         }
         try {
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(isPem(trustStore) ? certificates(trustStore) : load(trustStore, trustPassword));
-            return trust;
+            return TlsContexts.trustStore(Path.of(trustStore), trustPassword);
         } catch (GeneralSecurityException | IOException e) {
             throw unusable(e);
         }
@@ -80,33 +68,10 @@ public record TlsStores(
             return null;
         }
         try {
-            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(load(keyStore, keyPassword), keyPassword == null ? null : keyPassword.toCharArray());
-            return keys;
+            return TlsContexts.keyStore(Path.of(keyStore), keyPassword);
         } catch (GeneralSecurityException | IOException e) {
             throw unusable(e);
         }
-    }
-
-    private static KeyStore load(String file, @Nullable String password) throws GeneralSecurityException, IOException {
-        return KeyStore.getInstance(new File(file), password == null ? null : password.toCharArray());
-    }
-
-    private static boolean isPem(String file) throws IOException {
-        try (InputStream in = Files.newInputStream(Path.of(file))) {
-            return new String(in.readNBytes(PEM.length()), StandardCharsets.US_ASCII).equals(PEM);
-        }
-    }
-
-    private static KeyStore certificates(String file) throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(Path.of(file)))) {
-            for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                store.setCertificateEntry(Integer.toString(store.size()), one);
-            }
-        }
-        return store;
     }
 
     private MillraceException unusable(Exception cause) {

@@ -1,7 +1,8 @@
 package io.millrace.data;
 
+import io.millrace.base.HttpClients;
+import io.millrace.base.TlsContexts;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -11,16 +12,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.ObjectMapper;
 import org.jspecify.annotations.Nullable;
@@ -73,8 +70,7 @@ public final class VaultSecrets {
     /** A store that keeps versions has its secrets one step further down, in the path and in the answer. */
     private JsonNode secret(String name, String path)
             throws IOException, InterruptedException, GeneralSecurityException {
-        HttpClient client =
-                HttpClient.newBuilder().connectTimeout(ANSWER).sslContext(tls()).build();
+        HttpClient client = HttpClients.create(ANSWER, tls());
         JsonNode store = ask(client, name, "sys/internal/ui/mounts/" + path);
         String mount = store.path("path").asText();
         return store.path("options").path("version").asText().equals("2") && path.startsWith(mount)
@@ -121,24 +117,12 @@ public final class VaultSecrets {
         return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
     }
 
-    private SSLContext tls() throws IOException, GeneralSecurityException {
+    private @Nullable SSLContext tls() throws IOException, GeneralSecurityException {
         String authority = environment.get("VAULT_CACERT");
-        if (authority == null) {
-            return SSLContext.getDefault();
-        }
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
-        try (InputStream in = Files.newInputStream(Path.of(authority))) {
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                trusted.setCertificateEntry("authority-" + trusted.size(), certificate);
-            }
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
+        return authority == null
+                ? null
+                : TlsContexts.create(
+                        null, TlsContexts.trustCertificates(Path.of(authority)).getTrustManagers());
     }
 
     private static MillraceException failure(ErrorCode code, String name, String why, @Nullable String hint) {

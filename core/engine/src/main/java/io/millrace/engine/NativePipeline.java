@@ -1,5 +1,6 @@
 package io.millrace.engine;
 
+import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.graph.Graph;
@@ -36,8 +37,7 @@ public final class NativePipeline implements AutoCloseable {
 
     private NativePipeline(String name, EpochLoop loop) {
         this.loop = loop;
-        this.thread = new Thread(this::run, name + "-epochs");
-        thread.setDaemon(true);
+        this.thread = Threads.daemon(name + "-epochs", this::run);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.millrace.access;
 
+import io.millrace.base.TlsContexts;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
@@ -27,8 +28,7 @@ public final class Access {
         this.users = new Users(folder.resolve(AccessFolder.USERS));
         this.sessions = new Sessions(users);
         this.keys = new ServerKeys(folder.resolve(AccessFolder.SERVER));
-        this.tls = SSLContext.getInstance("TLS");
-        tls.init(new KeyManager[] {keys}, null, null);
+        this.tls = TlsContexts.create(new KeyManager[] {keys}, null);
     }
 
     /**

@@ -2,10 +2,11 @@ package io.millrace.access;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.AtomicFile;
+import io.millrace.base.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AuditSpool {
     private static final Logger LOG = LoggerFactory.getLogger(AuditSpool.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
     private static final String ENDING = ".json";
 
     private final Path folder;
@@ -46,8 +47,7 @@ public final class AuditSpool {
         json.setAll((ObjectNode) JSON.valueToTree(entry));
         String name = String.format(Locale.ROOT, "%011d.%09d-%s", now.getEpochSecond(), now.getNano(), id);
         try {
-            Path written = Files.writeString(Files.createDirectories(folder).resolve(name), json.toString());
-            Files.move(written, folder.resolve(name + ENDING), StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.write(folder.resolve(name + ENDING), json.toString());
         } catch (IOException e) {
             LOG.warn("This will be missing in {}, since {} cannot be written: {}", Audit.TOPIC, folder, json);
         }

@@ -1,11 +1,10 @@
 package io.millrace.access;
 
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.Json;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,9 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * </pre>
  */
 public final class Users {
-    private static final ObjectMapper JSON = new ObjectMapper()
-            .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
-            .configure(SerializationFeature.INDENT_OUTPUT, true);
+    private static final ObjectMapper JSON = Json.mapper();
 
     /** Who has logged in lately, by the hash of name and password: recognizing a password takes milliseconds. */
     private static final int REMEMBERED = 1_000;
@@ -97,7 +94,9 @@ public final class Users {
             users.put(
                     name,
                     new User(
-                            name, Role.of(entry.path("role").asText()), JSON.treeToValue(entry, StoredPassword.class)));
+                            name,
+                            Role.of(entry.path("role").asText()),
+                            Json.lenientReader().treeToValue(entry, StoredPassword.class)));
         }
         return users;
     }
@@ -110,6 +109,6 @@ public final class Users {
             entry.put("name", user.name()).put("role", user.role().word());
             entry.setAll((ObjectNode) JSON.valueToTree(user.password()));
         }
-        return JSON.writeValueAsBytes(all);
+        return Json.prettyWriter().writeValueAsBytes(all);
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.flink;
 
+import io.millrace.base.FileTrees;
+import io.millrace.base.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -7,8 +9,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
-import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,8 @@ final class WorkFolder {
             // Never closed: the lock is there as long as the process is.
             FileChannel.open(made.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
                     .lock();
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> remove(made), "flink-folder"));
+            Runtime.getRuntime()
+                    .addShutdownHook(Threads.nonDaemon("flink-folder", () -> FileTrees.deleteQuietly(made)));
             folder = made;
             return made;
         } catch (IOException e) {
@@ -48,7 +49,7 @@ final class WorkFolder {
 
     private static void removeLeftBehind(Path temporary) {
         try (Stream<Path> entries = Files.list(temporary)) {
-            entries.filter(WorkFolder::isLeftBehind).toList().forEach(WorkFolder::remove);
+            entries.filter(WorkFolder::isLeftBehind).toList().forEach(FileTrees::deleteQuietly);
         } catch (IOException | UncheckedIOException e) {
             // It is somebody else's to clean.
         }
@@ -63,17 +64,6 @@ final class WorkFolder {
             return channel.tryLock() != null;
         } catch (IOException | OverlappingFileLockException e) {
             return false;
-        }
-    }
-
-    private static void remove(Path directory) {
-        try (Stream<Path> entries = Files.walk(directory)) {
-            List<Path> deepestFirst = entries.sorted(Comparator.reverseOrder()).toList();
-            for (Path entry : deepestFirst) {
-                Files.deleteIfExists(entry);
-            }
-        } catch (IOException | UncheckedIOException e) {
-            // Flink still writes there; the next process that starts it removes what is left.
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.connect.flink;
 
+import io.millrace.base.Threads;
 import io.millrace.connect.flink.ConnectorSourceTable.Reading;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchRow;
@@ -70,9 +71,7 @@ final class ConnectorSourceReader implements SourceReader<RowData, ReadPositions
                 running += readers.size();
                 for (io.millrace.dataflow.SourceReader reader : readers) {
                     int number = threads.size();
-                    Thread thread = new Thread(
-                            () -> run(reader, number), "read " + reading.table().name());
-                    thread.setDaemon(true);
+                    Thread thread = Threads.daemon("read " + reading.table().name(), () -> run(reader, number));
                     threads.add(thread);
                 }
             } catch (Exception e) {

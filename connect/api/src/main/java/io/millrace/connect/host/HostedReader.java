@@ -1,5 +1,6 @@
 package io.millrace.connect.host;
 
+import io.millrace.base.Threads;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.SplitOutput;
@@ -59,8 +60,7 @@ final class HostedReader<S extends SourceSplit, C> implements SourceReader {
         ClassLoader before = thread.getContextClassLoader();
         thread.setContextClassLoader(classLoader);
         ScheduledExecutorService calls = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread worker = new Thread(task, "splits of " + request.table().name());
-            worker.setDaemon(true);
+            Thread worker = Threads.daemon("splits of " + request.table().name(), task);
             worker.setContextClassLoader(classLoader);
             return worker;
         });

@@ -2,6 +2,7 @@ package io.millrace.connect.host;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** States of a source while it is read, with the positions that they belong to. Written by its reader, read by the commit thread. */
 final class ReadStates {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     /** More than these are thinned out. */
     private static final int KEPT = 64;

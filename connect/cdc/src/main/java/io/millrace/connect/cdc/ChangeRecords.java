@@ -1,6 +1,7 @@
 package io.millrace.connect.cdc;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import io.millrace.connect.feed.FeedEvent;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ final class ChangeRecords {
     private static final Map<String, String> METADATA =
             Map.of("db", "database_name", "schema", "schema_name", "table", "table_name");
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     private final DatabaseJson form = new DatabaseJson();
 

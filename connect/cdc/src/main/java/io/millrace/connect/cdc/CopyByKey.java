@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.debezium.snapshot.spi.SnapshotQuery;
+import io.millrace.base.Json;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,7 @@ public final class CopyByKey implements SnapshotQuery {
     private static final String NAME = "millrace_by_key";
     private static final String KEYS = "millrace.copy.keys";
     private static final String AFTER = "millrace.copy.after";
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     private List<String> keys = List.of();
     private Map<String, List<String>> after = Map.of();

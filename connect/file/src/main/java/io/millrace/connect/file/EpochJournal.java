@@ -1,5 +1,7 @@
 package io.millrace.connect.file;
 
+import io.millrace.base.AtomicFile;
+import io.millrace.base.Threads;
 import io.millrace.dataflow.Lineage;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -9,7 +11,6 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -44,8 +45,7 @@ final class EpochJournal implements AutoCloseable {
 
         Renewal(RandomAccessFile file, List<PartFile> files) {
             this.file = file;
-            this.thread = new Thread(() -> sync(files), "files-sync");
-            thread.setDaemon(true);
+            this.thread = Threads.daemon("files-sync", () -> sync(files));
         }
 
         private void sync(List<PartFile> files) {
@@ -129,7 +129,7 @@ final class EpochJournal implements AutoCloseable {
     }
 
     private void replace() throws IOException {
-        Files.move(Path.of(path + NEW), path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.rename(Path.of(path + NEW), path);
     }
 
     void append(JournalLines lines) throws IOException {

@@ -1,5 +1,6 @@
 package io.millrace.connect.file;
 
+import io.millrace.base.FileTrees;
 import io.millrace.connect.format.FileFinisher;
 import io.millrace.dataflow.Steps;
 import java.io.IOException;
@@ -7,13 +8,11 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The lines of some epochs, which become a file in each partition that they belong to. */
@@ -95,17 +94,6 @@ final class ObjectGroup {
             epochs.done(last);
         }
         Steps.done("files are there");
-        delete(folder);
-    }
-
-    /** What is left is in the way of nobody. */
-    static void delete(Path folder) {
-        try (Stream<Path> all = Files.walk(folder)) {
-            for (Path path : (Iterable<Path>) all.sorted(Comparator.reverseOrder())::iterator) {
-                Files.delete(path);
-            }
-        } catch (IOException | java.io.UncheckedIOException e) {
-            // The system cleans up its folder for such files.
-        }
+        FileTrees.deleteQuietly(folder);
     }
 }

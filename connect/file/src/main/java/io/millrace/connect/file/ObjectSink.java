@@ -1,5 +1,7 @@
 package io.millrace.connect.file;
 
+import io.millrace.base.FileTrees;
+import io.millrace.base.Threads;
 import io.millrace.connect.Patience;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -53,11 +55,7 @@ final class ObjectSink implements Sink {
         this.settings = settings;
         this.patience =
                 new Patience(settings.directory().getFileSystem().provider().getScheme(), table, null, "");
-        this.uploads = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "millrace-" + table + "-files");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.uploads = Executors.newSingleThreadExecutor(Threads.daemonFactory("millrace-" + table + "-files"));
     }
 
     @Override
@@ -201,7 +199,7 @@ final class ObjectSink implements Sink {
         try {
             boolean unused = uploads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
             if (scratch != null) {
-                ObjectGroup.delete(scratch);
+                FileTrees.deleteQuietly(scratch);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,5 +1,6 @@
 package io.millrace.connect.file;
 
+import io.millrace.base.AtomicFile;
 import io.millrace.connect.format.FileFinisher;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -8,7 +9,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
@@ -171,12 +171,12 @@ final class PartFile {
         if (!Files.exists(inProgress)) {
             return;
         } else if (finisher == null) {
-            Files.move(inProgress, published, StandardCopyOption.ATOMIC_MOVE);
+            AtomicFile.rename(inProgress, published);
             return;
         }
         Path finished = inProgress.resolveSibling("." + name + ".finished");
         finisher.finish(inProgress, finished);
-        Files.move(finished, published, StandardCopyOption.ATOMIC_MOVE);
+        AtomicFile.rename(finished, published);
         Files.delete(inProgress); // until then, whoever takes up these files makes the same one again
     }
 }

@@ -1,11 +1,11 @@
 package io.millrace.connect.iceberg;
 
+import io.millrace.base.AtomicFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -110,10 +110,7 @@ final class FolderTable implements TableOperations {
     private void hint() {
         refresh();
         try {
-            Path written = folder.resolve(UUID.randomUUID() + "-" + HINT);
-            Files.writeString(written, String.valueOf(version));
-            Files.move(
-                    written, folder.resolve(HINT), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            AtomicFile.write(folder.resolve(HINT), String.valueOf(version));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,5 +1,6 @@
 package io.millrace.connect.iceberg;
 
+import io.millrace.base.Threads;
 import io.millrace.data.Batch;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +33,7 @@ final class SnapshotThread implements AutoCloseable {
 
     SnapshotThread(String table, SnapshotWriter writer) {
         this.writer = writer;
-        this.thread = new Thread(this::run, "millrace-" + table + "-iceberg");
-        thread.setDaemon(true);
+        this.thread = Threads.daemon("millrace-" + table + "-iceberg", this::run);
         thread.start();
     }
 

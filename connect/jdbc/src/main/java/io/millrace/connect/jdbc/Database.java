@@ -1,5 +1,6 @@
 package io.millrace.connect.jdbc;
 
+import io.millrace.base.Backoff;
 import io.millrace.connect.Patience;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Connects to the database of a table, and says for people what went wrong there. */
 final class Database {
+    /** Between attempts of a statement that failed transiently, as in a deadlock. */
+    static final Backoff RETRY_BACKOFF = Backoff.exponential(Duration.ofMillis(100), Duration.ofSeconds(5));
+
     /** The host in an address, behind what the driver wants there. */
     private static final Pattern HOST = Pattern.compile("jdbc:[a-z]+://(\\[[^]]*]|[^:/]*).*", Pattern.DOTALL);
 

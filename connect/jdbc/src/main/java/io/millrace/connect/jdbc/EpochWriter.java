@@ -1,5 +1,6 @@
 package io.millrace.connect.jdbc;
 
+import io.millrace.base.Threads;
 import io.millrace.connect.Patience;
 import io.millrace.data.Batch;
 import io.millrace.dataflow.DeadLetter;
@@ -50,8 +51,7 @@ final class EpochWriter implements AutoCloseable {
         this.refusals = refusals;
         this.retries = retries;
         this.patience = database.whileRunning();
-        this.thread = new Thread(this::run, "millrace-" + database.options().table() + "-jdbc");
-        thread.setDaemon(true);
+        this.thread = Threads.daemon("millrace-" + database.options().table() + "-jdbc", this::run);
         thread.start();
     }
 
@@ -118,7 +118,8 @@ final class EpochWriter implements AutoCloseable {
                     transaction.isCareful = true;
                 } else if (kind == FailureKind.AGAIN && failures < retries) {
                     failures++;
-                    TimeUnit.MILLISECONDS.sleep(100L * failures);
+                    TimeUnit.MILLISECONDS.sleep(
+                            Database.RETRY_BACKOFF.delay(failures).toMillis());
                 } else {
                     throw database.failure(e);
                 }

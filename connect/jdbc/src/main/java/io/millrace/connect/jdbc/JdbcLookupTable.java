@@ -68,7 +68,8 @@ final class JdbcLookupTable implements LookupTable {
                 } else if (kind == FailureKind.ROW) {
                     return findEach(known, keys);
                 } else if (failures++ < retries) {
-                    TimeUnit.MILLISECONDS.sleep(100L * failures);
+                    TimeUnit.MILLISECONDS.sleep(
+                            Database.RETRY_BACKOFF.delay(failures).toMillis());
                 } else {
                     throw database.failure(e);
                 }

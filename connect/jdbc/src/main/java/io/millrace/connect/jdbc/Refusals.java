@@ -2,6 +2,7 @@ package io.millrace.connect.jdbc;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * they are written down with it: a crash in between would lose them.
  */
 final class Refusals {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     private List<DeadLetter> waiting = new ArrayList<>();
 

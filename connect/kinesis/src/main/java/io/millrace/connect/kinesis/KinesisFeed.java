@@ -1,5 +1,6 @@
 package io.millrace.connect.kinesis;
 
+import io.millrace.base.Threads;
 import io.millrace.connect.feed.Feed;
 import io.millrace.connect.feed.FeedEvent;
 import io.millrace.connect.feed.FeedOutput;
@@ -37,11 +38,8 @@ final class KinesisFeed implements Feed {
 
     @Override
     public void run(@Nullable String position, FeedOutput output) throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS, task -> {
-            Thread thread = new Thread(task, "kinesis " + stream.table());
-            thread.setDaemon(true);
-            return thread;
-        });
+        ExecutorService threads =
+                Executors.newFixedThreadPool(THREADS, Threads.daemonFactory("kinesis " + stream.table()));
         try (KinesisClient client = StreamClient.create(stream)) {
             read(client, ShardPositions.parse(position), threads, output);
         } catch (RuntimeException e) {

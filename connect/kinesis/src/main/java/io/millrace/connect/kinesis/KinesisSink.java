@@ -1,5 +1,6 @@
 package io.millrace.connect.kinesis;
 
+import io.millrace.base.Backoff;
 import io.millrace.connect.Patience;
 import io.millrace.connect.RefusedRows;
 import io.millrace.connect.format.Encoder;
@@ -39,7 +40,7 @@ final class KinesisSink implements Sink {
     /** Shards are over their limits for moments all the time: nobody is told before so many pauses. */
     private static final int QUIET_PAUSES = 5;
 
-    private static final long FIRST_PAUSE_MILLIS = 50;
+    private static final Backoff THROTTLED = Backoff.exponential(Duration.ofMillis(50), Duration.ofSeconds(1));
 
     private final StreamOptions stream;
     private final WriteOptions writing;
@@ -158,7 +159,7 @@ final class KinesisSink implements Sink {
                             null)
                     .with("table", stream.table());
         } else if (pauses < QUIET_PAUSES) {
-            TimeUnit.MILLISECONDS.sleep(FIRST_PAUSE_MILLIS << pauses);
+            TimeUnit.MILLISECONDS.sleep(THROTTLED.delay(pauses + 1L).toMillis());
         } else {
             patience.noAnswer(new IllegalStateException(reason));
         }

@@ -3,6 +3,7 @@ package io.millrace.connect.kinesis;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import software.amazon.awssdk.services.kinesis.model.ShardIteratorType;
  * read, or nowhere, since it has ended. A shard ends when the stream is divided anew; those that follow it begin with what comes after.
  */
 final class ShardPositions {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
     private static final String FROM = "from ";
     private static final String ENDED = "ended";
 

@@ -1,7 +1,7 @@
 package io.millrace.connect.opensearch;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.Encoder;
 import io.millrace.connect.format.EncoderRequest;
@@ -56,7 +56,7 @@ record DocumentForm(Supplier<Encoder> encoders, RowType type, byte[] beforeUpdat
 
     private static String names(RowType type) {
         try {
-            return new ObjectMapper().writeValueAsString(type.getFieldNames());
+            return Json.mapper().writeValueAsString(type.getFieldNames());
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }

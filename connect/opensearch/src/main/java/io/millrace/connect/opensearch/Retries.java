@@ -1,5 +1,6 @@
 package io.millrace.connect.opensearch;
 
+import io.millrace.base.Backoff;
 import io.millrace.connect.TableOptions;
 import java.time.Duration;
 import org.apache.flink.configuration.ConfigOption;
@@ -24,7 +25,7 @@ record Retries(@Nullable Integer most, @Nullable Duration pause, boolean isDoubl
     private static final ConfigOption<Duration> DELAY =
             ConfigOptions.key("sink.bulk-flush.backoff.delay").durationType().noDefaultValue();
 
-    private static final long LONGEST_PAUSE_MILLIS = 30_000;
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
     /** Flink's names. */
     enum Strategy {
@@ -52,10 +53,9 @@ record Retries(@Nullable Integer most, @Nullable Duration pause, boolean isDoubl
     /** The pause after so many failures in a row; null: as for all servers. */
     @Nullable
     Duration pauseAfter(int failures) {
-        if (pause == null || !isDoubled) {
+        if (pause == null || !isDoubled || pause.compareTo(LONGEST_PAUSE) > 0) {
             return pause;
         }
-        long doubled = pause.toMillis() << Math.min(failures - 1, 16);
-        return Duration.ofMillis(Math.max(pause.toMillis(), Math.min(doubled, LONGEST_PAUSE_MILLIS)));
+        return Backoff.exponential(pause, LONGEST_PAUSE).withoutJitter().delay(failures);
     }
 }

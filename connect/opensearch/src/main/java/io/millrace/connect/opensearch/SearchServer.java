@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.base.HttpClients;
+import io.millrace.base.Json;
 import io.millrace.connect.HttpFailure;
 import io.millrace.connect.Patience;
 import io.millrace.data.ErrorCode;
@@ -14,12 +16,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests, to the next of the server's addresses when one does not answer. Used by one thread at a time. */
 final class SearchServer {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     /** Where nothing else is configured, or nobody may ask. */
     private static final long USUAL_REQUEST_BYTES = 100L << 20;
@@ -30,13 +31,8 @@ final class SearchServer {
 
     SearchServer(SearchOptions options) {
         this.options = options;
-        HttpClient.Builder builder =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(options.connectTimeout());
-        SSLContext trust = options.trust().context();
-        if (trust != null) {
-            builder.sslContext(trust);
-        }
-        this.client = builder.build();
+        this.client =
+                HttpClients.create(options.connectTimeout(), options.trust().context());
     }
 
     /**

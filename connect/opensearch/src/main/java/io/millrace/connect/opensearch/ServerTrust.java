@@ -1,5 +1,6 @@
 package io.millrace.connect.opensearch;
 
+import io.millrace.base.TlsContexts;
 import io.millrace.connect.TableOptions;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -47,9 +48,7 @@ record ServerTrust(boolean isAny, @Nullable String fingerprint) {
             return null;
         }
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[] {new Manager(isAny ? null : fingerprint)}, null);
-            return context;
+            return TlsContexts.create(null, new TrustManager[] {new Manager(isAny ? null : fingerprint)});
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }

@@ -2,6 +2,7 @@ package io.millrace.connect.plugin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import io.millrace.connect.feed.FeedEvent;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class PlainRecords {
     static final String TOPIC = "topic";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
     private final ConnectJson form = new ConnectJson();
 
     void add(SourceRecord record, List<FeedEvent> into) throws Exception {

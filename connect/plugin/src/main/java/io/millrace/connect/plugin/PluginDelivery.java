@@ -2,6 +2,8 @@ package io.millrace.connect.plugin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
+import io.millrace.base.Threads;
 import io.millrace.connect.Patience;
 import io.millrace.connect.RefusedRows;
 import io.millrace.dataflow.DeadLetter;
@@ -28,7 +30,7 @@ final class PluginDelivery implements AutoCloseable {
     private static final long QUIET_MILLIS = 100;
     private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CLOSE_MILLIS = 10_000;
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     /** Makes the plugin, on the thread that uses it. */
     interface Start {
@@ -55,8 +57,7 @@ final class PluginDelivery implements AutoCloseable {
     PluginDelivery(String plugin, String table, Start start) {
         this.table = table;
         this.patience = new Patience("plugin " + plugin, table, null, "");
-        this.thread = new Thread(() -> run(start), "plugin " + table);
-        thread.setDaemon(true);
+        this.thread = Threads.daemon("plugin " + table, () -> run(start));
         thread.start();
     }
 

@@ -1,10 +1,13 @@
 package io.millrace.connect.plugin;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
+import io.millrace.base.Json;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -23,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Numbers come back as {@code Long}, as they do in Connect.
  */
 public final class PluginOffsets implements OffsetStorageReader {
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.USE_LONG_FOR_INTS);
-    private static final TypeReference<Map<String, Object>> MAP = new TypeReference<>() {};
+    private static final ObjectMapper JSON = Json.mapper();
+    private static final ObjectReader MAPS =
+            JSON.readerForMapOf(Object.class).with(DeserializationFeature.USE_LONG_FOR_INTS);
 
     private final Map<Map<String, Object>, Map<String, Object>> offsets = new LinkedHashMap<>();
 
@@ -32,20 +36,28 @@ public final class PluginOffsets implements OffsetStorageReader {
     public static PluginOffsets of(@Nullable String position) throws JsonProcessingException {
         PluginOffsets read = new PluginOffsets();
         if (position != null) {
-            JSON.readTree(position)
-                    .forEach(pair ->
-                            read.offsets.put(JSON.convertValue(pair.get(0), MAP), JSON.convertValue(pair.get(1), MAP)));
+            JSON.readTree(position).forEach(pair -> read.offsets.put(normalize(pair.get(0)), normalize(pair.get(1))));
         }
         return read;
     }
 
     /** As it comes back: a partition that is asked for must be equal to the one that was given. */
     public void put(Map<String, ?> partition, Map<String, ?> offset) {
-        offsets.put(JSON.convertValue(partition, MAP), JSON.convertValue(offset, MAP));
+        offsets.put(normalize(partition), normalize(offset));
     }
 
     public void remove(Map<String, ?> partition) {
-        offsets.remove(JSON.convertValue(partition, MAP));
+        offsets.remove(normalize(partition));
+    }
+
+    /** Copies a map or a JSON object, with every integer as a {@code Long}. */
+    private static Map<String, Object> normalize(Object map) {
+        try (TokenBuffer tokens = new TokenBuffer(JSON, false)) {
+            JSON.writeValue(tokens, map);
+            return MAPS.readValue(tokens.asParser());
+        } catch (IOException e) {
+            throw new IllegalArgumentException("A partition or offset of a plugin is not a JSON object", e);
+        }
     }
 
     /** Takes fields out of all offsets, as if the plugin had never given them. */
@@ -63,7 +75,7 @@ public final class PluginOffsets implements OffsetStorageReader {
 
     @Override
     public <T> @Nullable Map<String, Object> offset(Map<String, T> partition) {
-        return offsets.get(JSON.convertValue(partition, MAP));
+        return offsets.get(normalize(partition));
     }
 
     @Override

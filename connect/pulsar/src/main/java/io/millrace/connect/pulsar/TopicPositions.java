@@ -3,6 +3,7 @@ package io.millrace.connect.pulsar;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /** The newest message of each partition that is in the log, as {@code ledger:entry:index in its batch}. */
 final class TopicPositions {
     private static final Logger LOG = LoggerFactory.getLogger(TopicPositions.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     private record Position(long ledger, long entry, int index) implements Comparable<Position> {
         static Position of(MessageIdAdv id) {

@@ -3,7 +3,8 @@ package io.millrace.connect.redis;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import io.millrace.base.Json;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.ByteSink;
 import io.millrace.connect.format.DecodeException;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * can mean in columns of any type.
  */
 final class ValueDecoder {
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader STRICT =
+            Json.mapper().reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private final ValueForm form;
     private final LookupRequest request;
@@ -95,7 +97,7 @@ final class ValueDecoder {
             put(Base64.getEncoder().encodeToString(text), into);
         } else if (ValueForm.isNested(type)) {
             try {
-                into.put(JSON.writeValueAsBytes(JSON.readTree(text)));
+                into.put(Json.mapper().writeValueAsBytes(STRICT.readTree(text)));
             } catch (JsonProcessingException e) {
                 throw new DecodeException("a value is no JSON: " + e.getOriginalMessage());
             } catch (IOException e) {

@@ -1,19 +1,17 @@
 package io.millrace.connect.webhook;
 
+import io.millrace.base.Backoff;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.util.Set;
 
 /**
  * What came of sending a row.
  *
  * @param reason why it was not taken, without the address; empty if it was
- * @param retryAfterMillis how long the server asks to wait; 0 if it does not say
+ * @param retryAfter how long the server asks to wait; zero if it does not say
  */
-record Answer(Kind kind, String reason, long retryAfterMillis) {
+record Answer(Kind kind, String reason, Duration retryAfter) {
     enum Kind {
         TAKEN,
         /** Waiting may mend it: no connection, no answer in time, a server that is busy or fails. */
@@ -26,11 +24,11 @@ record Answer(Kind kind, String reason, long retryAfterMillis) {
     private static final Set<Integer> NOT_MENDED_BY_WAITING = Set.of(501, 505);
 
     static Answer noAnswer(String reason) {
-        return new Answer(Kind.LATER, reason, 0);
+        return new Answer(Kind.LATER, reason, Duration.ZERO);
     }
 
     static Answer refused(String reason) {
-        return new Answer(Kind.REFUSED, reason, 0);
+        return new Answer(Kind.REFUSED, reason, Duration.ZERO);
     }
 
     /**
@@ -40,13 +38,13 @@ record Answer(Kind kind, String reason, long retryAfterMillis) {
      */
     static Answer ofStatus(int status, String retryAfter, Instant now) {
         if (status / 100 == 2) {
-            return new Answer(Kind.TAKEN, "", 0);
+            return new Answer(Kind.TAKEN, "", Duration.ZERO);
         }
         String reason = "the server answered " + status;
         boolean isLater =
                 MENDED_BY_WAITING.contains(status) || (status / 100 == 5 && !NOT_MENDED_BY_WAITING.contains(status));
         return isLater
-                ? new Answer(Kind.LATER, reason, millis(retryAfter.trim(), now))
+                ? new Answer(Kind.LATER, reason, Backoff.retryAfter(retryAfter, now))
                 : refused(reason + whatToChange(status));
     }
 
@@ -60,22 +58,5 @@ record Answer(Kind kind, String reason, long retryAfterMillis) {
             case 413 -> ": the row is too large for it";
             default -> "";
         };
-    }
-
-    /** Seconds, or a date of HTTP. */
-    private static long millis(String retryAfter, Instant now) {
-        if (retryAfter.isEmpty()) {
-            return 0;
-        }
-        try {
-            if (Character.isDigit(retryAfter.charAt(0))) {
-                return Duration.ofSeconds(Long.parseLong(retryAfter)).toMillis();
-            }
-            Instant then = ZonedDateTime.parse(retryAfter, DateTimeFormatter.RFC_1123_DATE_TIME)
-                    .toInstant();
-            return Math.max(0, Duration.between(now, then).toMillis());
-        } catch (NumberFormatException | DateTimeParseException | ArithmeticException e) {
-            return 0;
-        }
     }
 }

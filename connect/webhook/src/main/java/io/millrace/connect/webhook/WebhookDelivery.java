@@ -1,5 +1,8 @@
 package io.millrace.connect.webhook;
 
+import io.millrace.base.Backoff;
+import io.millrace.base.HttpClients;
+import io.millrace.base.Threads;
 import io.millrace.dataflow.DeadLetter;
 import java.net.http.HttpClient;
 import java.time.Instant;
@@ -8,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,7 @@ final class WebhookDelivery implements AutoCloseable {
 
     private final WebhookOptions options;
     private final Requests requests;
-    private final Random jitter = new Random();
+    private final Backoff backoff;
     private final Thread thread;
 
     /** Guards what follows. */
@@ -78,11 +80,14 @@ final class WebhookDelivery implements AutoCloseable {
 
     WebhookDelivery(WebhookOptions options) {
         this.options = options;
+        this.backoff = Backoff.exponential(options.backoff(), options.maxBackoff());
+        // HTTP/2 is negotiated with TLS only: see Requests.prepare.
         this.requests = new Requests(
                 options,
-                HttpClient.newBuilder().connectTimeout(options.timeout()).build());
-        this.thread = new Thread(this::run, "webhook " + options.table());
-        thread.setDaemon(true);
+                HttpClients.builder(options.timeout(), null)
+                        .version(HttpClient.Version.HTTP_2)
+                        .build());
+        this.thread = Threads.daemon("webhook " + options.table(), this::run);
         thread.start();
     }
 
@@ -157,7 +162,7 @@ final class WebhookDelivery implements AutoCloseable {
         if (options.retries() == null && row.failures > ATTEMPTS_IN_PLACE) {
             letOthersGoFirst(row);
         }
-        long pauseMillis = Math.max(pauseMillis(), answer.retryAfterMillis());
+        long pauseMillis = backoff.delay(failuresInARow, answer.retryAfter()).toMillis();
         tellOfTrouble(answer, pauseMillis);
         TimeUnit.MILLISECONDS.sleep(pauseMillis);
     }
@@ -195,15 +200,6 @@ final class WebhookDelivery implements AutoCloseable {
         if (isLast) {
             row.handed.done.complete(null);
         }
-    }
-
-    /** Half to all of the doubled pause, by chance, so that many who were refused at once do not come back at once. */
-    private long pauseMillis() {
-        long doubled = options.backoff()
-                .multipliedBy(1L << Math.min(failuresInARow - 1, 20))
-                .toMillis();
-        long most = Math.min(doubled, options.maxBackoff().toMillis());
-        return most / 2 + jitter.nextLong(most / 2 + 1);
     }
 
     private void tellOfTrouble(Answer answer, long pauseMillis) {

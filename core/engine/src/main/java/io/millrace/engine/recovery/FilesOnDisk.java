@@ -1,14 +1,11 @@
 package io.millrace.engine.recovery;
 
+import io.millrace.base.AtomicFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -22,14 +19,7 @@ final class FilesOnDisk implements StateFiles {
 
     /** Makes the folder if it is not there, so that no power failure takes it. */
     static FilesOnDisk in(Path folder) throws IOException {
-        List<Path> holders = new ArrayList<>();
-        for (Path made = folder.toAbsolutePath(); made != null && !Files.exists(made); made = made.getParent()) {
-            holders.add(made.getParent());
-        }
-        Files.createDirectories(folder);
-        for (Path holder : holders) {
-            syncNames(holder);
-        }
+        AtomicFile.createDirectories(folder);
         return new FilesOnDisk(folder);
     }
 
@@ -64,38 +54,18 @@ final class FilesOnDisk implements StateFiles {
 
     @Override
     public void sync(String name) throws IOException {
-        try (FileChannel file = FileChannel.open(folder.resolve(name), StandardOpenOption.WRITE)) {
-            file.force(true);
-        }
-        syncNames(folder);
+        AtomicFile.sync(folder.resolve(name));
+        AtomicFile.sync(folder);
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
-        Files.move(
-                folder.resolve(from),
-                folder.resolve(to),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
-        syncNames(folder);
+        AtomicFile.rename(folder.resolve(from), folder.resolve(to));
     }
 
     @Override
     public void delete(String name) throws IOException {
         Files.deleteIfExists(folder.resolve(name));
-    }
-
-    /** Which files there are is written in the folder, and that is a file of its own. */
-    private static void syncNames(Path folder) throws IOException {
-        FileChannel names;
-        try {
-            names = FileChannel.open(folder, StandardOpenOption.READ);
-        } catch (IOException e) {
-            return; // Windows opens no folder, and needs none of this
-        }
-        try (names) {
-            names.force(true);
-        }
     }
 
     private final class GrowingOnDisk implements Growing {
@@ -137,7 +107,7 @@ final class FilesOnDisk implements StateFiles {
         public void sync() throws IOException {
             file.getFD().sync();
             if (!isNameSafe) {
-                syncNames(folder);
+                AtomicFile.sync(folder);
                 isNameSafe = true;
             }
         }

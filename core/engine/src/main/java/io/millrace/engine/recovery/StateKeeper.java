@@ -1,5 +1,6 @@
 package io.millrace.engine.recovery;
 
+import io.millrace.base.Threads;
 import io.millrace.dataflow.Steps;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.state.StateOutput;
@@ -92,8 +93,7 @@ public final class StateKeeper implements AutoCloseable {
         this.log = new EpochLog(folder, nodes, nextEpoch);
         log.hadArrived(arrived);
         this.completed = firstEpoch - 1;
-        this.thread = new Thread(this::write, folder.lineage().pipeline() + "-state");
-        thread.setDaemon(true);
+        this.thread = Threads.daemon(folder.lineage().pipeline() + "-state", this::write);
     }
 
     /** Snapshots are written in the background from now on. */

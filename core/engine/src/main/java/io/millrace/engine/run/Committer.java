@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
@@ -159,8 +160,7 @@ final class Committer {
         this.clock = clock;
         this.onFailure = onFailure;
         this.startMillis = clock.millis();
-        this.thread = new Thread(this::run, name + "-commit");
-        thread.setDaemon(true);
+        this.thread = Threads.daemon(name + "-commit", this::run);
     }
 
     /** Records epochs, and leaves out what had arrived before the restart; said before the start. */

@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.SourceBatch;
@@ -136,9 +137,7 @@ public final class EpochLoop implements AutoCloseable {
 
     private void startThreads() {
         for (Reading reading : readings) {
-            Thread thread = new Thread(
-                    () -> read(reading), name + "-read-" + reading.source().table());
-            thread.setDaemon(true);
+            Thread thread = Threads.daemon(name + "-read-" + reading.source().table(), () -> read(reading));
             readerThreads.add(thread);
         }
         committer.start();

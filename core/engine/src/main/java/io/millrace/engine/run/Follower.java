@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.base.Threads;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.Source;
@@ -77,8 +78,7 @@ public final class Follower implements AutoCloseable {
         this.folder = folder;
         this.gathers = graph.sinks().stream().anyMatch(node -> node.sink().gathers());
         this.dataflow = new Dataflow(name, this.graph, workers);
-        this.thread = new Thread(this::run, name + "-follow");
-        thread.setDaemon(true);
+        this.thread = Threads.daemon(name + "-follow", this::run);
     }
 
     /**
@@ -199,8 +199,7 @@ public final class Follower implements AutoCloseable {
 
     private void start(GraphNode.SourceNode node, SourceReader reader) {
         feeds.addReader(node.index());
-        Thread started = new Thread(() -> read(node.index(), reader), name + "-follow-" + node.table());
-        started.setDaemon(true);
+        Thread started = Threads.daemon(name + "-follow-" + node.table(), () -> read(node.index(), reader));
         readers.add(started);
         started.start();
     }

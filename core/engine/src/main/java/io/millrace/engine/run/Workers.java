@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.base.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -67,8 +68,7 @@ final class Workers implements AutoCloseable {
     Workers(String name, int count) {
         for (int i = 1; i < count; i++) {
             int worker = i;
-            Thread thread = new Thread(() -> work(worker), name + "-worker-" + i);
-            thread.setDaemon(true);
+            Thread thread = Threads.daemon(name + "-worker-" + i, () -> work(worker));
             threads.add(thread);
             thread.start();
         }

@@ -2,6 +2,7 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.service.Elsewhere;
 import io.millrace.app.service.Journal;
+import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.flink.cluster.FlinkCluster;
@@ -34,12 +35,9 @@ public final class DeployedPipelines implements Elsewhere {
 
     /** Asks the clusters again and again, from now on. */
     public static DeployedPipelines watch(Path folder) {
-        DeployedPipelines pipelines =
-                new DeployedPipelines(new Deployments(folder), Executors.newSingleThreadScheduledExecutor(work -> {
-                    Thread thread = new Thread(work, "deployed-pipelines");
-                    thread.setDaemon(true);
-                    return thread;
-                }));
+        DeployedPipelines pipelines = new DeployedPipelines(
+                new Deployments(folder),
+                Executors.newSingleThreadScheduledExecutor(Threads.daemonFactory("deployed-pipelines")));
         var unused = pipelines.timer.scheduleWithFixedDelay(pipelines::look, 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         return pipelines;
     }

@@ -2,12 +2,13 @@ package io.millrace.app.deploy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.service.FolderClaim;
+import io.millrace.base.AtomicFile;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  * </pre>
  */
 final class Deployments {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
     private static final String ENDING = ".json";
 
     private final Path folder;
@@ -72,10 +73,7 @@ final class Deployments {
     void save(Deployment deployment) {
         Path file = file(deployment.name());
         try {
-            Files.createDirectories(folder);
-            Path written = folder.resolve(deployment.name() + ".new");
-            JSON.writerWithDefaultPrettyPrinter().writeValue(written.toFile(), deployment);
-            Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            AtomicFile.write(file, Json.prettyWriter().writeValueAsBytes(deployment));
         } catch (IOException e) {
             throw cannotBe("written", file, e);
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.deploy.FlinkDeployer.Wishes;
 import io.millrace.app.flink.FlinkPlan;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.flink.job.JobJar;
@@ -67,7 +68,7 @@ public final class KubernetesFiles {
             "abfs:", "flink-azure-fs-hadoop",
             "abfss:", "flink-azure-fs-hadoop");
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     private final ClassLoader userClasses;
 

@@ -3,6 +3,8 @@ package io.millrace.flink.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.base.HttpClients;
+import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.FileNotFoundException;
@@ -24,13 +26,10 @@ final class ClusterClient {
     private static final Duration SUBMIT_LIMIT = Duration.ofMinutes(2);
 
     private static final String BOUNDARY = "millrace-job-jar";
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     private final URI address;
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT_LIMIT)
-            .build();
+    private final HttpClient http = HttpClients.create(CONNECT_LIMIT);
 
     /** @param address such as {@code http://flink:8081} */
     ClusterClient(URI address) {

@@ -1,7 +1,7 @@
 package io.millrace.flink.job;
 
+import io.millrace.base.AtomicFile;
 import io.millrace.planner.PlannedScript;
-import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,8 +10,6 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -84,11 +82,11 @@ public final class JobJar {
 
     /** Writes the file, which only its owner can read: options of tables may hold passwords. */
     public void write(Path file) throws IOException {
-        Path written = file.resolveSibling(file.getFileName() + ".new");
-        Files.deleteIfExists(written);
-        createForOwner(written);
-        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(written));
-                ZipOutputStream zip = new ZipOutputStream(out)) {
+        AtomicFile.writeOwnerOnly(file, this::writeTo);
+    }
+
+    private void writeTo(OutputStream out) throws IOException {
+        try (ZipOutputStream zip = new ZipOutputStream(out)) {
             put(zip, JarFile.MANIFEST_NAME, manifest());
             put(zip, PlanJob.PLAN, script.planJson().getBytes(StandardCharsets.UTF_8));
             put(zip, PlanJob.SETTINGS, settings().getBytes(StandardCharsets.UTF_8));
@@ -104,7 +102,6 @@ public final class JobJar {
                 put(zip, "lib/" + library.getFileName(), Files.readAllBytes(library));
             }
         }
-        Files.move(written, file, StandardCopyOption.REPLACE_EXISTING);
     }
 
     private Set<Path> libraries() {
@@ -131,12 +128,6 @@ public final class JobJar {
                 .filter(line -> !line.startsWith("#"))
                 .sorted()
                 .collect(Collectors.joining("\n", "", "\n"));
-    }
-
-    private static void createForOwner(Path file) throws IOException {
-        if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        }
     }
 
     private static byte[] manifest() throws IOException {

@@ -1,5 +1,6 @@
 package io.millrace.connect.onnx;
 
+import io.millrace.base.Threads;
 import io.millrace.data.Batch;
 import io.millrace.dataflow.ColumnModel;
 import java.io.IOException;
@@ -35,11 +36,7 @@ final class WatchedModel implements ColumnModel {
         this.declared = declared;
         this.seen = stamp();
         this.current = ModelVersion.load(declared);
-        this.watcher = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread thread = new Thread(task, "model-" + declared.name());
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.watcher = Executors.newSingleThreadScheduledExecutor(Threads.daemonFactory("model-" + declared.name()));
         long millis = declared.reloadInterval().toMillis();
         if (millis > 0) {
             Future<?> unused = watcher.scheduleWithFixedDelay(this::look, millis, millis, TimeUnit.MILLISECONDS);

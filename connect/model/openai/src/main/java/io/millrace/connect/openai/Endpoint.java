@@ -5,6 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.millrace.base.Backoff;
+import io.millrace.base.HttpClients;
+import io.millrace.base.Json;
 import io.millrace.connect.HttpFailure;
 import io.millrace.data.Secrets;
 import java.io.IOException;
@@ -18,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -30,10 +32,9 @@ import org.slf4j.LoggerFactory;
 /** Asks an endpoint. All functions of the process with equal options share one, and so its rate limit and its cache. */
 final class Endpoint {
     private static final Logger LOG = LoggerFactory.getLogger(Endpoint.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
     private static final Map<Configuration, Endpoint> OPEN = new HashMap<>();
-    private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
-    private static final int MAX_DOUBLINGS = 5;
+    private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(250), Duration.ofSeconds(8));
     private static final int SHOWN_CHARACTERS = 300;
 
     private final Configuration options;
@@ -46,8 +47,7 @@ final class Endpoint {
     private Endpoint(Configuration options) {
         this.options = options;
         this.task = Task.of(options.get(OpenAiOptions.ENDPOINT));
-        // Several local model servers lose the body of a request that offers an upgrade to HTTP/2.
-        this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        this.http = HttpClients.create(options.get(OpenAiOptions.REQUEST_TIMEOUT));
         this.limit = new RateLimit(options.get(OpenAiOptions.REQUESTS_PER_MINUTE), System.nanoTime());
         Integer rows = options.get(OpenAiOptions.CACHE_ROWS);
         this.cache = rows == null
@@ -132,9 +132,8 @@ final class Endpoint {
                 return;
             }
             long now = System.nanoTime();
-            reply.retryAfter().ifPresent(asked -> limit.pauseUntil(now + asked.toNanos()));
-            long longest = FIRST_PAUSE.toNanos() << Math.min(retries, MAX_DOUBLINGS);
-            long pause = ThreadLocalRandom.current().nextLong(longest / 2, longest);
+            limit.pauseUntil(now + reply.retryAfter().toNanos());
+            long pause = BACKOFF.delay(retries + 1L).toNanos();
             if (options.get(OpenAiOptions.ON_ERROR) != OpenAiOptions.OnError.RETRY
                     || retries >= options.get(OpenAiOptions.RETRIES)
                     || 2 * pause >= deadlineNanos - now) {

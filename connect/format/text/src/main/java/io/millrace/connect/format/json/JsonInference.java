@@ -3,6 +3,7 @@ package io.millrace.connect.format.json;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import io.millrace.connect.format.FileFormat;
 import io.millrace.connect.format.FileSample;
 import io.millrace.connect.format.FoundTable;
@@ -17,7 +18,7 @@ import java.util.Map;
 /** Finds out the columns of JSON files: the fields of all objects at their beginning, in the order in which they come. */
 final class JsonInference {
     private static final int RECORDS = 20_000;
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     private JsonInference() {}
 

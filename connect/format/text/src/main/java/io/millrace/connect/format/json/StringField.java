@@ -2,7 +2,7 @@ package io.millrace.connect.format.json;
 
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.base.Json;
 import io.millrace.connect.format.DecodeException;
 import io.millrace.connect.format.WrongValue;
 import io.millrace.data.BytesColumnBuilder;
@@ -15,10 +15,8 @@ import org.apache.flink.table.types.logical.LogicalType;
 /** CHAR and VARCHAR: text; a number as it is written; an object or array as compact JSON. */
 final class StringField extends JsonField {
     /** Rare, and then the text has to be that of Jackson's tree, as in Flink: numbers and escapes rewritten. */
-    private static final ObjectReader TREES = JsonMapper.builder()
-            .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
-            .build()
-            .reader();
+    private static final ObjectReader TREES =
+            Json.mapper().reader().with(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS);
 
     private final WrongValue wrong;
 

@@ -3,6 +3,7 @@ package io.millrace.connect.format.json;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import io.millrace.connect.registry.RegisteredSchema;
 import io.millrace.connect.registry.TableOfSchema;
 import io.millrace.data.ErrorCode;
@@ -22,7 +23,7 @@ import org.apache.flink.table.types.logical.VarCharType;
 
 /** The table that reads events of a JSON Schema: a column a property. What can be several things is text. */
 public final class TableOfJsonSchema implements TableOfSchema {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final ObjectMapper JSON = Json.mapper();
 
     @Override
     public String schemaType() {
