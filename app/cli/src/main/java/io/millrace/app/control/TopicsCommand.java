@@ -4,7 +4,7 @@ import io.millrace.app.sql.Grid;
 import io.millrace.backbone.TopicInfo;
 import io.millrace.backbone.Topics;
 import io.millrace.base.Json;
-import io.millrace.connect.kafka.VersionTopics;
+import io.millrace.kafka.InternalTopics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -73,7 +73,7 @@ public final class TopicsCommand implements Callable<Integer> {
         try (Topics topics = broker.topics()) {
             List<String> shown = names.isEmpty()
                     ? topics.list().stream()
-                            .filter(topic -> !VersionTopics.isHidden(topic))
+                            .filter(topic -> !InternalTopics.isHidden(topic))
                             .toList()
                     : names;
             for (String name : shown) {

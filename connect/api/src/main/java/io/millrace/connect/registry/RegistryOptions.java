@@ -2,12 +2,11 @@ package io.millrace.connect.registry;
 
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.TlsStores;
+import io.millrace.kafka.SchemaRegistryClient;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +91,7 @@ public record RegistryOptions(
         URI parsed = parse(url).orElseThrow(() -> new IllegalArgumentException(url));
         return new RegistryOptions(
                 List.of(parsed),
-                basic(parsed.getUserInfo()),
+                SchemaRegistryClient.basicAuthorization(parsed.getUserInfo()),
                 TlsStores.of("the schema registry", Map.of(), ""),
                 null,
                 patience);
@@ -144,13 +143,7 @@ public record RegistryOptions(
         if (!Arrays.asList("URL", "USER_INFO").contains(basicSource)) {
             throw options.notNative("basic-auth.credentials-source' = '" + basicSource);
         }
-        return basic(basicSource.equals("URL") ? url.getUserInfo() : user);
-    }
-
-    private static @Nullable String basic(@Nullable String credentials) {
-        return credentials == null
-                ? null
-                : "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
+        return SchemaRegistryClient.basicAuthorization(basicSource.equals("URL") ? url.getUserInfo() : user);
     }
 
     private static ConfigOption<String> text(String key, String... fallbackKeys) {

@@ -3,16 +3,17 @@ package io.millrace.connect.registry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.Backoff;
+import io.millrace.base.HttpClients;
 import io.millrace.connect.Patience;
-import io.millrace.connect.registry.RegistryRequests.Answer;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.SchemaRegistryClient;
+import io.millrace.kafka.SchemaRegistryClient.Response;
 import java.io.IOException;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
+import java.net.http.HttpClient;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  * all readers or writers of a table.
  */
 public final class SchemaRegistry {
-    private static final long FIRST_PAUSE_MILLIS = 100;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Backoff FIND_BACKOFF =
+            Backoff.exponential(Duration.ofMillis(200), Duration.ofSeconds(1)).withoutJitter();
 
     /** A registry of several servers may hear of a schema a moment after the first event that has it. */
     private static final int ATTEMPTS_TO_FIND = 4;
@@ -35,7 +38,7 @@ public final class SchemaRegistry {
     private static final int INVALID = 422;
 
     private final RegistryOptions options;
-    private final RegistryRequests requests;
+    private final SchemaRegistryClient client;
 
     /** What is said behind the address of a schema, for the form in which it is wanted. */
     private final String form;
@@ -49,14 +52,17 @@ public final class SchemaRegistry {
     private SchemaRegistry(RegistryOptions options, String form) {
         this.options = options;
         this.form = form;
-        this.requests = new RegistryRequests(options);
+        HttpClient http = HttpClients.builder(TIMEOUT, options.stores().context())
+                .followRedirects(HttpClient.Redirect.NORMAL)
+                .build();
+        this.client = new SchemaRegistryClient(http, options.urls(), options.authorization(), TIMEOUT);
         this.patience =
-                new Patience("the schema registry at " + requests.address(), options.table(), options.patience(), "");
+                new Patience("the schema registry at " + client.address(), options.table(), options.patience(), "");
     }
 
     /** One that gives Protobuf's files as descriptors in base 64, not as text. */
     public static SchemaRegistry withDescriptors(RegistryOptions options) {
-        return new SchemaRegistry(options, "?format=serialized");
+        return new SchemaRegistry(options, SchemaRegistryClient.SERIALIZED);
     }
 
     /** What is waited for, and since when; null while nothing is. From any thread. */
@@ -66,28 +72,28 @@ public final class SchemaRegistry {
 
     /** Where it is, for people. */
     public String address() {
-        return requests.address();
+        return client.address();
     }
 
     /** The schema with an id; empty if the registry knows none. */
     public synchronized Optional<RegisteredSchema> find(int id) {
         for (int attempt = 1; ; attempt++) {
-            Answer answer = ask("/schemas/ids/" + id + form, null);
-            if (answer.isGood()) {
+            Response answer = ask(SchemaRegistryClient.schemaPath(id) + form, null);
+            if (answer.isSuccess()) {
                 return Optional.of(schema(id, answer.body()));
             } else if (answer.errorCode() != NO_SCHEMA) {
                 throw refused("schema " + id + " cannot be read", answer);
             } else if (attempt == ATTEMPTS_TO_FIND) {
                 return Optional.empty();
             }
-            pause(FIRST_PAUSE_MILLIS << attempt);
+            pause(FIND_BACKOFF.delay(attempt).toMillis());
         }
     }
 
     /** The newest schema of a subject; empty if there is no such subject. */
     public synchronized Optional<RegisteredSchema> latest(String subject) {
-        Answer answer = ask(versions(subject) + "/latest" + form, null);
-        if (answer.isGood()) {
+        Response answer = ask(SchemaRegistryClient.versionsPath(subject) + "/latest" + form, null);
+        if (answer.isSuccess()) {
             return Optional.of(schema(answer.body().path("id").asInt(), answer.body()));
         } else if (answer.errorCode() == NO_SUBJECT || answer.errorCode() == NO_VERSION) {
             return Optional.empty();
@@ -97,8 +103,8 @@ public final class SchemaRegistry {
 
     /** The names of all subjects. */
     public synchronized List<String> subjects() {
-        Answer answer = ask("/subjects", null);
-        if (!answer.isGood()) {
+        Response answer = ask("/subjects", null);
+        if (!answer.isSuccess()) {
             throw refused("the subjects cannot be read", answer);
         }
         return answer.body().valueStream().map(JsonNode::asText).sorted().toList();
@@ -108,59 +114,42 @@ public final class SchemaRegistry {
     public synchronized int register(String subject, String type, String text) {
         ObjectNode body =
                 JsonNodeFactory.instance.objectNode().put("schemaType", type).put("schema", text);
-        Answer answer = ask(versions(subject), body);
-        if (answer.isGood()) {
+        Response answer = ask(SchemaRegistryClient.versionsPath(subject), body);
+        if (answer.isSuccess()) {
             return answer.body().path("id").asInt();
         }
         throw refused("subject '" + subject + "' does not take the schema", answer);
     }
 
-    private static String versions(String subject) {
-        return "/subjects/" + URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20") + "/versions";
-    }
-
-    private RegisteredSchema schema(int id, JsonNode answer) {
-        Map<String, RegisteredSchema.Reference> references = new LinkedHashMap<>();
-        addReferences(answer, references);
+    private RegisteredSchema schema(int id, JsonNode body) {
+        List<RegisteredSchema.Reference> references =
+                SchemaRegistryClient.references(body, this::referenced).entrySet().stream()
+                        .map(reference -> new RegisteredSchema.Reference(reference.getKey(), reference.getValue()))
+                        .toList();
         return new RegisteredSchema(
-                id,
-                answer.path("schemaType").asText("AVRO"),
-                answer.path("schema").asText(),
-                List.copyOf(references.values()));
+                id, body.path("schemaType").asText("AVRO"), body.path("schema").asText(), references);
     }
 
-    private void addReferences(JsonNode schema, Map<String, RegisteredSchema.Reference> into) {
-        for (JsonNode reference : schema.path("references")) {
-            String name = reference.path("name").asText();
-            if (!into.containsKey(name)) {
-                Answer answer = ask(
-                        versions(reference.path("subject").asText()) + "/"
-                                + reference.path("version").asInt() + form,
-                        null);
-                if (!answer.isGood()) {
-                    throw refused("schema '" + name + "', which another one names, cannot be read", answer);
-                }
-                addReferences(answer.body(), into);
-                into.put(
-                        name,
-                        new RegisteredSchema.Reference(
-                                name, answer.body().path("schema").asText()));
-            }
+    private JsonNode referenced(String name, String path) {
+        Response answer = ask(path + form, null);
+        if (!answer.isSuccess()) {
+            throw refused("schema '" + name + "', which another one names, cannot be read", answer);
         }
+        return answer.body();
     }
 
     /** Asks until there is an answer that does not only hold for now. */
-    private Answer ask(String path, @Nullable JsonNode body) {
+    private Response ask(String path, @Nullable JsonNode body) {
         while (true) {
             try {
-                Answer answer;
+                Response answer;
                 try {
-                    answer = requests.send(path, body);
+                    answer = client.send(path, body);
                 } catch (IOException e) {
                     patience.noAnswer(e);
                     continue;
                 }
-                if (!answer.isForNow()) {
+                if (!answer.isRetriable()) {
                     patience.answered();
                     return answer;
                 }
@@ -185,18 +174,18 @@ public final class SchemaRegistry {
         }
     }
 
-    private MillraceException refused(String what, Answer answer) {
+    private MillraceException refused(String what, Response answer) {
         MillraceException refusal = new MillraceException(
                 answer.status() == INCOMPATIBLE || answer.status() == INVALID
                         ? ErrorCode.OPTION
                         : ErrorCode.UNAVAILABLE,
-                what + ": the schema registry at " + requests.address() + " says: " + answer.reason(),
+                what + ": the schema registry at " + client.address() + " says: " + answer.reason(),
                 hint(answer),
                 null);
         return options.table() == null ? refusal : refusal.with("table", options.table());
     }
 
-    private static String hint(Answer answer) {
+    private static String hint(Response answer) {
         return switch (answer.status()) {
             case 401, 403 -> "Give the format 'basic-auth.user-info' or 'bearer-auth.token' that may do this.";
             case INCOMPATIBLE ->

@@ -2,8 +2,8 @@ package io.millrace.connect.cdc;
 
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.feed.FeedTable;
+import io.millrace.connect.kafka.DefaultBroker;
 import io.millrace.connect.kafka.FedOptions;
-import io.millrace.connect.kafka.ServedOptions;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.logging.Level;
@@ -55,7 +55,7 @@ public final class MysqlConnector extends DatabaseConnector {
         // The log of the database has rows without names of columns: Debezium keeps which there were when.
         config.put("schema.history.internal", "io.debezium.storage.kafka.history.KafkaSchemaHistory");
         config.put("schema.history.internal.kafka.topic", FedOptions.topic(options) + ".schema");
-        ServedOptions.bootstrapServers(options.table().options())
+        DefaultBroker.bootstrapServers(options.table().options())
                 .ifPresent(servers -> config.put("schema.history.internal.kafka.bootstrap.servers", servers));
         return table(DatabaseOptions.read(options, PORT, config));
     }

@@ -3,9 +3,9 @@ package io.millrace.connect.kafka;
 import io.millrace.connect.TableOptions;
 import io.millrace.data.BrokerLogins;
 import io.millrace.data.ErrorCode;
-import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
+import io.millrace.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions;
-import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -22,9 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@code properties.*} of a table: settings of Kafka's clients in Kafka's names, handed to the client that knows them.
- * What is given wins over the defaults chosen here; what the engine must decide itself (the deserializers, committing by
- * itself) wins over both, as in Flink.
+ * The {@code properties.*} of a table: settings of Kafka's clients under Kafka's names. {@link KafkaClients} says which of them
+ * override its profiles.
  */
 final class ClientProperties {
     private static final Logger LOG = LoggerFactory.getLogger(ClientProperties.class);
@@ -37,30 +35,20 @@ final class ClientProperties {
             "client.id.prefix",
             "register.consumer.metrics");
 
-    private static final String NO_LIMIT = Integer.toString(Integer.MAX_VALUE);
-
-    /** Kafka's own, which the times for a whole call must not be shorter than. */
-    private static final long REQUEST_TIMEOUT_MILLIS = 30_000;
-
     /** A transaction takes milliseconds; its process may stand still for seconds. */
     private static final int TRANSACTION_TIMEOUT_MILLIS = 10_000;
-
-    /** For clients that live for a moment: half of their time would go into names for measurements that nobody sees. */
-    private static final Map<String, String> UNMEASURED = Map.of(
-            CommonClientConfigs.ENABLE_METRICS_PUSH_CONFIG,
-            "false",
-            CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG,
-            "");
 
     private static final Set<String> RESETS = Set.of("earliest", "latest", "none");
     private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "[::1]");
 
     private final Map<String, String> given;
-    private final String clientId;
+    private final KafkaClients clients;
 
     private ClientProperties(Map<String, String> given, String clientId) {
         this.given = BrokerLogins.into(given);
-        this.clientId = clientId;
+        Map<String, String> forKafka = new HashMap<>(this.given);
+        forKafka.keySet().removeAll(FLINKS);
+        this.clients = KafkaClients.of(forKafka, clientId);
         TokenAddresses.allow(this.given.get(TokenAddresses.PROPERTY));
     }
 
@@ -83,8 +71,8 @@ final class ClientProperties {
     /** Finds bad values of what is used here; of the rest the clients tell. */
     private void check() {
         offsetReset();
-        patience();
-        deliveryPatience();
+        apiTimeout();
+        deliveryTimeout();
     }
 
     /** Takes them from options that are known to be right. */
@@ -154,13 +142,13 @@ final class ClientProperties {
 
     /** How long a broker may be away; null if the table does not say. */
     @Nullable
-    Duration patience() {
+    Duration apiTimeout() {
         return millis(ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG);
     }
 
     /** How long a broker may take no events; null if the table does not say. */
     @Nullable
-    Duration deliveryPatience() {
+    Duration deliveryTimeout() {
         return millis(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG);
     }
 
@@ -206,104 +194,8 @@ final class ClientProperties {
         return true;
     }
 
-    /**
-     * A fetch of a partition and what one poll takes out of it fit the cache of a core, so that events are decoded from there:
-     * with fetches of 8 MiB a record's first byte came from memory. What may yet be taken back is not read.
-     */
-    Map<String, Object> forConsumer() {
-        Map<String, Object> properties = new HashMap<>();
-        properties.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, "1024");
-        properties.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, Integer.toString(1 << 20));
-        properties.put(ConsumerConfig.RECEIVE_BUFFER_CONFIG, "-1");
-        properties.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
-        properties.put(ConsumerConfig.CLIENT_ID_CONFIG, clientId);
-        addGiven(properties, ConsumerConfig.configNames());
-        fitRequestTimeout(properties, ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG);
-        properties.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, "false");
-        properties.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, "false");
-        properties.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none"); // so that the reader hears of it, and says it
-        return properties;
-    }
-
-    /** For whoever reads what is there and then ends: a consumer that is closed waits for its last fetch, and that for events. */
-    Map<String, Object> forLook() {
-        Map<String, Object> properties = forConsumer();
-        properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, "5");
-        UNMEASURED.forEach(properties::putIfAbsent);
-        return properties;
-    }
-
-    /**
-     * Batches large enough for throughput. An epoch is sent as a whole, so there is nothing to linger for: Kafka's own
-     * default holds each event back for 5 ms. A producer that cannot take an event says so after a second: whoever sends
-     * tries again, and can tell about it meanwhile. What it has taken it tries to deliver for as long as it takes, in order:
-     * if it gave up, the order of a key's rows would be lost. How large an event may be is the topic's to say.
-     */
-    Map<String, Object> forProducer() {
-        Map<String, Object> properties = new HashMap<>();
-        properties.put(ProducerConfig.BATCH_SIZE_CONFIG, Integer.toString(256 << 10));
-        properties.put(ProducerConfig.LINGER_MS_CONFIG, "0");
-        properties.put(ProducerConfig.BUFFER_MEMORY_CONFIG, Integer.toString(64 << 20));
-        properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, "1000");
-        properties.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, Integer.toString(2 * Limits.MAX_EVENT_BYTES));
-        properties.put(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, NO_LIMIT);
-        properties.put(ProducerConfig.CLIENT_ID_CONFIG, clientId);
-        addGiven(properties, ProducerConfig.configNames());
-        fitRequestTimeout(properties, ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG);
-        return properties;
-    }
-
-    /**
-     * A commit sends what is there, so nothing needs to leave before: then all is in one request for each broker. The next
-     * transaction often finds the last one about to end, for a millisecond, and is tried again.
-     *
-     * @param timeoutMillis how long a transaction may be open
-     */
-    Map<String, Object> forTransactions(String transactionalId, int timeoutMillis) {
-        Map<String, Object> properties = forProducer();
-        properties.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId);
-        properties.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, Integer.toString(timeoutMillis));
-        if (!given.containsKey(ProducerConfig.LINGER_MS_CONFIG)) {
-            properties.put(ProducerConfig.LINGER_MS_CONFIG, "1000");
-        }
-        if (!given.containsKey(ProducerConfig.RETRY_BACKOFF_MS_CONFIG)) {
-            properties.put(ProducerConfig.RETRY_BACKOFF_MS_CONFIG, "1");
-        }
-        return properties;
-    }
-
-    Map<String, Object> forAdmin() {
-        Map<String, Object> properties = new HashMap<>(UNMEASURED);
-        properties.put(AdminClientConfig.CLIENT_ID_CONFIG, clientId);
-        addGiven(properties, AdminClientConfig.configNames());
-        fitRequestTimeout(properties, AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG);
-        return properties;
-    }
-
-    /** Kafka refuses a time for a whole call that is shorter than one for a request, its own default included. */
-    private void fitRequestTimeout(Map<String, Object> properties, String whole) {
-        Duration limit = millis(whole);
-        if (limit != null
-                && limit.toMillis() < REQUEST_TIMEOUT_MILLIS
-                && !given.containsKey(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG)) {
-            long linger = Long.parseLong(String.valueOf(properties.getOrDefault(ProducerConfig.LINGER_MS_CONFIG, "0")));
-            properties.put(
-                    CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG,
-                    Long.toString(Math.max(1, limit.toMillis() - linger)));
-        }
-    }
-
-    /** Each client gets what it knows; what nobody knows goes to all, since it is for a class that the user plugged in. */
-    private void addGiven(Map<String, Object> properties, Set<String> known) {
-        given.forEach((name, value) -> {
-            boolean ofAnother = !known.contains(name)
-                    && (ConsumerConfig.configNames().contains(name)
-                            || ProducerConfig.configNames().contains(name)
-                            || AdminClientConfig.configNames().contains(name)
-                            || FLINKS.contains(name));
-            if (!ofAnother) {
-                properties.put(name, value);
-            }
-        });
+    /** Creates the table's clients. */
+    KafkaClients clients() {
+        return clients;
     }
 }

@@ -20,12 +20,12 @@ final class DamagedEvents implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final Consumer<@Nullable ByteBuffer, @Nullable ByteBuffer> consumer;
-    private final BrokerPatience patience;
+    private final BrokerRetries retries;
     private final String table;
 
-    DamagedEvents(KafkaSource source, BrokerPatience patience) throws InterruptedException {
-        this.consumer = source.openConsumer(new SliceDeserializer(), patience);
-        this.patience = patience;
+    DamagedEvents(KafkaSource source, BrokerRetries retries) throws InterruptedException {
+        this.consumer = source.openConsumer(new SliceDeserializer(), retries);
+        this.retries = retries;
         this.table = source.request().table().name();
     }
 
@@ -37,7 +37,7 @@ final class DamagedEvents implements AutoCloseable {
     /** The offset of the first event from {@code position} on that can be read, or the end of the partition. */
     long firstReadable(TopicPartition partition, long position) throws InterruptedException {
         consumer.assign(List.of(partition));
-        long end = patience.retry(() -> consumer.endOffsets(List.of(partition), TIMEOUT))
+        long end = retries.retry(() -> consumer.endOffsets(List.of(partition), TIMEOUT))
                 .get(partition);
         long damaged = position - 1;
         long readable = position;
@@ -57,7 +57,7 @@ final class DamagedEvents implements AutoCloseable {
     }
 
     private boolean isReadable(TopicPartition partition, long offset) throws InterruptedException {
-        return patience.retry(() -> {
+        return retries.retry(() -> {
             consumer.seek(partition, offset);
             try {
                 while (consumer.poll(TIMEOUT).isEmpty() && consumer.position(partition, TIMEOUT) == offset) {

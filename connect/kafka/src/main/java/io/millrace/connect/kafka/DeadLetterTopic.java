@@ -3,6 +3,7 @@ package io.millrace.connect.kafka;
 import io.millrace.data.Limits;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.DeadLetters;
+import io.millrace.kafka.InternalTopics;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeadLetterTopic implements DeadLetters {
     /** The topic that all pipelines of a process share, so that there is one place to look. */
-    public static final String DEFAULT_TOPIC = "millrace.dead-letters";
+    public static final String DEFAULT_TOPIC = InternalTopics.DEAD_LETTERS;
 
     /** Twice the largest event that is decoded: what was too large for a decoder has to fit. */
     private static final String MAX_LETTER_BYTES = Integer.toString(2 * Limits.MAX_EVENT_BYTES);
@@ -106,8 +107,8 @@ public final class DeadLetterTopic implements DeadLetters {
     }
 
     private Delivery open() throws InterruptedException {
-        BrokerPatience patience = BrokerPatience.atStart(properties, topic);
-        try (TopicDirectory topics = new TopicDirectory(properties, patience)) {
+        BrokerRetries retries = BrokerRetries.atStart(properties, topic);
+        try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
             topics.create(new NewTopic(topic, Optional.of(1), Optional.empty())
                     .configs(Map.of(
                             TopicConfig.MAX_MESSAGE_BYTES_CONFIG,

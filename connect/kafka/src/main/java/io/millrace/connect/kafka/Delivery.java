@@ -4,17 +4,16 @@ import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.StagedOutput;
+import io.millrace.kafka.ProducerProfile;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +30,7 @@ final class Delivery implements EpochDelivery {
     private final Producer<byte[], byte[]> producer;
     private final String bootstrapServers;
     private final String table;
-    private final BrokerPatience patience;
+    private final BrokerRetries retries;
     private final Refusals refusals;
     private final boolean awaitsBroker;
 
@@ -58,14 +57,13 @@ final class Delivery implements EpochDelivery {
     Delivery(ClientProperties properties, String table, boolean awaitsBroker) throws InterruptedException {
         this.awaitsBroker = awaitsBroker;
         this.refusals = new Refusals(properties, table);
-        this.patience = BrokerPatience.whileWriting(properties, table);
+        this.retries = BrokerRetries.whileWriting(properties, table);
         this.bootstrapServers = properties.bootstrapServers();
         this.table = table;
         try {
-            this.producer =
-                    new KafkaProducer<>(properties.forProducer(), new ByteArraySerializer(), new ByteArraySerializer());
+            this.producer = properties.clients().producer(ProducerProfile.SINK);
         } catch (KafkaException e) {
-            throw patience.translate(e);
+            throw retries.translate(e);
         }
     }
 
@@ -88,10 +86,10 @@ final class Delivery implements EpochDelivery {
     void send(ProducerRecord<byte[], byte[]> event) throws InterruptedException {
         TimeoutException noRoom = trySend(event);
         while (noRoom != null) {
-            patience.noAnswer(noRoom);
+            retries.noAnswer(noRoom);
             noRoom = trySend(event);
         }
-        patience.answered();
+        retries.answered();
     }
 
     /** The reason why the producer has not taken the event; null if it has. */
@@ -141,7 +139,7 @@ final class Delivery implements EpochDelivery {
 
     @Override
     public @Nullable String waitingFor() {
-        return patience.waitingFor();
+        return retries.waitingFor();
     }
 
     private void acknowledge(SentEpoch epoch, String topic, @Nullable Exception exception) {

@@ -2,8 +2,10 @@ package io.millrace.connect.kafka;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.Json;
+import io.millrace.kafka.CompactedTopic;
+import io.millrace.kafka.InternalTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -19,12 +21,10 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class EpochMarkers {
-    static final String TOPIC = "millrace.epochs";
-
-    private static final ObjectMapper JSON = new ObjectMapper();
+    static final String TOPIC = InternalTopics.EPOCHS;
 
     private final ClientProperties properties;
-    private final BrokerPatience patience;
+    private final BrokerRetries retries;
     private final String writer;
     private final byte[] key;
 
@@ -39,15 +39,15 @@ final class EpochMarkers {
     record Marker(String lineage, long epoch, String process, String writer) {}
 
     /** @param writer of the table: who writes under another name has epochs of its own */
-    EpochMarkers(ClientProperties properties, BrokerPatience patience, String writer) {
+    EpochMarkers(ClientProperties properties, BrokerRetries retries, String writer) {
         this.writer = writer;
         this.properties = properties;
-        this.patience = patience;
-        this.key = json(JSON.createObjectNode().put("writer", writer));
+        this.retries = retries;
+        this.key = json(Json.mapper().createObjectNode().put("writer", writer));
     }
 
     static NewTopic topic() {
-        return NewestValue.topic(TOPIC);
+        return CompactedTopic.newMarkerTopic(TOPIC);
     }
 
     /** A marker of who writes the table alone, and only once. */
@@ -56,7 +56,8 @@ final class EpochMarkers {
     }
 
     ProducerRecord<byte[], byte[]> event(Marker marker) {
-        ObjectNode value = JSON.createObjectNode()
+        ObjectNode value = Json.mapper()
+                .createObjectNode()
                 .put("lineage", marker.lineage())
                 .put("epoch", marker.epoch())
                 .put("process", marker.process());
@@ -68,7 +69,7 @@ final class EpochMarkers {
 
     private static byte[] json(JsonNode node) {
         try {
-            return JSON.writeValueAsBytes(node);
+            return Json.mapper().writeValueAsBytes(node);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }
@@ -80,9 +81,10 @@ final class EpochMarkers {
      */
     @Nullable
     Marker last() throws InterruptedException {
-        byte[] value = NewestValue.of(key, TOPIC, properties, patience);
+        byte[] value = retries.retry(() -> CompactedTopic.latest(properties.clients(), TOPIC, key))
+                .orElse(null);
         try {
-            return value == null ? null : marker(JSON.readTree(value));
+            return value == null ? null : marker(Json.mapper().readTree(value));
         } catch (IOException e) {
             throw new UncheckedIOException("the marker of " + writer + " in topic " + TOPIC + " is no JSON", e);
         }

@@ -9,6 +9,7 @@ import io.millrace.connect.host.HostedFormats;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.TableDefinition;
+import io.millrace.kafka.ServedFormat;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -124,7 +125,7 @@ public abstract class FedConnector implements KafkaBackedConnector {
             }
         }
         clients.forEach((name, value) -> kafka.put(ClientProperties.PREFIX + name, value));
-        String bootstrapServers = ServedOptions.bootstrapServers(table.options())
+        String bootstrapServers = DefaultBroker.bootstrapServers(table.options())
                 .orElseThrow(() -> options.wrong(
                         "it is not known where the broker is that keeps its events",
                         "Give 'properties.bootstrap.servers', or start it with 'millrace up'."));
@@ -165,7 +166,7 @@ public abstract class FedConnector implements KafkaBackedConnector {
     }
 
     private static NewTopic topic(TableOptions options, boolean isKeyed) {
-        return ServedOptions.newTopic(
+        return ServedFormat.newTopic(
                 FedOptions.topic(options),
                 isKeyed,
                 Optional.of(options.get(FedOptions.PARTITIONS)),

@@ -1,6 +1,7 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.connect.TableOptions;
+import io.millrace.kafka.InternalTopics;
 import java.time.Duration;
 import java.util.List;
 import org.apache.flink.configuration.ConfigOption;
@@ -11,7 +12,8 @@ public final class FedOptions {
     public static final ConfigOption<String> TOPIC = ConfigOptions.key("log.topic")
             .stringType()
             .noDefaultValue()
-            .withDescription("The topic that keeps what was read; 'millrace.feed.<table>' if not given.");
+            .withDescription(
+                    "The topic that keeps what was read; '" + InternalTopics.FEED_PREFIX + "<table>' if not given.");
 
     public static final ConfigOption<Integer> PARTITIONS = ConfigOptions.key("log.partitions")
             .intType()
@@ -31,6 +33,7 @@ public final class FedOptions {
 
     /** The topic of a table's events. */
     public static String topic(TableOptions options) {
-        return options.find(TOPIC).orElse("millrace.feed." + options.table().name());
+        return options.find(TOPIC)
+                .orElse(InternalTopics.FEED_PREFIX + options.table().name());
     }
 }

@@ -5,6 +5,9 @@ import io.millrace.connect.feed.FeedOutput;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
+import io.millrace.kafka.CompactedTopic;
+import io.millrace.kafka.InternalTopics;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * topic's name in the compacted topic {@value #POSITIONS}. Used by the thread of the feed.
  */
 final class FeedLog implements FeedOutput, AutoCloseable {
-    static final String POSITIONS = "millrace.feeds";
+    static final String POSITIONS = InternalTopics.FEEDS;
 
     /** What the numbers of writes count: they only go up, whoever writes. */
     private static final String LINEAGE = "feed";
@@ -31,7 +34,7 @@ final class FeedLog implements FeedOutput, AutoCloseable {
     private final NewTopic topic;
     private final String table;
     private final ClientProperties properties;
-    private final BrokerPatience patience;
+    private final BrokerRetries retries;
     private final Transactions transactions;
     private final TransactionalTable written;
     private final DeadLetterTopic deadLetters;
@@ -42,11 +45,11 @@ final class FeedLog implements FeedOutput, AutoCloseable {
         this.topic = topic;
         this.table = table;
         this.properties = properties;
-        this.patience = BrokerPatience.whileWriting(properties, table);
+        this.retries = BrokerRetries.whileWriting(properties, table);
         String writer = "millrace-feed-" + topic.name();
-        this.transactions = new Transactions(properties, writer, LINEAGE, patience);
+        this.transactions = new Transactions(properties, writer, LINEAGE, retries);
         this.written = new TransactionalTable(
-                table, writer, new EpochMarkers(properties, patience, writer), new Refusals(properties, table));
+                table, writer, new EpochMarkers(properties, retries, writer), new Refusals(properties, table));
         this.deadLetters = new DeadLetterTopic(properties.bootstrapServers(), "feed of " + table);
     }
 
@@ -57,14 +60,15 @@ final class FeedLog implements FeedOutput, AutoCloseable {
      */
     @Nullable
     String open() throws InterruptedException {
-        try (TopicDirectory topics = new TopicDirectory(properties, patience)) {
+        try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
             topics.create(topic);
-            topics.create(NewestValue.topic(POSITIONS));
+            topics.create(CompactedTopic.newMarkerTopic(POSITIONS));
             topics.create(EpochMarkers.topic());
         }
         writes = transactions.takeOver(written);
-        byte[] position = NewestValue.of(key(), POSITIONS, properties, patience);
-        return position == null ? null : new String(position, StandardCharsets.UTF_8);
+        return retries.retry(() -> CompactedTopic.latest(properties.clients(), POSITIONS, key()))
+                .map(position -> new String(position, StandardCharsets.UTF_8))
+                .orElse(null);
     }
 
     @Override
@@ -95,9 +99,9 @@ final class FeedLog implements FeedOutput, AutoCloseable {
 
     @Override
     public String beginWhole() throws InterruptedException {
-        Map<TopicPartition, Long> ends = patience.retry(() -> {
-            try (TopicRows rows = new TopicRows(properties, topic.name())) {
-                return rows.ends();
+        Map<TopicPartition, Long> ends = retries.retry(() -> {
+            try (CompactedTopic rows = CompactedTopic.committed(properties.clients(), topic.name())) {
+                return rows.endOffsets();
             }
         });
         wholeFrom = ends;
@@ -123,12 +127,7 @@ final class FeedLog implements FeedOutput, AutoCloseable {
         if (from == null) {
             throw new IllegalStateException("nothing was begun");
         }
-        List<byte[]> gone = patience.retry(() -> {
-            try (TopicRows rows = new TopicRows(properties, topic.name())) {
-                rows.readOn();
-                return rows.keysBefore(from);
-            }
-        });
+        List<byte[]> gone = retries.retry(() -> keysLastWrittenBefore(from));
         for (int done = 0; done < gone.size(); done += DELETED_AT_ONCE) {
             List<FeedEvent> deletions = new ArrayList<>();
             for (byte[] key : gone.subList(done, Math.min(gone.size(), done + DELETED_AT_ONCE))) {
@@ -137,6 +136,18 @@ final class FeedLog implements FeedOutput, AutoCloseable {
             write(deletions, null);
         }
         wholeFrom = null;
+    }
+
+    @SuppressWarnings("ByteBufferBackingArray") // each wraps a whole key
+    private List<byte[]> keysLastWrittenBefore(Map<TopicPartition, Long> offsets) {
+        Map<ByteBuffer, Boolean> isOlder = CompactedTopic.readAll(
+                properties.clients(),
+                topic.name(),
+                row -> row.offset() < offsets.getOrDefault(new TopicPartition(row.topic(), row.partition()), 0L));
+        return isOlder.entrySet().stream()
+                .filter(Map.Entry::getValue)
+                .map(key -> key.getKey().array())
+                .toList();
     }
 
     private MillraceException fedByAnother(MillraceException cause) {
@@ -156,7 +167,7 @@ final class FeedLog implements FeedOutput, AutoCloseable {
     /** The broker, while it does not answer. */
     @Nullable
     String waitingFor() {
-        return patience.waitingFor();
+        return retries.waitingFor();
     }
 
     @Override

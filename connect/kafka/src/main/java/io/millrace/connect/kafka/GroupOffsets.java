@@ -43,7 +43,7 @@ final class GroupOffsets implements AutoCloseable {
     private boolean closed;
 
     GroupOffsets(ClientProperties properties, String groupId) {
-        this.admin = Admin.create(properties.forAdmin());
+        this.admin = properties.clients().admin();
         this.groupId = groupId;
     }
 

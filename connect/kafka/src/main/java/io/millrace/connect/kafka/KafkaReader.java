@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.base.Threads;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -48,7 +49,7 @@ final class KafkaReader implements SourceReader {
     private final KafkaSource source;
     private final List<PartitionSplit> initialSplits;
     private final Discovery discovery;
-    private final BrokerPatience patience;
+    private final BrokerRetries retries;
 
     // Run state, of the reader's thread but for the consumer's wakeup.
     private final Map<TopicPartition, PartitionSplit> splits = new HashMap<>();
@@ -77,20 +78,20 @@ final class KafkaReader implements SourceReader {
         this.source = source;
         this.initialSplits = splits;
         this.discovery = discovery;
-        this.patience = BrokerPatience.whileReading(
+        this.retries = BrokerRetries.whileReading(
                 source.scan().properties(), source.request().table().name());
     }
 
     @Override
     public void run(SplitOutput output) throws InterruptedException {
         SliceDeserializer values = new SliceDeserializer();
-        Consumer<@Nullable ByteBuffer, @Nullable ByteBuffer> own = source.openConsumer(values, patience);
+        Consumer<@Nullable ByteBuffer, @Nullable ByteBuffer> own = source.openConsumer(values, retries);
         consumer = own;
-        try (TopicRenewal renewal = new TopicRenewal(source, patience, values)) {
+        try (TopicRenewal renewal = new TopicRenewal(source, retries, values)) {
             addSplits(own, initialSplits, output);
             read(own, renewal, output);
         } catch (KafkaException e) {
-            throw patience.translate(e);
+            throw retries.translate(e);
         } finally {
             consumer = null;
             close(own);
@@ -102,17 +103,13 @@ final class KafkaReader implements SourceReader {
      * interrupting them; so another thread closes, and this one waits if it may.
      */
     static void close(Consumer<?, ?> own) {
-        Thread closing = new Thread(
-                () -> {
-                    try {
-                        own.close(CloseOptions.timeout(CLOSE_TIMEOUT));
-                    } catch (KafkaException e) {
-                        LOG.debug("A consumer did not close cleanly.", e);
-                    }
-                },
-                "millrace-kafka-close");
-        closing.setDaemon(true);
-        closing.start();
+        Thread closing = Threads.startDaemon("millrace-kafka-close", () -> {
+            try {
+                own.close(CloseOptions.timeout(CLOSE_TIMEOUT));
+            } catch (KafkaException e) {
+                LOG.debug("A consumer did not close cleanly.", e);
+            }
+        });
         try {
             closing.join(2 * CLOSE_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
@@ -177,7 +174,7 @@ final class KafkaReader implements SourceReader {
             long now = System.nanoTime();
             if (!events.isEmpty()) {
                 lastEventNanos = now;
-                patience.answered();
+                retries.answered();
             } else if (now - lastEventNanos >= IDLE_NANOS) {
                 probe(own, renewal);
             }
@@ -254,7 +251,7 @@ final class KafkaReader implements SourceReader {
                 gone.add(split);
             }
         }
-        Map<TopicPartition, Long> beginnings = patience.retry(() -> own.beginningOffsets(again, PROBE_TIMEOUT));
+        Map<TopicPartition, Long> beginnings = retries.retry(() -> own.beginningOffsets(again, PROBE_TIMEOUT));
         List<PartitionSplit> begun = new ArrayList<>();
         beginnings.forEach((partition, beginning) -> {
             PartitionSplit split = splits.get(partition);
@@ -280,7 +277,7 @@ final class KafkaReader implements SourceReader {
                 begun.add(partition);
             }
         });
-        patience.retry(() -> LostPositions.goOn(own, lost, begun, reset, table)).forEach((partition, position) -> {
+        retries.retry(() -> LostPositions.goOn(own, lost, begun, reset, table)).forEach((partition, position) -> {
             splits.get(partition).moveTo(position);
             own.seek(partition, position);
         });
@@ -293,7 +290,7 @@ final class KafkaReader implements SourceReader {
      */
     private boolean skipDamaged(Consumer<?, ?> own) throws InterruptedException {
         boolean isAnyDamaged = false;
-        try (DamagedEvents damaged = new DamagedEvents(source, patience)) {
+        try (DamagedEvents damaged = new DamagedEvents(source, retries)) {
             for (PartitionSplit split : splits.values()) {
                 long from = own.position(split.partition(), PROBE_TIMEOUT);
                 long to = damaged.firstReadable(split.partition(), from);
@@ -316,7 +313,7 @@ final class KafkaReader implements SourceReader {
         }
         EventDecoder decoder = ownDecoder;
         String ofDecoder = decoder == null ? null : decoder.waitingFor();
-        return ofDecoder == null ? patience.waitingFor() : ofDecoder;
+        return ofDecoder == null ? retries.waitingFor() : ofDecoder;
     }
 
     /** Has the consumer leave out partitions that are ahead of others; says whether there are any. */
@@ -344,7 +341,7 @@ final class KafkaReader implements SourceReader {
                 .toList();
         try {
             Map<TopicPartition, Long> ends = own.endOffsets(existing, PROBE_TIMEOUT);
-            patience.answered();
+            retries.answered();
             lastEventNanos = System.nanoTime();
             ends.forEach((partition, end) -> {
                 PartitionSplit split = splits.get(partition);
@@ -353,7 +350,7 @@ final class KafkaReader implements SourceReader {
                 }
             });
         } catch (RetriableException e) {
-            patience.noAnswer(e);
+            retries.noAnswer(e);
         }
     }
 
@@ -405,12 +402,12 @@ final class KafkaReader implements SourceReader {
             try {
                 discovery.assignment().offer(existingPartitions(own));
             } catch (RetriableException e) {
-                patience.noAnswer(e);
+                retries.noAnswer(e);
             }
         }
         List<TopicPartition> found = discovery.assignment().take(discovery.reader());
         if (!found.isEmpty()) {
-            Map<TopicPartition, Long> beginnings = patience.retry(() -> own.beginningOffsets(found, PROBE_TIMEOUT));
+            Map<TopicPartition, Long> beginnings = retries.retry(() -> own.beginningOffsets(found, PROBE_TIMEOUT));
             List<PartitionSplit> added = new ArrayList<>();
             for (TopicPartition partition : found) {
                 added.add(source.newSplit(partition, beginnings.getOrDefault(partition, 0L)));

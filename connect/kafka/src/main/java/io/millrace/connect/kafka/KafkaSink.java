@@ -76,8 +76,8 @@ final class KafkaSink implements Sink {
 
     @Override
     public void open() throws InterruptedException {
-        BrokerPatience patience = BrokerPatience.atStart(properties, target.table());
-        try (TopicDirectory topics = new TopicDirectory(properties, patience)) {
+        BrokerRetries retries = BrokerRetries.atStart(properties, target.table());
+        try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
             setUp.run(topics);
             for (String topic : target.topics().topics()) {
                 topics.ensureWritable(MissingTopics.newTopic(topic, target.upsert()));
@@ -94,11 +94,11 @@ final class KafkaSink implements Sink {
         if (!wanted) {
             return OptionalLong.empty();
         }
-        BrokerPatience patience = BrokerPatience.whileWriting(properties, target.table());
-        try (TopicDirectory topics = new TopicDirectory(properties, patience)) {
+        BrokerRetries retries = BrokerRetries.whileWriting(properties, target.table());
+        try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
             topics.create(EpochMarkers.topic());
         }
-        TransactionalTable table = table(writer(lineage), new EpochMarkers(properties, patience, writer(lineage)));
+        TransactionalTable table = table(writer(lineage), new EpochMarkers(properties, retries, writer(lineage)));
         PipelineTransactions.Group group =
                 new PipelineTransactions.Group(lineage, transactionalId(""), properties.given());
         PipelineTransactions transactions = PipelineTransactions.join(group, table, properties);
@@ -165,8 +165,8 @@ final class KafkaSink implements Sink {
     /** Number of partitions of a topic, asked for once. */
     int partitionCount(String topic) {
         return partitionCounts.computeIfAbsent(topic, wanted -> {
-            BrokerPatience patience = BrokerPatience.whileWriting(properties, target.table());
-            try (TopicDirectory topics = new TopicDirectory(properties, patience)) {
+            BrokerRetries retries = BrokerRetries.whileWriting(properties, target.table());
+            try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
                 topics.ensureWritable(MissingTopics.newTopic(wanted, target.upsert()));
                 return topics.describe(Set.of(wanted)).get(wanted).partitions().size();
             } catch (InterruptedException e) {

@@ -7,6 +7,7 @@ import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SourceRequest;
+import io.millrace.kafka.ConsumerProfile;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -85,10 +85,10 @@ final class KafkaSource implements Source {
 
     @Override
     public List<SourceReader> createReaders(Map<String, Long> positions) throws InterruptedException {
-        BrokerPatience patience =
-                BrokerPatience.atStart(scan.properties(), request.table().name());
+        BrokerRetries retries =
+                BrokerRetries.atStart(scan.properties(), request.table().name());
         List<TopicPartition> partitions;
-        try (TopicDirectory topics = new TopicDirectory(scan.properties(), patience)) {
+        try (TopicDirectory topics = new TopicDirectory(scan.properties(), retries)) {
             if (!isFollowing) {
                 scan.setUp().run(topics);
             }
@@ -102,7 +102,7 @@ final class KafkaSource implements Source {
         }
         StartingSplits starting = new StartingSplits(
                 positions, recalled, topicIds, request.table().name());
-        List<PartitionSplit> splits = splits(partitions, starting, patience);
+        List<PartitionSplit> splits = splits(partitions, starting, retries);
         int count = readerCount(splits.size());
         Assignment assignment = new Assignment(count);
         assignment.offer(partitions);
@@ -146,16 +146,15 @@ final class KafkaSource implements Source {
                 request.table().name());
     }
 
-    private List<PartitionSplit> splits(
-            List<TopicPartition> partitions, StartingSplits starting, BrokerPatience patience)
+    private List<PartitionSplit> splits(List<TopicPartition> partitions, StartingSplits starting, BrokerRetries retries)
             throws InterruptedException {
         if (partitions.isEmpty()) {
             return List.of();
         }
-        try (Consumer<?, ?> consumer = openConsumer(new SliceDeserializer(), patience)) {
+        try (Consumer<?, ?> consumer = openConsumer(new SliceDeserializer(), retries)) {
             OffsetLookup lookup = new OffsetLookup(consumer, scan.range(), scan.properties(), topicIds);
             List<PartitionSplit> splits =
-                    patience.retry(() -> starting.of(partitions, lookup, consumer, request.limit()));
+                    retries.retry(() -> starting.of(partitions, lookup, consumer, request.limit()));
             splits.forEach(split -> splitsByName.put(split.name(), split));
             return splits;
         }
@@ -184,10 +183,10 @@ final class KafkaSource implements Source {
     /** Of partitions whose topic is the one that was read; another one of its name ends where it likes. */
     @Override
     public Map<String, Long> ends(Collection<String> splits) throws InterruptedException {
-        BrokerPatience patience =
-                BrokerPatience.atStart(scan.properties(), request.table().name());
+        BrokerRetries retries =
+                BrokerRetries.atStart(scan.properties(), request.table().name());
         Map<String, Long> ends = new HashMap<>();
-        try (TopicDirectory topics = new TopicDirectory(scan.properties(), patience)) {
+        try (TopicDirectory topics = new TopicDirectory(scan.properties(), retries)) {
             Set<String> names = new HashSet<>();
             splits.forEach(split -> names.add(split.substring(0, split.lastIndexOf('-'))));
             List<TopicPartition> same = new ArrayList<>();
@@ -214,12 +213,12 @@ final class KafkaSource implements Source {
     }
 
     /** @param values the deserializer of the values, which hears of new metadata */
-    Consumer<@Nullable ByteBuffer, @Nullable ByteBuffer> openConsumer(SliceDeserializer values, BrokerPatience patience)
+    Consumer<@Nullable ByteBuffer, @Nullable ByteBuffer> openConsumer(SliceDeserializer values, BrokerRetries retries)
             throws InterruptedException {
         try {
-            return new KafkaConsumer<>(scan.properties().forConsumer(), new SliceDeserializer(), values);
+            return scan.properties().clients().consumer(ConsumerProfile.SOURCE, new SliceDeserializer(), values);
         } catch (KafkaException e) {
-            throw patience.translate(e);
+            throw retries.translate(e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.kafka.ServedFormat;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.NewTopic;
 
@@ -21,7 +22,7 @@ final class MissingTopics {
     /** As the broker makes topics; one of upserts keeps the newest event of each key, however old. */
     static NewTopic newTopic(String topic, boolean upsert) {
         return upsert
-                ? ServedOptions.newTopic(topic, true, Optional.empty(), Optional.empty())
+                ? ServedFormat.newTopic(topic, true, Optional.empty(), Optional.empty())
                 : new NewTopic(topic, Optional.empty(), Optional.empty());
     }
 }

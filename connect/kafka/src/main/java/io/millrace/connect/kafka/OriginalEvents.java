@@ -25,7 +25,7 @@ final class OriginalEvents implements AutoCloseable {
     private static final Duration END_TIMEOUT = Duration.ofSeconds(3);
 
     private final KafkaSource source;
-    private final BrokerPatience patience;
+    private final BrokerRetries retries;
     private final EventDecoder decoder;
     private final BatchBuilder rowsOfEvent;
     private volatile @Nullable Consumer<@Nullable ByteBuffer, @Nullable ByteBuffer> consumer;
@@ -33,7 +33,7 @@ final class OriginalEvents implements AutoCloseable {
 
     OriginalEvents(KafkaSource source) {
         this.source = source;
-        this.patience = BrokerPatience.whileReading(
+        this.retries = BrokerRetries.whileReading(
                 source.scan().properties(), source.request().table().name());
         this.decoder = source.newDecoder();
         this.rowsOfEvent = new BatchBuilder(source.request().producedType());
@@ -48,7 +48,7 @@ final class OriginalEvents implements AutoCloseable {
     synchronized Map<Integer, DeadLetter> find(
             TopicPartition partition, SourceBatch batch, SortedMap<Integer, String> reasons)
             throws InterruptedException {
-        return patience.retry(() -> read(partition, batch, reasons));
+        return retries.retry(() -> read(partition, batch, reasons));
     }
 
     private Map<Integer, DeadLetter> read(
@@ -108,7 +108,7 @@ final class OriginalEvents implements AutoCloseable {
             throw new InterruptedException("the source was closed");
         }
         if (own == null) {
-            own = source.openConsumer(new SliceDeserializer(), patience);
+            own = source.openConsumer(new SliceDeserializer(), retries);
             consumer = own;
         }
         return own;

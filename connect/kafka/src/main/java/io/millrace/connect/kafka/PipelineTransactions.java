@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.base.Threads;
 import io.millrace.dataflow.Lineage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +22,7 @@ final class PipelineTransactions {
     private static final Map<Group, PipelineTransactions> JOINABLE = new HashMap<>();
 
     private final @Nullable Group group;
-    private final BrokerPatience patience;
+    private final BrokerRetries retries;
     private final Transactions transactions;
     private final Thread thread;
     private final List<TransactionalTable> tables = new ArrayList<>();
@@ -45,11 +46,10 @@ final class PipelineTransactions {
 
     private PipelineTransactions(@Nullable Group group, TransactionalTable first, ClientProperties properties) {
         this.group = group;
-        this.patience = BrokerPatience.whileWriting(properties, first.name());
+        this.retries = BrokerRetries.whileWriting(properties, first.name());
         this.transactions = new Transactions(
-                properties, first.writer(), group == null ? "" : group.lineage().id(), patience);
-        this.thread = new Thread(this::run, "millrace-" + first.name() + "-transactions");
-        thread.setDaemon(true);
+                properties, first.writer(), group == null ? "" : group.lineage().id(), retries);
+        this.thread = Threads.daemon("millrace-" + first.name() + "-transactions", this::run);
         thread.start();
     }
 
@@ -146,7 +146,7 @@ final class PipelineTransactions {
 
     @Nullable
     String waitingFor() {
-        return patience.waitingFor();
+        return retries.waitingFor();
     }
 
     /** With the last table, all ends: what is being committed may come to its end, and what waits behind it is left out. */

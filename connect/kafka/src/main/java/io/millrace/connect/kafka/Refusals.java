@@ -89,6 +89,6 @@ final class Refusals {
                 && String.valueOf(cause.getMessage()).contains("without key")) {
             return "The topic keeps the newest event of each key: give 'key.format' and 'key.fields'.";
         }
-        return BrokerPatience.hint(cause);
+        return BrokerRetries.hint(cause);
     }
 }

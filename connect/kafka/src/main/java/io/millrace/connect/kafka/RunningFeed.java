@@ -1,8 +1,11 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.base.Backoff;
+import io.millrace.base.Threads;
 import io.millrace.connect.feed.Feed;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
@@ -20,8 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RunningFeed {
     private static final Logger LOG = LoggerFactory.getLogger(RunningFeed.class);
-    private static final long FIRST_PAUSE_MILLIS = 500;
-    private static final long LONGEST_PAUSE_MILLIS = 30_000;
+    private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(500), Duration.ofSeconds(30));
 
     /** After so long a run what fails next is something new. */
     private static final long STEADY_MILLIS = 60_000;
@@ -43,8 +45,7 @@ final class RunningFeed {
         this.table = table;
         this.feeds = feeds;
         this.logs = logs;
-        this.thread = new Thread(this::run, "feed " + table);
-        this.thread.setDaemon(true);
+        this.thread = Threads.daemon("feed " + table, this::run);
         this.thread.setContextClassLoader(classes);
     }
 
@@ -86,7 +87,7 @@ final class RunningFeed {
     }
 
     private void run() {
-        long pauseMillis = FIRST_PAUSE_MILLIS;
+        long failures = 0;
         while (!stopped) {
             long begunNanos = System.nanoTime();
             try (FeedLog opened = logs.get()) {
@@ -112,14 +113,13 @@ final class RunningFeed {
                 return;
             }
             if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos) > STEADY_MILLIS) {
-                pauseMillis = FIRST_PAUSE_MILLIS;
+                failures = 0;
             }
             try {
-                TimeUnit.MILLISECONDS.sleep(pauseMillis);
+                TimeUnit.MILLISECONDS.sleep(BACKOFF.delay(++failures).toMillis());
             } catch (InterruptedException e) {
                 return;
             }
-            pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,8 +28,8 @@ final class SharedAdmin {
 
     /** To be given back by {@link #release}, once. */
     static SharedAdmin take(ClientProperties properties) {
-        Map<String, Object> settings = properties.forAdmin();
-        settings.put("client.id", properties.given().getOrDefault("client.id", "millrace"));
+        KafkaClients clients = properties.clients().named("millrace");
+        Map<String, Object> settings = clients.adminSettings();
         synchronized (OFFERED) {
             SharedAdmin there = OFFERED.get(settings);
             if (there != null) {
@@ -36,7 +37,7 @@ final class SharedAdmin {
                 return there;
             }
         }
-        SharedAdmin made = new SharedAdmin(Admin.create(settings)); // may wait for names and tokens: not under the lock
+        SharedAdmin made = new SharedAdmin(clients.admin()); // may wait for names and tokens: not under the lock
         synchronized (OFFERED) {
             OFFERED.put(settings, made);
         }

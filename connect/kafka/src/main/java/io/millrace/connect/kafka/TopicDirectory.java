@@ -3,6 +3,9 @@ package io.millrace.connect.kafka;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.TopicAdmin;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -12,13 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -27,8 +26,6 @@ import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
 import org.slf4j.Logger;
@@ -41,22 +38,23 @@ final class TopicDirectory implements AutoCloseable {
     /** How the broker that runs in a process of Millrace calls its listener; other brokers have other names. */
     private static final String LISTENER_OF_OURS = "LOCAL";
 
-    private static final long TIMEOUT_MILLIS = 5_000;
-    private static final long VISIBLE_POLL_MILLIS = 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final SharedAdmin shared;
     private final Admin admin;
+    private final TopicAdmin topicAdmin;
     private final String bootstrapServers;
-    private final BrokerPatience patience;
+    private final BrokerRetries retries;
 
-    TopicDirectory(ClientProperties properties, BrokerPatience patience) throws InterruptedException {
+    TopicDirectory(ClientProperties properties, BrokerRetries retries) throws InterruptedException {
         this.bootstrapServers = properties.bootstrapServers();
-        this.patience = patience;
+        this.retries = retries;
         try {
             this.shared = SharedAdmin.take(properties);
             this.admin = shared.admin();
+            this.topicAdmin = new TopicAdmin(admin, TIMEOUT);
         } catch (KafkaException e) {
-            throw patience.translate(e);
+            throw retries.translate(e);
         }
     }
 
@@ -66,28 +64,26 @@ final class TopicDirectory implements AutoCloseable {
      * @throws MillraceException with {@code NOT_FOUND} if a topic does not exist, naming the nearest that does
      */
     SortedMap<String, TopicDescription> topics(TopicSelection selection) throws InterruptedException {
-        return patience.retry(() -> {
-            Set<String> existing = existing();
+        return retries.retry(() -> {
+            Set<String> existing = topicAdmin.names();
             List<String> wanted = selection.pattern() == null ? selection.topics() : selection.matching(existing);
             for (String topic : wanted) {
                 requireExisting(topic, existing);
             }
-            return new TreeMap<>(await(admin.describeTopics(wanted).allTopicNames()));
+            return new TreeMap<>(topicAdmin.await(admin.describeTopics(wanted).allTopicNames()));
         });
     }
 
     /** Those of the topics that exist. */
     Map<String, TopicDescription> describe(Set<String> topics) throws InterruptedException {
-        return patience.retry(() -> {
+        return retries.retry(() -> {
             Map<String, TopicDescription> found = new HashMap<>();
             for (Map.Entry<String, KafkaFuture<TopicDescription>> topic :
                     admin.describeTopics(topics).topicNameValues().entrySet()) {
                 try {
-                    found.put(topic.getKey(), await(topic.getValue()));
-                } catch (ExecutionException e) {
-                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
-                        throw e;
-                    }
+                    found.put(topic.getKey(), topicAdmin.await(topic.getValue()));
+                } catch (UnknownTopicOrPartitionException e) {
+                    // It is left out.
                 }
             }
             return found;
@@ -109,9 +105,11 @@ final class TopicDirectory implements AutoCloseable {
     Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions) throws InterruptedException {
         Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
         partitions.forEach(partition -> wanted.put(partition, OffsetSpec.latest()));
-        return patience.retry(() -> {
+        return retries.retry(() -> {
             Map<TopicPartition, Long> ends = new HashMap<>();
-            await(admin.listOffsets(wanted).all()).forEach((partition, end) -> ends.put(partition, end.offset()));
+            topicAdmin
+                    .await(admin.listOffsets(wanted).all())
+                    .forEach((partition, end) -> ends.put(partition, end.offset()));
             return ends;
         });
     }
@@ -131,7 +129,7 @@ final class TopicDirectory implements AutoCloseable {
 
     private static String nearest(String topic, Set<String> existing) {
         List<String> ofUsers = existing.stream()
-                .filter(name -> !Topic.isInternal(name) && !VersionTopics.isHidden(name))
+                .filter(name -> !Topic.isInternal(name) && !InternalTopics.isHidden(name))
                 .toList();
         return NearestName.of(topic, ofUsers)
                 .map(nearest -> "Did you mean '" + nearest + "'?")
@@ -142,25 +140,20 @@ final class TopicDirectory implements AutoCloseable {
 
     /** Makes the topic unless it exists, and waits until the broker tells of it: that takes it a moment. */
     void create(NewTopic topic) throws InterruptedException {
-        patience.retry(() -> {
-            try {
-                await(admin.createTopics(List.of(topic)).values().get(topic.name()));
-            } catch (ExecutionException e) {
-                if (!(e.getCause() instanceof TopicExistsException)) {
-                    throw e;
-                }
-            }
-            return true;
-        });
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
-        while (!patience.retry(this::existing).contains(topic.name()) && System.nanoTime() < deadline) {
-            TimeUnit.MILLISECONDS.sleep(VISIBLE_POLL_MILLIS);
-        }
+        retries.retry(() -> topicAdmin.createIfMissing(topic));
     }
 
-    private Set<String> existing() throws ExecutionException, InterruptedException {
-        return new TreeSet<>(await(
-                admin.listTopics(new ListTopicsOptions().listInternal(true)).names()));
+    /** Deletes those of the topics that exist, and waits until they are gone. */
+    void delete(Set<String> topics) throws InterruptedException {
+        retries.retry(() -> {
+            topicAdmin.deleteIfPresent(topics);
+            return true;
+        });
+    }
+
+    /** The names of all topics. */
+    Set<String> names() throws InterruptedException {
+        return retries.retry(topicAdmin::names);
     }
 
     /**
@@ -170,8 +163,8 @@ final class TopicDirectory implements AutoCloseable {
      * @throws MillraceException with {@code NOT_FOUND} if it does not exist and the broker does not make topics by itself
      */
     void ensureWritable(NewTopic topic) throws InterruptedException {
-        boolean missing = patience.retry(() -> {
-            Set<String> existing = existing();
+        boolean missing = retries.retry(() -> {
+            Set<String> existing = topicAdmin.names();
             if (existing.contains(topic.name())) {
                 return false;
             }
@@ -190,11 +183,11 @@ final class TopicDirectory implements AutoCloseable {
      * another broker a name that is mistyped must not leave a topic behind.
      */
     void ensureReadable(NewTopic topic) throws InterruptedException {
-        Set<String> existing = patience.retry(this::existing);
+        Set<String> existing = names();
         if (existing.contains(topic.name())) {
             return;
         }
-        boolean isOurs = patience.retry(() -> makesTopicsItself()
+        boolean isOurs = retries.retry(() -> makesTopicsItself()
                 && brokerSetting("inter.broker.listener.name").equals(LISTENER_OF_OURS));
         if (isOurs) {
             create(topic);
@@ -202,26 +195,18 @@ final class TopicDirectory implements AutoCloseable {
         }
     }
 
-    private boolean makesTopicsItself() throws ExecutionException, InterruptedException {
+    private boolean makesTopicsItself() throws InterruptedException {
         return brokerSetting("auto.create.topics.enable").equals("true");
     }
 
-    private String brokerSetting(String name) throws ExecutionException, InterruptedException {
-        Collection<Node> nodes = await(admin.describeCluster().nodes());
+    private String brokerSetting(String name) throws InterruptedException {
+        Collection<Node> nodes = topicAdmin.await(admin.describeCluster().nodes());
         ConfigResource broker = new ConfigResource(
                 ConfigResource.Type.BROKER, nodes.iterator().next().idString());
         Map<ConfigResource, Config> configs =
-                await(admin.describeConfigs(List.of(broker)).all());
+                topicAdmin.await(admin.describeConfigs(List.of(broker)).all());
         ConfigEntry entry = configs.get(broker).get(name);
         return entry == null || entry.value() == null ? "" : entry.value();
-    }
-
-    private static <T> T await(KafkaFuture<T> future) throws ExecutionException, InterruptedException {
-        try {
-            return future.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-        } catch (java.util.concurrent.TimeoutException e) {
-            throw new TimeoutException("no answer within " + TIMEOUT_MILLIS + " ms", e);
-        }
     }
 
     @Override

@@ -23,7 +23,7 @@ final class TopicRenewal implements AutoCloseable {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final ClientProperties properties;
-    private final BrokerPatience patience;
+    private final BrokerRetries retries;
     private final String table;
     private final SliceDeserializer updates;
     private final Map<String, Uuid> sourceIds;
@@ -38,9 +38,9 @@ final class TopicRenewal implements AutoCloseable {
     /**
      * @param updates the deserializer of the reader's consumer, which hears of new metadata
      */
-    TopicRenewal(KafkaSource source, BrokerPatience patience, SliceDeserializer updates) {
+    TopicRenewal(KafkaSource source, BrokerRetries retries, SliceDeserializer updates) {
         this.properties = source.scan().properties();
-        this.patience = patience;
+        this.retries = retries;
         this.table = source.request().table().name();
         this.updates = updates;
         this.sourceIds = source.topicIds();
@@ -62,7 +62,7 @@ final class TopicRenewal implements AutoCloseable {
         updates.forgetNewMetadata(); // before asking, so that what changes meanwhile is asked for again
         lastLookNanos = System.nanoTime();
         if (directory == null) {
-            directory = new TopicDirectory(properties, patience);
+            directory = new TopicDirectory(properties, retries);
         }
         Map<String, TopicDescription> found = directory.describe(topics);
         Map<String, TopicDescription> renewed = new HashMap<>();

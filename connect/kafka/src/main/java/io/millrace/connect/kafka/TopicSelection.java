@@ -1,6 +1,7 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.connect.TableOptions;
+import io.millrace.kafka.InternalTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -54,7 +55,7 @@ record TopicSelection(List<String> topics, @Nullable Pattern pattern) {
     }
 
     private static boolean isHidden(String topic) {
-        return Topic.isInternal(topic) || VersionTopics.isHidden(topic);
+        return Topic.isInternal(topic) || InternalTopics.isHidden(topic);
     }
 
     /** Which of these a pattern matches. */

@@ -4,6 +4,8 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.Steps;
+import io.millrace.kafka.ProducerProfile;
+import io.millrace.kafka.ServedFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,7 +18,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -29,7 +30,6 @@ import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TransactionAbortedException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +56,7 @@ final class Transactions implements AutoCloseable {
     private final ClientProperties properties;
     private final String transactionalId;
     private final String lineage;
-    private final BrokerPatience patience;
+    private final BrokerRetries retries;
     private final String process = UUID.randomUUID().toString();
 
     // Run state.
@@ -67,11 +67,11 @@ final class Transactions implements AutoCloseable {
     private volatile @Nullable Producer<byte[], byte[]> producer;
 
     /** @param lineage the id of what the numbers of epochs count */
-    Transactions(ClientProperties properties, String transactionalId, String lineage, BrokerPatience patience) {
+    Transactions(ClientProperties properties, String transactionalId, String lineage, BrokerRetries retries) {
         this.properties = properties;
         this.transactionalId = transactionalId;
         this.lineage = lineage;
-        this.patience = patience;
+        this.retries = retries;
         this.timeoutMillis = properties.transactionTimeoutMillis();
     }
 
@@ -129,8 +129,8 @@ final class Transactions implements AutoCloseable {
         EpochMarkers.Marker last = markers.last();
         while (last != null && fenced.add(last.writer())) {
             Set<String> other = Set.of(last.writer());
-            patience.retry(() -> {
-                try (Admin admin = Admin.create(properties.forAdmin())) {
+            retries.retry(() -> {
+                try (Admin admin = properties.clients().admin()) {
                     admin.fenceProducers(other).all().get();
                 }
                 return true;
@@ -142,7 +142,7 @@ final class Transactions implements AutoCloseable {
 
     /** Commits events, in order, and for each table the number of the last epoch that they belong to. */
     void commit(List<Part> content) throws InterruptedException {
-        patience.retry(() -> {
+        retries.retry(() -> {
             while (!isCommitted(content)) {
                 // Something has left it.
             }
@@ -172,7 +172,7 @@ final class Transactions implements AutoCloseable {
                 rows.merge(part.table.servedTopic(), (long) part.events.size(), Long::sum);
             }
         }
-        return new EpochHeaders(VersionTopics.shortId(process), lastEpoch(content), rows, servedEpochs);
+        return new EpochHeaders(ServedFormat.shortId(process), lastEpoch(content), rows, servedEpochs);
     }
 
     /**
@@ -219,7 +219,7 @@ final class Transactions implements AutoCloseable {
             return true;
         } catch (KafkaException e) {
             if (e instanceof InterruptException) {
-                throw patience.translate(e);
+                throw retries.translate(e);
             }
             long openMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
             return repeat(own, content, failed, e, openMillis);
@@ -248,7 +248,7 @@ final class Transactions implements AutoCloseable {
                 own.commitTransaction();
                 return;
             } catch (TimeoutException e) {
-                patience.noAnswer(e);
+                retries.noAnswer(e);
             }
         }
     }
@@ -304,7 +304,7 @@ final class Transactions implements AutoCloseable {
                 own.abortTransaction();
                 return true;
             } catch (TimeoutException e) {
-                patience.noAnswer(e);
+                retries.noAnswer(e);
             } catch (KafkaException e) {
                 return false;
             }
@@ -418,18 +418,18 @@ final class Transactions implements AutoCloseable {
 
     private Producer<byte[], byte[]> connect() throws InterruptedException {
         try {
-            Producer<byte[], byte[]> opened = new KafkaProducer<>(
-                    properties.forTransactions(transactionalId, timeoutMillis),
-                    new ByteArraySerializer(),
-                    new ByteArraySerializer());
+            Producer<byte[], byte[]> opened = properties
+                    .clients()
+                    .transactional(transactionalId, Duration.ofMillis(timeoutMillis))
+                    .producer(ProducerProfile.TRANSACTIONAL_SINK);
             producer = opened;
-            patience.retry(() -> {
+            retries.retry(() -> {
                 opened.initTransactions();
                 return true;
             });
             return opened;
         } catch (KafkaException e) {
-            throw patience.translate(e);
+            throw retries.translate(e);
         }
     }
 

@@ -12,6 +12,8 @@ import io.millrace.data.MillraceException;
 import io.millrace.data.NotNativeException;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.TableDefinition;
+import io.millrace.kafka.ConsumerProfile;
+import io.millrace.kafka.ProducerProfile;
 import java.util.List;
 import java.util.Set;
 import org.apache.flink.table.types.logical.BigIntType;
@@ -106,9 +108,9 @@ class KafkaConnectorTest {
     void aTimeForACallIsTakenHoweverShortItIs() {
         ClientProperties properties = ClientProperties.of(new io.millrace.connect.TableOptions(
                 with(EVENTS, "properties.default.api.timeout.ms", "5000", "properties.delivery.timeout.ms", "4000")));
-        assertThat(properties.forConsumer()).containsEntry("request.timeout.ms", "5000");
-        assertThat(properties.forAdmin()).containsEntry("request.timeout.ms", "5000");
-        assertThat(properties.forProducer()).containsEntry("request.timeout.ms", "4000");
+        assertThat(properties.clients().settings(ConsumerProfile.SOURCE)).containsEntry("request.timeout.ms", "5000");
+        assertThat(properties.clients().adminSettings()).containsEntry("request.timeout.ms", "5000");
+        assertThat(properties.clients().settings(ProducerProfile.SINK)).containsEntry("request.timeout.ms", "4000");
     }
 
     @ParameterizedTest
@@ -237,13 +239,13 @@ class KafkaConnectorTest {
                 "true",
                 "properties.my.interceptor.level",
                 "3")));
-        assertThat(properties.forConsumer())
+        assertThat(properties.clients().settings(ConsumerProfile.SOURCE))
                 .containsEntry("max.poll.records", "7")
                 .containsEntry("enable.auto.commit", "false")
                 .containsEntry("auto.offset.reset", "none")
                 .containsEntry("my.interceptor.level", "3")
                 .doesNotContainKey("linger.ms");
-        assertThat(properties.forProducer())
+        assertThat(properties.clients().settings(ProducerProfile.SINK))
                 .containsEntry("linger.ms", "9")
                 .containsEntry("my.interceptor.level", "3")
                 .doesNotContainKeys("max.poll.records", "group.id");

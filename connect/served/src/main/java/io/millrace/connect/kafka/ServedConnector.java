@@ -11,6 +11,7 @@ import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.TableDefinition;
+import io.millrace.kafka.ServedFormat;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -132,7 +133,7 @@ public final class ServedConnector implements KafkaBackedConnector {
         options.allow(table.primaryKey().isEmpty() ? KafkaOptions.KAFKA_SOURCE : KafkaOptions.UPSERT_SOURCE);
         options.allUnder(ServedOptions.PROPERTIES_PREFIX);
         options.get(ServedOptions.ALERT); // the page's, but a bad value is found here
-        NewTopic topic = ServedOptions.newTopic(
+        NewTopic topic = ServedFormat.newTopic(
                 ServedOptions.topic(table.name(), table.options()),
                 !table.primaryKey().isEmpty(),
                 options.find(ServedOptions.PARTITIONS),

@@ -6,9 +6,8 @@ import io.millrace.data.BatchBuilder;
 import io.millrace.data.BatchRow;
 import io.millrace.dataflow.LookupRequest;
 import io.millrace.dataflow.LookupTable;
+import io.millrace.kafka.CompactedTopic;
 import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,13 +19,7 @@ import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.runtime.typeutils.InternalSerializers;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.CloseOptions;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,16 +28,13 @@ import org.slf4j.LoggerFactory;
  * The rows of a served table with a primary key, in memory. An answer has all that was committed when it was asked for: what is new in
  * the topic is read first.
  */
-final class ServedLookupTable implements LookupTable {
+final class ServedLookupTable implements LookupTable, CompactedTopic.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ServedLookupTable.class);
-    private static final Duration POLL = Duration.ofMillis(50);
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final NewTopic topic;
     private final ClientProperties properties;
-    private final BrokerPatience patience;
-    private final Consumer<byte[], byte[]> consumer;
-    private final List<TopicPartition> partitions = new ArrayList<>();
+    private final BrokerRetries retries;
+    private final CompactedTopic log;
     private final Decoder decoder;
     private final BatchBuilder read;
     private final TypeSerializer<RowData> serializer;
@@ -60,6 +50,8 @@ final class ServedLookupTable implements LookupTable {
     /** The same rows by what they are looked up by. */
     private final Map<RowData, Map<ByteBuffer, RowData>> byKey = new HashMap<>();
 
+    private boolean isTopicCreated;
+
     ServedLookupTable(ClientProperties properties, NewTopic topic, LookupRequest request, Decoder decoder) {
         this.topic = topic;
         this.properties = properties;
@@ -74,19 +66,22 @@ final class ServedLookupTable implements LookupTable {
         for (int i = 0; i < partsOfKey.length; i++) {
             partsOfKey[i] = RowData.createFieldGetter(request.keyType().getTypeAt(i), i);
         }
-        this.patience = BrokerPatience.whileReading(properties, request.table().name());
-        this.consumer =
-                new KafkaConsumer<>(properties.forLook(), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        this.retries = BrokerRetries.whileReading(properties, request.table().name());
+        this.log = new CompactedTopic(properties.clients(), topic.name());
     }
 
     @Override
     public synchronized List<Collection<RowData>> find(List<RowData> keys) throws InterruptedException {
-        if (partitions.isEmpty()) {
-            try (TopicDirectory topics = new TopicDirectory(properties, patience)) {
+        if (!isTopicCreated) {
+            try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
                 topics.create(topic); // whoever fills it may not have begun
             }
+            isTopicCreated = true;
         }
-        patience.retry(this::follow);
+        retries.retry(() -> {
+            log.readToEnd(this);
+            return true;
+        });
         return keys.stream().map(this::find).toList();
     }
 
@@ -94,40 +89,14 @@ final class ServedLookupTable implements LookupTable {
         return List.copyOf(byKey.getOrDefault(parts(key, partsOfKey), Map.of()).values());
     }
 
-    /** Reads what the topic has that is not here yet. */
-    private boolean follow() {
-        assign();
-        Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, TIMEOUT);
-        while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey(), TIMEOUT) < end.getValue())) {
-            try {
-                consumer.poll(POLL).forEach(this::take);
-            } catch (OffsetOutOfRangeException e) { // it was made anew, or has dropped what was not read yet
-                rows.clear();
-                byKey.clear();
-                consumer.seekToBeginning(partitions);
-            }
-        }
-        return true;
+    @Override
+    public void reset() {
+        rows.clear();
+        byKey.clear();
     }
 
-    private void assign() {
-        int count = consumer.partitionsFor(topic.name(), TIMEOUT).size();
-        if (count <= partitions.size()) {
-            return;
-        }
-        List<TopicPartition> added = new ArrayList<>();
-        for (int number = partitions.size(); number < count; number++) {
-            added.add(new TopicPartition(topic.name(), number));
-        }
-        partitions.addAll(added);
-        consumer.assign(partitions);
-        consumer.seekToBeginning(added);
-    }
-
-    private void take(ConsumerRecord<byte[], byte[]> event) {
-        if (event.key() == null) {
-            return; // of somebody else
-        }
+    @Override
+    public void accept(ConsumerRecord<byte[], byte[]> event) {
         ByteBuffer name = ByteBuffer.wrap(event.key());
         RowData before = rows.remove(name);
         if (before != null) {
@@ -171,6 +140,6 @@ final class ServedLookupTable implements LookupTable {
 
     @Override
     public synchronized void close() {
-        consumer.close(CloseOptions.timeout(Duration.ZERO));
+        log.close();
     }
 }

@@ -7,6 +7,7 @@ import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
+import io.millrace.kafka.ServedFormat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -25,7 +26,7 @@ final class ServedSink implements Sink {
     private final ServedVersion version;
     private final String topic;
     private final ClientProperties properties;
-    private final BrokerPatience patience;
+    private final BrokerRetries retries;
     private final KafkaSink shown;
     private final Function<NewTopic, KafkaSink> elsewhere;
 
@@ -52,7 +53,7 @@ final class ServedSink implements Sink {
         this.version = version;
         this.topic = topic;
         this.properties = properties;
-        this.patience = BrokerPatience.whileWriting(properties, table);
+        this.retries = BrokerRetries.whileWriting(properties, table);
         this.shown = shown;
         this.elsewhere = elsewhere;
     }
@@ -72,13 +73,13 @@ final class ServedSink implements Sink {
     }
 
     private OptionalLong resumeAside() throws InterruptedException {
-        String name = VersionTopics.name(lineage.id(), topic);
-        KafkaSink sink = elsewhere.apply(VersionTopics.of(name, shown.partitionCount(topic)));
+        String name = ServedFormat.versionTopic(lineage.id(), topic);
+        KafkaSink sink = elsewhere.apply(ServedFormat.newVersionTopic(name, shown.partitionCount(topic)));
         aside = new Aside(name, sink);
         boolean isNew = isMissing(name);
         sink.open();
         if (version.isShown(topic)) {
-            TakeOver.copy(properties, patience, topic, name);
+            TakeOver.copy(properties, retries, topic, name);
         }
         OptionalLong last = sink.resume(aside(lineage));
         if (isNew && !version.isShown(topic) && last.orElse(0) > 0) {
@@ -95,14 +96,14 @@ final class ServedSink implements Sink {
     }
 
     private boolean isMissing(String name) throws InterruptedException {
-        try (TopicDirectory topics = new TopicDirectory(properties, patience)) {
+        try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
             return topics.describe(Set.of(name)).isEmpty();
         }
     }
 
     /** Who writes aside must not take the right to write from who writes what readers see. */
     static Lineage aside(Lineage lineage) {
-        return new Lineage(lineage.pipeline() + "~" + VersionTopics.shortId(lineage.id()), lineage.id());
+        return new Lineage(lineage.pipeline() + "~" + ServedFormat.shortId(lineage.id()), lineage.id());
     }
 
     /** The same writer in the version before. */
@@ -111,7 +112,7 @@ final class ServedSink implements Sink {
     }
 
     EpochMarkers markers(Lineage of) {
-        return new EpochMarkers(properties, patience, writer(of));
+        return new EpochMarkers(properties, retries, writer(of));
     }
 
     String writer(Lineage of) {
@@ -126,8 +127,8 @@ final class ServedSink implements Sink {
         return properties;
     }
 
-    BrokerPatience patience() {
-        return patience;
+    BrokerRetries retries() {
+        return retries;
     }
 
     Lineage lineage() {

@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.kafka.ServedFormat;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +57,7 @@ public class ServedTableFactory implements DynamicTableSourceFactory, DynamicTab
                 ? new UpsertKafkaDynamicTableFactory().createDynamicTableSink(kafka)
                 : new KafkaDynamicTableFactory().createDynamicTableSink(kafka);
         Map<String, String> given = context.getCatalogTable().getOptions();
-        NewTopic topic = ServedOptions.newTopic(
+        NewTopic topic = ServedFormat.newTopic(
                 ServedOptions.topic(tableName(context), given),
                 hasPrimaryKey(context),
                 options.getOptional(ServedOptions.PARTITIONS),

@@ -28,8 +28,8 @@ final class ServedTableSink implements DynamicTableSink, SupportsWritingMetadata
 
     @Override
     public SinkRuntimeProvider getSinkRuntimeProvider(Context context) {
-        BrokerPatience patience = BrokerPatience.atStart(properties, topic.name());
-        try (TopicDirectory topics = new TopicDirectory(properties, patience)) {
+        BrokerRetries retries = BrokerRetries.atStart(properties, topic.name());
+        try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
             topics.create(topic);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

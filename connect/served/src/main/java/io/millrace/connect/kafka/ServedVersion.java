@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.util.ArrayList;
@@ -149,7 +150,7 @@ public final class ServedVersion {
         Map<ServedSink, List<ProducerRecord<byte[], byte[]>>> claims = new LinkedHashMap<>();
         for (List<ServedSink> ofBroker : byBroker()) {
             ServedSink first = ofBroker.get(0);
-            Map<String, String> owners = TableVersions.read(first.properties(), first.patience());
+            Map<String, String> owners = TableVersions.read(first.properties(), first.retries());
             List<ProducerRecord<byte[], byte[]>> events = new ArrayList<>();
             for (ServedSink sink : ofBroker) {
                 String owner = owners.get(sink.topic());
@@ -192,9 +193,7 @@ public final class ServedVersion {
             if (!behind.isEmpty() || phase != Phase.ASIDE || taking != null) {
                 return;
             }
-            taking = new Thread(this::run, sink.lineage().pipeline() + "-takes-over");
-            taking.setDaemon(true);
-            taking.start();
+            taking = Threads.startDaemon(sink.lineage().pipeline() + "-takes-over", this::run);
         }
         if (isAlone) {
             awaitShown();

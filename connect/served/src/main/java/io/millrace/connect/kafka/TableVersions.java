@@ -1,21 +1,15 @@
 package io.millrace.connect.kafka;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
+import io.millrace.kafka.CompactedTopic;
+import io.millrace.kafka.InternalTopics;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
  * Which version of a pipeline has written what readers see of a served table. It changes in the transaction that changes the
@@ -26,22 +20,12 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * </pre>
  */
 public final class TableVersions {
-    static final String TOPIC = VersionTopics.VERSIONS;
-
-    private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
-    private static final Duration POLL = Duration.ofMillis(50);
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    static final String TOPIC = InternalTopics.VERSIONS;
 
     private TableVersions() {}
 
-    static NewTopic topic() {
-        return new NewTopic(TOPIC, Optional.of(1), Optional.empty())
-                .configs(Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, "compact"));
-    }
-
     static ProducerRecord<byte[], byte[]> event(String topic, String lineage) {
-        String value = JSON.createObjectNode().put("lineage", lineage).toString();
+        String value = Json.mapper().createObjectNode().put("lineage", lineage).toString();
         return new ProducerRecord<>(
                 TOPIC, 0, topic.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8));
     }
@@ -54,31 +38,27 @@ public final class TableVersions {
     public static Map<String, String> read(String bootstrapServers) throws InterruptedException {
         ClientProperties properties =
                 ClientProperties.of(Map.of("bootstrap.servers", bootstrapServers), "millrace-versions");
-        return read(properties, BrokerPatience.atStart(properties, TOPIC));
+        return read(properties, BrokerRetries.atStart(properties, TOPIC));
     }
 
-    static Map<String, String> read(ClientProperties properties, BrokerPatience patience) throws InterruptedException {
-        try (TopicDirectory topics = new TopicDirectory(properties, patience)) {
-            topics.create(topic());
+    static Map<String, String> read(ClientProperties properties, BrokerRetries retries) throws InterruptedException {
+        try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
+            topics.create(CompactedTopic.newTopic(TOPIC, Map.of()));
         }
-        return patience.retry(() -> {
-            try (Consumer<byte[], byte[]> consumer = new KafkaConsumer<>(
-                    properties.forLook(), new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-                consumer.assign(List.of(PARTITION));
-                consumer.beginningOffsets(List.of(PARTITION), TIMEOUT).forEach(consumer::seek);
-                long end = consumer.endOffsets(List.of(PARTITION), TIMEOUT).get(PARTITION);
-                Map<String, String> lineages = new HashMap<>();
-                while (consumer.position(PARTITION, TIMEOUT) < end) {
-                    for (ConsumerRecord<byte[], byte[]> event : consumer.poll(POLL)) {
-                        lineages.put(new String(event.key(), StandardCharsets.UTF_8), lineage(event.value()));
-                    }
-                }
-                return lineages;
+        return retries.retry(() -> {
+            Map<ByteBuffer, byte[]> values = CompactedTopic.readAll(properties.clients(), TOPIC, ConsumerRecord::value);
+            Map<String, String> lineages = new HashMap<>();
+            for (Map.Entry<ByteBuffer, byte[]> entry : values.entrySet()) {
+                String topic = StandardCharsets.UTF_8
+                        .decode(entry.getKey().duplicate())
+                        .toString();
+                lineages.put(topic, lineage(entry.getValue()));
             }
+            return lineages;
         });
     }
 
     private static String lineage(byte[] value) throws IOException {
-        return JSON.readTree(value).path("lineage").asText();
+        return Json.mapper().readTree(value).path("lineage").asText();
     }
 }

@@ -1,15 +1,15 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.dataflow.Steps;
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.ServedFormat;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -17,7 +17,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.jspecify.annotations.Nullable;
 
@@ -34,36 +33,32 @@ import org.jspecify.annotations.Nullable;
  * A process that ends in between finds the tables as they were. Of one broker, and used by one thread.
  */
 final class TakeOver implements AutoCloseable {
-    /** Of the events that turn a table into another version's: which change it is, and how many events belong to it. */
-    static final String HEADER = "millrace.version";
-
     private final List<ServedSink> sinks;
     private final ServedSink first;
-    private final BrokerPatience patience;
-    private final String change = VersionTopics.shortId(UUID.randomUUID().toString());
+    private final BrokerRetries retries;
+    private final String change = ServedFormat.shortId(UUID.randomUUID().toString());
     private final List<Table> tables = new ArrayList<>();
 
     /** A table as readers see it and as it is to be. */
     private static final class Table {
         final String topic;
         final @Nullable String keptIn;
-        final TopicRows shown;
-        final TopicRows next;
-        Map<TopicPartition, Long> copied;
+        final RowIndex shown;
+        final RowIndex next;
+        Map<TopicPartition, Long> copied = Map.of();
 
-        Table(String topic, @Nullable String keptIn, TopicRows shown, TopicRows next) {
+        Table(String topic, @Nullable String keptIn, RowIndex shown, RowIndex next) {
             this.topic = topic;
             this.keptIn = keptIn;
             this.shown = shown;
             this.next = next;
-            this.copied = shown.beginnings();
         }
     }
 
     TakeOver(List<ServedSink> sinks) {
         this.sinks = sinks;
         this.first = sinks.get(0);
-        this.patience = first.patience();
+        this.retries = first.retries();
     }
 
     /** Whether a table's last epoch is of this lineage. */
@@ -78,13 +73,13 @@ final class TakeOver implements AutoCloseable {
     }
 
     private static void makeMarkersTopic(ServedSink sink) throws InterruptedException {
-        try (TopicDirectory topics = new TopicDirectory(sink.properties(), sink.patience())) {
+        try (TopicDirectory topics = new TopicDirectory(sink.properties(), sink.retries())) {
             topics.create(EpochMarkers.topic());
         }
     }
 
     static boolean hasRows(ServedSink sink) throws InterruptedException {
-        try (TopicDirectory topics = new TopicDirectory(sink.properties(), sink.patience())) {
+        try (TopicDirectory topics = new TopicDirectory(sink.properties(), sink.retries())) {
             List<TopicPartition> partitions = TopicDirectory.partitions(
                     topics.describe(Set.of(sink.topic())).values());
             return topics.ends(partitions).values().stream().anyMatch(end -> end > 0);
@@ -93,23 +88,22 @@ final class TakeOver implements AutoCloseable {
 
     /** Writes events as one, as whoever writes the table. */
     static void write(ServedSink sink, List<ProducerRecord<byte[], byte[]>> events) throws InterruptedException {
-        sink.patience().retry(() -> {
-            VersionTransaction.run(sink.properties(), sink.patience(), sink.writer(sink.lineage()), events::forEach);
+        sink.retries().retry(() -> {
+            VersionTransaction.run(sink.properties(), sink.retries(), sink.writer(sink.lineage()), events::forEach);
             return true;
         });
     }
 
     /** Copies the rows of a topic to one that has none yet. */
-    static void copy(ClientProperties properties, BrokerPatience patience, String from, String to)
+    static void copy(ClientProperties properties, BrokerRetries retries, String from, String to)
             throws InterruptedException {
-        patience.retry(() -> {
-            try (TopicRows there = new TopicRows(properties, to);
-                    TopicRows rows = new TopicRows(properties, from)) {
-                there.readOn();
+        retries.retry(() -> {
+            try (RowIndex there = new RowIndex(properties, to);
+                    RowIndex rows = new RowIndex(properties, from)) {
+                there.readToEnd();
                 if (there.all().isEmpty()) {
-                    rows.readOn();
-                    VersionTransaction.run(
-                            properties, patience, to, writer -> copy(rows, rows.beginnings(), to, writer));
+                    rows.readToEnd();
+                    VersionTransaction.run(properties, retries, to, writer -> copy(rows, Map.of(), to, writer));
                 }
             }
             return true;
@@ -117,18 +111,15 @@ final class TakeOver implements AutoCloseable {
     }
 
     private static void copy(
-            TopicRows rows,
-            Map<TopicPartition, Long> from,
-            String to,
-            Consumer<ProducerRecord<byte[], byte[]>> writer) {
-        rows.forEachNewest(from, event -> writer.accept(moved(event, to, null)));
+            RowIndex rows, Map<TopicPartition, Long> from, String to, Consumer<ProducerRecord<byte[], byte[]>> writer) {
+        rows.forEachLatest(from, event -> writer.accept(moved(event, to, null)));
     }
 
     private static ProducerRecord<byte[], byte[]> moved(
             ConsumerRecord<byte[], byte[]> event, String to, @Nullable Header change) {
         RecordHeaders headers = new RecordHeaders(event.headers());
-        headers.remove(HEADER);
-        headers.remove(EpochHeaders.NAME);
+        headers.remove(InternalTopics.VERSION_HEADER);
+        headers.remove(InternalTopics.EPOCH_HEADER);
         if (change != null) {
             headers.add(change);
         }
@@ -137,13 +128,13 @@ final class TakeOver implements AutoCloseable {
 
     /** Reads both versions, and keeps what readers see; the other version may go on meanwhile. */
     void prepare() throws InterruptedException {
-        patience.retry(() -> {
+        retries.retry(() -> {
             close();
-            Map<String, String> owners = TableVersions.read(first.properties(), patience);
+            Map<String, String> owners = TableVersions.read(first.properties(), retries);
             for (ServedSink sink : sinks) {
                 if (tables.stream().noneMatch(table -> table.topic.equals(sink.topic()))) {
                     String owner = owners.get(sink.topic());
-                    tables.add(open(sink, owner == null ? writtenBy(sink) : owner));
+                    addTable(sink, owner == null ? writtenBy(sink) : owner);
                 }
             }
             return true;
@@ -152,35 +143,31 @@ final class TakeOver implements AutoCloseable {
     }
 
     /** @param former whose rows readers see; null if nobody can go back to them */
-    private Table open(ServedSink sink, @Nullable String former) throws ExecutionException, InterruptedException {
+    private void addTable(ServedSink sink, @Nullable String former) throws InterruptedException {
         String id = sink.lineage().id();
-        String keptIn = former == null || former.equals(id) ? null : VersionTopics.name(former, sink.topic());
+        String keptIn = former == null || former.equals(id) ? null : ServedFormat.versionTopic(former, sink.topic());
         ClientProperties properties = sink.properties();
-        TopicRows shown = new TopicRows(properties, sink.topic());
-        try {
-            Table table = new Table(
-                    sink.topic(), keptIn, shown, new TopicRows(properties, VersionTopics.name(id, sink.topic())));
-            table.shown.readOn();
-            table.next.readOn();
-            if (keptIn != null) {
-                renew(sink, keptIn, shown.beginnings().size());
-                VersionTransaction.run(
-                        properties, patience, keptIn, writer -> copy(shown, table.copied, keptIn, writer));
-                table.copied = shown.read();
-            }
-            return table;
-        } catch (ExecutionException | InterruptedException | RuntimeException e) {
-            shown.close();
-            throw e;
+        Table table = new Table(
+                sink.topic(),
+                keptIn,
+                new RowIndex(properties, sink.topic()),
+                new RowIndex(properties, ServedFormat.versionTopic(id, sink.topic())));
+        tables.add(table);
+        table.shown.readToEnd();
+        table.next.readToEnd();
+        if (keptIn != null) {
+            recreate(sink, keptIn, table.shown.positions().size());
+            VersionTransaction.run(
+                    properties, retries, keptIn, writer -> copy(table.shown, table.copied, keptIn, writer));
+            table.copied = table.shown.positions();
         }
     }
 
-    /** Makes a topic without what an attempt that came to nothing has left there. */
-    private void renew(ServedSink sink, String topic, int partitions) throws ExecutionException, InterruptedException {
-        try (Admin admin = Admin.create(sink.properties().forAdmin());
-                TopicDirectory topics = new TopicDirectory(sink.properties(), patience)) {
-            VersionTopics.delete(admin, Set.of(topic));
-            topics.create(VersionTopics.of(topic, partitions));
+    /** Creates a version topic, without whatever a failed attempt has left in it. */
+    private void recreate(ServedSink sink, String topic, int partitions) throws InterruptedException {
+        try (TopicDirectory topics = new TopicDirectory(sink.properties(), retries)) {
+            topics.delete(Set.of(topic));
+            topics.create(ServedFormat.newVersionTopic(topic, partitions));
         }
     }
 
@@ -188,19 +175,19 @@ final class TakeOver implements AutoCloseable {
     void finish() throws InterruptedException {
         Set<String> writers =
                 sinks.stream().map(sink -> sink.writer(sink.lineage())).collect(Collectors.toSet());
-        patience.retry(() -> {
+        retries.retry(() -> {
             if (isDone()) {
                 return true;
             }
-            try (Admin admin = Admin.create(first.properties().forAdmin())) {
+            try (Admin admin = first.properties().clients().admin()) {
                 admin.fenceProducers(writers).all().get();
             }
             List<ProducerRecord<byte[], byte[]>> owners = owners();
             for (Table table : tables) {
-                table.shown.readOn();
-                table.next.readOn();
+                table.shown.readToEnd();
+                table.next.readToEnd();
             }
-            VersionTransaction.run(first.properties(), patience, first.writer(first.lineage()), writer -> {
+            VersionTransaction.run(first.properties(), retries, first.writer(first.lineage()), writer -> {
                 change(writer);
                 owners.forEach(writer);
                 Steps.done("version written");
@@ -213,7 +200,7 @@ final class TakeOver implements AutoCloseable {
 
     /** Whether an attempt has changed the tables whose answer was lost. */
     private boolean isDone() throws InterruptedException {
-        Map<String, String> owners = TableVersions.read(first.properties(), patience);
+        Map<String, String> owners = TableVersions.read(first.properties(), retries);
         return sinks.stream().allMatch(sink -> sink.lineage().id().equals(owners.get(sink.topic())));
     }
 
@@ -231,10 +218,10 @@ final class TakeOver implements AutoCloseable {
         }
     }
 
-    private static Map<ByteBuffer, TopicRows.Newest> gone(Table table) {
-        Map<ByteBuffer, TopicRows.Newest> gone = new LinkedHashMap<>();
-        for (Map.Entry<ByteBuffer, TopicRows.Newest> row : table.shown.all()) {
-            TopicRows.Newest next = table.next.of(row.getKey());
+    private static Map<ByteBuffer, RowIndex.Entry> gone(Table table) {
+        Map<ByteBuffer, RowIndex.Entry> gone = new LinkedHashMap<>();
+        for (Map.Entry<ByteBuffer, RowIndex.Entry> row : table.shown.all()) {
+            RowIndex.Entry next = table.next.get(row.getKey());
             if (row.getValue().isRow() && (next == null || !next.isRow())) {
                 gone.put(row.getKey(), row.getValue());
             }
@@ -244,16 +231,16 @@ final class TakeOver implements AutoCloseable {
 
     private static long written(Table table) {
         return table.next.all().stream()
-                .filter(row -> isChanged(row.getValue(), table.shown.of(row.getKey())))
+                .filter(row -> isChanged(row.getValue(), table.shown.get(row.getKey())))
                 .count();
     }
 
     private void change(Table table, long size, Consumer<ProducerRecord<byte[], byte[]>> writer) {
-        Header header = new RecordHeader(HEADER, (change + " " + size).getBytes(StandardCharsets.US_ASCII));
-        table.next.forEachNewest(table.next.beginnings(), event -> {
+        Header header = ServedFormat.versionHeader(change, size);
+        table.next.forEachLatest(Map.of(), event -> {
             ByteBuffer key = ByteBuffer.wrap(event.key());
-            TopicRows.Newest next = table.next.of(key);
-            if (next != null && isChanged(next, table.shown.of(key))) {
+            RowIndex.Entry next = table.next.get(key);
+            if (next != null && isChanged(next, table.shown.get(key))) {
                 writer.accept(moved(event, table.topic, header));
             }
         });
@@ -268,7 +255,7 @@ final class TakeOver implements AutoCloseable {
         return bytes;
     }
 
-    private static boolean isChanged(TopicRows.Newest next, TopicRows.@Nullable Newest shown) {
+    private static boolean isChanged(RowIndex.Entry next, RowIndex.@Nullable Entry shown) {
         return next.isRow() && !next.isSameRow(shown);
     }
 
@@ -290,16 +277,13 @@ final class TakeOver implements AutoCloseable {
 
     /** Only the version before can be gone back to. What cannot be deleted now is next time. */
     private void deleteOld() throws InterruptedException {
-        patience.retry(() -> {
-            try (Admin admin = Admin.create(first.properties().forAdmin())) {
-                for (Table table : tables) {
-                    Set<String> old = VersionTopics.of(admin, table.topic);
-                    old.removeIf(topic -> topic.equals(table.keptIn));
-                    VersionTopics.delete(admin, old);
-                }
+        try (TopicDirectory topics = new TopicDirectory(first.properties(), retries)) {
+            for (Table table : tables) {
+                topics.delete(topics.names().stream()
+                        .filter(topic -> ServedFormat.isVersionTopic(topic, table.topic) && !topic.equals(table.keptIn))
+                        .collect(Collectors.toSet()));
             }
-            return true;
-        });
+        }
     }
 
     @Override

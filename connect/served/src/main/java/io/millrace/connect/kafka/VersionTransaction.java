@@ -1,20 +1,18 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.kafka.ProducerProfile;
 import java.time.Duration;
-import java.util.Map;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** A transaction that may be large, such as one that copies a table. */
 final class VersionTransaction {
     /** What brokers allow if nobody has set 'transaction.max.timeout.ms'. */
-    private static final int TIMEOUT_MILLIS = 900_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
 
     /** How long an event may wait for room in the producer. */
     private static final String LONGEST_SEND_MILLIS = "60000";
@@ -28,13 +26,14 @@ final class VersionTransaction {
      */
     static void run(
             ClientProperties properties,
-            BrokerPatience patience,
+            BrokerRetries retries,
             String id,
             Consumer<Consumer<ProducerRecord<byte[], byte[]>>> content) {
-        Map<String, Object> settings = properties.forTransactions(id, TIMEOUT_MILLIS);
-        settings.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, LONGEST_SEND_MILLIS);
-        Producer<byte[], byte[]> producer =
-                new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        Producer<byte[], byte[]> producer = properties
+                .clients()
+                .transactional(id, TIMEOUT)
+                .with(ProducerConfig.MAX_BLOCK_MS_CONFIG, LONGEST_SEND_MILLIS)
+                .producer(ProducerProfile.TRANSACTIONAL_SINK);
         boolean isDone = false;
         try {
             producer.initTransactions();
@@ -42,7 +41,7 @@ final class VersionTransaction {
             content.accept(event -> {
                 var unused = producer.send(event); // the commit fails if it does
             });
-            commit(producer, patience);
+            commit(producer, retries);
             isDone = true;
         } finally {
             if (!isDone) {
@@ -53,13 +52,13 @@ final class VersionTransaction {
     }
 
     /** Once asked for, a commit cannot be taken back: it is asked for until there is an answer. */
-    private static void commit(Producer<byte[], byte[]> producer, BrokerPatience patience) {
+    private static void commit(Producer<byte[], byte[]> producer, BrokerRetries retries) {
         while (true) {
             try {
                 producer.commitTransaction();
                 return;
             } catch (TimeoutException e) {
-                patience.noAnswer(e);
+                retries.noAnswer(e);
             }
         }
     }

@@ -11,9 +11,9 @@ import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
 import io.millrace.connect.kafka.ServedOptions;
-import io.millrace.connect.kafka.VersionTopics;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.graph.NodeCoverage;
+import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.planner.Script;
@@ -191,7 +191,7 @@ final class ProjectWorkshop implements Workshop {
         try (Topics topics = new Topics(project.bootstrapServers(), ANSWER)) {
             Set<String> own = new HashSet<>(served(script).keySet());
             topics.list().stream()
-                    .filter(topic -> own.stream().anyMatch(table -> VersionTopics.isOf(table, topic)))
+                    .filter(topic -> own.stream().anyMatch(table -> ServedFormat.isVersionTopic(topic, table)))
                     .toList()
                     .forEach(own::add);
             for (String topic : own) {

@@ -19,36 +19,39 @@ import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 
-/** {@link Patience} with brokers, and what to say of failures that waiting does not mend. Used by one thread; {@link #waitingFor} by any. */
-final class BrokerPatience {
+/**
+ * Retries calls to a broker while they fail retriably, and turns other failures into errors for users. Confined to one thread,
+ * except for {@link #waitingFor}.
+ */
+final class BrokerRetries {
     private final String server;
     private final String table;
     private final Patience patience;
 
-    private BrokerPatience(ClientProperties properties, String table, @Nullable Duration limit, String limitOption) {
+    private BrokerRetries(ClientProperties properties, String table, @Nullable Duration limit, String limitOption) {
         this.server = "Kafka at " + properties.bootstrapServers();
         this.table = table;
         this.patience = new Patience(server, table, limit, ClientProperties.PREFIX + limitOption);
     }
 
     /** Before a pipeline runs: not for long, since somebody may wait who has mistyped the address. */
-    static BrokerPatience atStart(ClientProperties properties, String table) {
-        Duration given = properties.patience();
+    static BrokerRetries atStart(ClientProperties properties, String table) {
+        Duration given = properties.apiTimeout();
         Duration usual = Patience.atStart(properties.isOnThisMachine());
-        return new BrokerPatience(
+        return new BrokerRetries(
                 properties, table, given == null ? usual : given, ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG);
     }
 
     /** While reading: as long as it takes, unless {@code default.api.timeout.ms} says how long. */
-    static BrokerPatience whileReading(ClientProperties properties, String table) {
-        return new BrokerPatience(
-                properties, table, properties.patience(), ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG);
+    static BrokerRetries whileReading(ClientProperties properties, String table) {
+        return new BrokerRetries(
+                properties, table, properties.apiTimeout(), ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG);
     }
 
     /** While writing: as long as it takes, unless {@code delivery.timeout.ms} says how long. */
-    static BrokerPatience whileWriting(ClientProperties properties, String table) {
-        return new BrokerPatience(
-                properties, table, properties.deliveryPatience(), ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG);
+    static BrokerRetries whileWriting(ClientProperties properties, String table) {
+        return new BrokerRetries(
+                properties, table, properties.deliveryTimeout(), ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG);
     }
 
     /** Calls until it gives a result, or fails for another reason than a broker that does not answer. */

@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.kafka.ServedFormat;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -10,26 +11,24 @@ import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions;
 import org.apache.flink.table.factories.FactoryUtil;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * The options of connector {@code served}, and what they mean in the options of Flink's Kafka connectors.
  *
  * <p>A table with a primary key is a compacted topic (connector {@code upsert-kafka}), one without is a topic of events
- * (connector {@code kafka}). Both are JSON, with timestamps as ISO 8601 and decimals as plain numbers.
+ * (connector {@code kafka}). {@link ServedFormat} defines what both hold.
  */
 public final class ServedOptions {
     /** The name of the connector. */
     public static final String IDENTIFIER = "served";
 
     /** Where the broker is, for tables that do not say it; a system property, so that a Flink job can be given it too. */
-    public static final String BOOTSTRAP_SERVERS_PROPERTY = "millrace.bootstrap.servers";
+    public static final String BOOTSTRAP_SERVERS_PROPERTY = DefaultBroker.PROPERTY;
 
     public static final ConfigOption<String> TOPIC = ConfigOptions.key("topic")
             .stringType()
             .noDefaultValue()
-            .withDescription("The topic that holds the table; 'millrace.served.<table>' if not given.");
+            .withDescription("The topic that holds the table; '" + ServedFormat.topic("<table>") + "' if not given.");
 
     public static final ConfigOption<Boolean> ALERT = ConfigOptions.key("alert")
             .booleanType()
@@ -77,29 +76,17 @@ public final class ServedOptions {
             .toList();
 
     static final String PROPERTIES_PREFIX = "properties.";
-    private static final String TOPIC_PREFIX = "millrace.served.";
-    private static final Duration DEFAULT_EVENT_RETENTION = Duration.ofDays(7);
-
-    /** Old states of a key are removed from segments that are not written to any more, so segments are small and short. */
-    private static final Map<String, String> COMPACTION = Map.of(
-            TopicConfig.SEGMENT_BYTES_CONFIG,
-            Integer.toString(64 << 20),
-            TopicConfig.SEGMENT_MS_CONFIG,
-            Long.toString(Duration.ofMinutes(10).toMillis()),
-            TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG,
-            "0.2");
 
     private ServedOptions() {}
 
     /** The topic of a table. */
     public static String topic(String tableName, Map<String, String> options) {
-        return options.getOrDefault(TOPIC.key(), TOPIC_PREFIX + tableName);
+        return options.getOrDefault(TOPIC.key(), ServedFormat.topic(tableName));
     }
 
     /** Where the broker is; empty if neither the table nor the process says. */
     public static Optional<String> bootstrapServers(Map<String, String> options) {
-        String given = options.get(KafkaConnectorOptions.PROPS_BOOTSTRAP_SERVERS.key());
-        return Optional.ofNullable(given != null ? given : System.getProperty(BOOTSTRAP_SERVERS_PROPERTY));
+        return DefaultBroker.bootstrapServers(options);
     }
 
     /**
@@ -132,24 +119,6 @@ public final class ServedOptions {
 
     private static void putJson(Map<String, String> kafka, String formatKey, String prefix) {
         kafka.put(formatKey, "json");
-        kafka.put(prefix + "timestamp-format.standard", "ISO-8601");
-        kafka.put(prefix + "encode.decimal-as-plain-number", "true");
-    }
-
-    /** The topic to create for a table. */
-    static NewTopic newTopic(
-            String topic, boolean hasPrimaryKey, Optional<Integer> partitions, Optional<Duration> retention) {
-        Map<String, String> config = new HashMap<>();
-        if (hasPrimaryKey) {
-            config.putAll(COMPACTION);
-            config.put(TopicConfig.CLEANUP_POLICY_CONFIG, retention.isPresent() ? "compact,delete" : "compact");
-            retention.ifPresent(time -> config.put(TopicConfig.RETENTION_MS_CONFIG, Long.toString(time.toMillis())));
-        } else {
-            config.put(TopicConfig.CLEANUP_POLICY_CONFIG, "delete");
-            config.put(
-                    TopicConfig.RETENTION_MS_CONFIG,
-                    Long.toString(retention.orElse(DEFAULT_EVENT_RETENTION).toMillis()));
-        }
-        return new NewTopic(topic, partitions, Optional.empty()).configs(config);
+        ServedFormat.JSON_OPTIONS.forEach((key, value) -> kafka.put(prefix + key, value));
     }
 }

@@ -1,0 +1,19 @@
+package io.millrace.connect.kafka;
+
+import java.util.Map;
+import java.util.Optional;
+import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions;
+
+/** The broker of the tables that Millrace keeps in Kafka itself, such as served tables and feeds, unless they name another. */
+public final class DefaultBroker {
+    /** The system property with its address, so that a Flink job can be given it too. */
+    public static final String PROPERTY = "millrace.bootstrap.servers";
+
+    private DefaultBroker() {}
+
+    /** The broker that a table's options name, or else the default one; empty if there is neither. */
+    public static Optional<String> bootstrapServers(Map<String, String> options) {
+        String given = options.get(KafkaConnectorOptions.PROPS_BOOTSTRAP_SERVERS.key());
+        return Optional.ofNullable(given != null ? given : System.getProperty(PROPERTY));
+    }
+}
