@@ -3,6 +3,7 @@ package io.millrace.backbone;
 import static io.millrace.backbone.BrokerException.Reason.BROKER_FAILED;
 import static io.millrace.backbone.BrokerException.Reason.DIRECTORY_DAMAGED;
 
+import io.millrace.base.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -274,9 +275,7 @@ public final class EmbeddedBroker implements AutoCloseable {
             }
             closed = true;
         }
-        Thread stopping = new Thread(this::stopServers, "millrace-broker-close");
-        stopping.setDaemon(true);
-        stopping.start();
+        Thread stopping = Threads.startDaemon("millrace-broker-close", this::stopServers);
         boolean interrupted = !awaitEnd(stopping);
         if (stopping.isAlive()) {
             LOG.warn(

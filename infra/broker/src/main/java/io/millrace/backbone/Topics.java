@@ -5,15 +5,14 @@ import static io.millrace.backbone.BrokerException.Reason.BROKER_FAILED;
 import static io.millrace.backbone.BrokerException.Reason.TOPIC_MISSING;
 import static io.millrace.backbone.BrokerException.Reason.TOPIC_REFUSED;
 
-import io.millrace.data.BrokerLogins;
 import io.millrace.data.NearestName;
+import io.millrace.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -49,13 +48,7 @@ public final class Topics implements AutoCloseable {
     public Topics(String bootstrapServers, Duration timeout) {
         this.bootstrapServers = bootstrapServers;
         this.timeout = timeout;
-        Properties properties = new Properties();
-        properties.putAll(BrokerLogins.of(bootstrapServers));
-        properties.put("client.id", "millrace-topics");
-        properties.put("default.api.timeout.ms", Long.toString(timeout.toMillis()));
-        properties.put("request.timeout.ms", Long.toString(timeout.toMillis()));
-        properties.put("enable.metrics.push", "false");
-        this.admin = Admin.create(properties);
+        this.admin = KafkaClients.of(bootstrapServers, "millrace-topics").admin(timeout);
     }
 
     /** The topics of an embedded broker. */

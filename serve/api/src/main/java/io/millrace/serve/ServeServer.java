@@ -1,5 +1,6 @@
 package io.millrace.serve;
 
+import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.alert.Alerting;
 import io.millrace.serve.browse.Browsing;
 import io.millrace.serve.browse.ProtobufReaders;
@@ -15,7 +16,6 @@ import io.millrace.serve.log.FollowedTables;
 import io.millrace.serve.log.KafkaLogClients;
 import io.millrace.serve.log.LogClients;
 import io.millrace.serve.log.TableCatalog;
-import io.millrace.serve.log.TopicFollower;
 import io.millrace.serve.log.TopicReaders;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
@@ -57,7 +57,7 @@ public final class ServeServer implements AutoCloseable {
             Supplier<List<PipelineStatus>> pipelines,
             PipelineControl control) {
         this.clients = clients;
-        this.follower = new TopicFollower(clients);
+        this.follower = clients.newFollower();
         this.writer = new EventWriter(clients);
         this.tables = new ServedTables(new FollowedTables(follower, alerts));
         this.sampler = new StatusSampler(pipelines, tables);
@@ -184,17 +184,17 @@ public final class ServeServer implements AutoCloseable {
 
     /** The port that is bound. */
     public int port() {
-        return http().door().port();
+        return http().listener().port();
     }
 
     /** Whether the asked port was taken and another one is bound: worth telling the user. */
     public boolean portMoved() {
-        return http().door().isOnOtherPort();
+        return http().listener().isOnOtherPort();
     }
 
     /** The page's address for this machine; the API is below it. */
     public String url() {
-        return http().door().url();
+        return http().listener().url();
     }
 
     /** Every route as {@code GET /path}. */

@@ -5,7 +5,7 @@ import io.millrace.app.service.FolderClaim;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.http.HttpAddress;
-import io.millrace.serve.http.HttpDoor;
+import io.millrace.serve.http.HttpListener;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,8 +89,8 @@ final class StandbyOptions {
         long deadline = System.nanoTime() + PORT_PATIENCE.toNanos();
         boolean isTaken = true;
         while (isTaken && System.nanoTime() - deadline < 0) {
-            try (HttpDoor door = HttpDoor.take(address, "The page")) {
-                isTaken = door.isOnOtherPort();
+            try (HttpListener listener = HttpListener.bind(address, "The page")) {
+                isTaken = listener.isOnOtherPort();
             }
             Thread.sleep(5);
         }

@@ -43,7 +43,7 @@ final class LoginGuard {
     void check(Context context) {
         boolean isOpen = Rights.isOpen(context.path());
         if (!context.req().isSecure()) {
-            if (!SameMachine.sent(context) && !Rights.isHealth(context.path())) {
+            if (!LocalRequests.isLocal(context) && !Rights.isHealth(context.path())) {
                 refusePlain(context);
             }
             return;
@@ -133,7 +133,7 @@ final class LoginGuard {
     /** Load balancers need to know that something is wrong, not what. */
     private static void keepDetailsFromStrangers(Context context) {
         boolean isStranger =
-                Caller.of(context).user() == null && (context.req().isSecure() || !SameMachine.sent(context));
+                Caller.of(context).user() == null && (context.req().isSecure() || !LocalRequests.isLocal(context));
         if (isStranger && Rights.isHealth(context.path())) {
             context.result("");
         }

@@ -155,7 +155,7 @@ final class AlertBook {
 
     /** The message that is due for a receiver, of the group that has waited longest; null if none is. */
     @Nullable
-    Envelope due(Receiver receiver, long nowMillis) {
+    OutboxEntry due(Receiver receiver, long nowMillis) {
         Map<Map<String, String>, Long> lastToldMillis = new HashMap<>();
         List<News> news = new ArrayList<>();
         for (Alert alert : byId.values()) {
@@ -175,7 +175,7 @@ final class AlertBook {
                         .filter(one -> group(one.alert(), receiver).equals(group))
                         .limit(receiver.kind().isForPeople() ? 2 * MOST_OPEN : MOST_IN_FULL)
                         .forEach(one -> alerts.put(one.alert().id(), one.status()));
-                return new Envelope(
+                return new OutboxEntry(
                         Problem.hash(List.of(receiver.name(), alerts, nowMillis)),
                         receiver.name(),
                         source,
@@ -221,9 +221,9 @@ final class AlertBook {
     }
 
     /** The words of a message, with the newest rows. */
-    Notification write(Envelope envelope, String pageUrl) {
+    Notification write(OutboxEntry entry, String pageUrl) {
         List<Notification.Item> items = new ArrayList<>();
-        envelope.alerts().forEach((id, status) -> {
+        entry.alerts().forEach((id, status) -> {
             Alert alert = byId.get(id);
             if (alert != null) {
                 Problem problem = alert.problem();
@@ -242,24 +242,24 @@ final class AlertBook {
         });
         items.sort(Comparator.comparing(Notification.Item::status));
         return new Notification(
-                envelope.id(),
-                envelope.createdMillis(),
+                entry.id(),
+                entry.createdMillis(),
                 source.pipeline(),
                 source.name(),
-                envelope.group(),
+                entry.group(),
                 items,
                 pageUrl + "/#view=alerts&source=" + URLEncoder.encode(source.name(), UTF_8));
     }
 
     /** A message has been answered. Saying so twice does no harm. */
-    void told(Envelope envelope, Receiver receiver) {
-        envelope.alerts().forEach((id, status) -> {
+    void told(OutboxEntry entry, Receiver receiver) {
+        entry.alerts().forEach((id, status) -> {
             Alert alert = byId.get(id);
             if (alert != null) {
                 boolean isEndOwed = alert.resolvedMillis() != null
                         && status != Notification.Status.RESOLVED
                         && policy.tellsEnd(receiver);
-                put(alert.toldTo(receiver.name(), envelope.createdMillis(), isEndOwed, envelope.refusal()));
+                put(alert.toldTo(receiver.name(), entry.createdMillis(), isEndOwed, entry.refusal()));
             }
         });
     }

@@ -2,9 +2,10 @@ package io.millrace.serve.alert;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.log.EventWriter;
 import io.millrace.serve.log.ExactJson;
-import io.millrace.serve.log.TopicFollower;
 import io.millrace.serve.objective.ErrorBudget;
 import java.io.IOException;
 import java.util.Collection;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * topic has one partition, so what is left of a write after a crash is its beginning.
  */
 final class AlertLog implements TopicFollower.RecordSink {
-    static final String TOPIC = "millrace.alerts";
+    static final String TOPIC = InternalTopics.ALERTS;
 
     private static final Logger LOG = LoggerFactory.getLogger(AlertLog.class);
     private static final Map<String, String> SETTINGS =
@@ -32,11 +33,11 @@ final class AlertLog implements TopicFollower.RecordSink {
     final Shelf<Alert> alerts = new Shelf<>("alert/", Alert.class);
     final Shelf<Signature> acknowledgements = new Shelf<>("acknowledgement/", Signature.class);
     final Shelf<Silence> silences = new Shelf<>("silence/", Silence.class);
-    final Shelf<Envelope> envelopes = new Shelf<>("message/", Envelope.class);
+    final Shelf<OutboxEntry> outbox = new Shelf<>("message/", OutboxEntry.class);
     final Shelf<TableWatch.Position> positions = new Shelf<>("position/", TableWatch.Position.class);
     final Shelf<ErrorBudget.Spent> budgets = new Shelf<>("budget/", ErrorBudget.Spent.class);
 
-    private final List<Shelf<?>> shelves = List.of(alerts, acknowledgements, silences, envelopes, positions, budgets);
+    private final List<Shelf<?>> shelves = List.of(alerts, acknowledgements, silences, outbox, positions, budgets);
     private final TopicFollower follower;
     private final EventWriter writer;
 

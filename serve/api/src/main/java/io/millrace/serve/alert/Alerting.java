@@ -1,8 +1,9 @@
 package io.millrace.serve.alert;
 
+import io.millrace.base.Threads;
+import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.log.EventWriter;
 import io.millrace.serve.log.LogUnavailableException;
-import io.millrace.serve.log.TopicFollower;
 import io.millrace.serve.log.TopicReaders;
 import io.millrace.serve.notify.Channel;
 import io.millrace.serve.notify.Receiver;
@@ -43,7 +44,7 @@ public final class Alerting implements AutoCloseable {
     private final Queue<Declaration> declarations = new ConcurrentLinkedQueue<>();
     private final Semaphore wakeUps = new Semaphore(0);
 
-    private volatile List<Courier> couriers = List.of();
+    private volatile List<Notifier> notifiers = List.of();
     private volatile List<ObjectiveStatus> objectives = List.of();
     private volatile @Nullable Thread thread;
     private volatile boolean needsStatuses;
@@ -72,13 +73,10 @@ public final class Alerting implements AutoCloseable {
         if (thread != null) {
             throw new IllegalStateException("Alerts are being sent already.");
         }
-        couriers = receivers.stream()
-                .map(receiver -> new Courier(receiver, () -> channels.apply(receiver), wakeUps::release))
+        notifiers = receivers.stream()
+                .map(receiver -> new Notifier(receiver, () -> channels.apply(receiver), wakeUps::release))
                 .toList();
-        Thread started = new Thread(() -> run(pageUrl), "millrace-alerts");
-        started.setDaemon(true);
-        started.start();
-        thread = started;
+        thread = Threads.startDaemon("millrace-alerts", () -> run(pageUrl));
     }
 
     /** Takes the place of what was declared for that pipeline. */
@@ -98,7 +96,7 @@ public final class Alerting implements AutoCloseable {
     }
 
     public List<ReceiverStatus> receivers() {
-        return couriers.stream().map(Courier::status).toList();
+        return notifiers.stream().map(Notifier::status).toList();
     }
 
     private void run(String pageUrl) {
@@ -110,14 +108,14 @@ public final class Alerting implements AutoCloseable {
                     return;
                 }
             }
-            Dispatch dispatch = new Dispatch(log, board, tables, couriers, pageUrl);
+            Dispatch dispatch = new Dispatch(log, board, tables, notifiers, pageUrl);
             boolean isFailing = false;
             while (pause()) {
                 isFailing = !round(dispatch, isFailing);
             }
             long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LAST_ANSWER_MILLIS);
-            for (Courier courier : couriers) {
-                courier.finish(deadlineNanos);
+            for (Notifier notifier : notifiers) {
+                notifier.finish(deadlineNanos);
             }
             dispatch.finish();
         } catch (InterruptedException | RuntimeException e) {

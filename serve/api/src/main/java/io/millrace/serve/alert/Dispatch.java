@@ -23,7 +23,7 @@ final class Dispatch implements AlertBook.Surroundings {
     private final AlertLog log;
     private final AlertBoard board;
     private final ServedTables tables;
-    private final List<Courier> couriers;
+    private final List<Notifier> notifiers;
     private final String pageUrl;
 
     private final Map<Alert.Source, AlertBook> books = new LinkedHashMap<>();
@@ -31,21 +31,21 @@ final class Dispatch implements AlertBook.Surroundings {
     private final Map<String, ObjectiveWatch> objectives = new TreeMap<>();
     private final Map<String, TableWatch.Position> positions;
 
-    /** Messages that no courier has: those of the process before, and those that the log may not have taken. */
-    private final List<Envelope> leftOver;
+    /** Messages that no notifier has: those of the process before, and those that the log may not have taken. */
+    private final List<OutboxEntry> leftOver;
 
     /** In the order in which they have to reach the log. */
     private final Map<String, AlertLog.Entry> unwritten = new LinkedHashMap<>();
 
     /** @param log read to its end */
-    Dispatch(AlertLog log, AlertBoard board, ServedTables tables, List<Courier> couriers, String pageUrl) {
+    Dispatch(AlertLog log, AlertBoard board, ServedTables tables, List<Notifier> notifiers, String pageUrl) {
         this.log = log;
         this.board = board;
         this.tables = tables;
-        this.couriers = couriers;
+        this.notifiers = notifiers;
         this.pageUrl = pageUrl;
         this.positions = new HashMap<>(log.positions.all());
-        this.leftOver = new ArrayList<>(log.envelopes.all().values());
+        this.leftOver = new ArrayList<>(log.outbox.all().values());
     }
 
     /** In place of what the pipeline had. Alerts of tables that it has no longer end. */
@@ -81,7 +81,7 @@ final class Dispatch implements AlertBook.Surroundings {
                         log.alerts.all().values().stream()
                                 .filter(alert -> alert.source().equals(source))
                                 .toList(),
-                        couriers.stream().map(Courier::receiver).toList(),
+                        notifiers.stream().map(Notifier::receiver).toList(),
                         this));
     }
 
@@ -96,9 +96,9 @@ final class Dispatch implements AlertBook.Surroundings {
         });
         books.values().forEach(book -> book.advance(nowMillis));
         flush();
-        for (Courier courier : couriers) {
-            if (courier.isFree() && !resume(courier)) {
-                send(courier, nowMillis);
+        for (Notifier notifier : notifiers) {
+            if (notifier.isFree() && !resume(notifier)) {
+                send(notifier, nowMillis);
             }
         }
     }
@@ -121,45 +121,45 @@ final class Dispatch implements AlertBook.Surroundings {
     }
 
     private void takeAnswers() {
-        for (Courier courier : couriers) {
-            Envelope answered = courier.takeAnswered();
+        for (Notifier notifier : notifiers) {
+            OutboxEntry answered = notifier.takeAnswered();
             if (answered != null) {
-                note(log.envelopes.entry(answered.id(), answered));
+                note(log.outbox.entry(answered.id(), answered));
                 leftOver.add(answered);
             }
         }
         flush();
     }
 
-    /** Finishes what was begun for a receiver; whether its courier is on the way with that. */
-    private boolean resume(Courier courier) {
-        for (Envelope envelope : List.copyOf(leftOver)) {
-            AlertBook book = books.get(envelope.source());
-            if (book != null && envelope.receiver().equals(courier.receiver().name())) {
-                leftOver.remove(envelope);
-                Notification message = book.write(envelope, pageUrl);
-                if (!envelope.answered() && !message.alerts().isEmpty()) {
-                    courier.carry(envelope, message, true);
+    /** Finishes what was begun for a receiver; whether its notifier is now sending it. */
+    private boolean resume(Notifier notifier) {
+        for (OutboxEntry entry : List.copyOf(leftOver)) {
+            AlertBook book = books.get(entry.source());
+            if (book != null && entry.receiver().equals(notifier.receiver().name())) {
+                leftOver.remove(entry);
+                Notification message = book.write(entry, pageUrl);
+                if (!entry.answered() && !message.alerts().isEmpty()) {
+                    notifier.send(entry, message, true);
                     return true;
                 }
-                book.told(envelope, courier.receiver());
-                note(log.envelopes.entry(envelope.id(), null));
+                book.told(entry, notifier.receiver());
+                note(log.outbox.entry(entry.id(), null));
                 flush();
             }
         }
         return false;
     }
 
-    private void send(Courier courier, long nowMillis) {
+    private void send(Notifier notifier, long nowMillis) {
         for (AlertBook book : List.copyOf(books.values())) {
-            Envelope envelope = book.due(courier.receiver(), nowMillis);
-            if (envelope != null) {
-                books.put(envelope.source(), books.remove(envelope.source())); // sources take turns
-                leftOver.add(envelope);
-                note(log.envelopes.entry(envelope.id(), envelope));
+            OutboxEntry entry = book.due(notifier.receiver(), nowMillis);
+            if (entry != null) {
+                books.put(entry.source(), books.remove(entry.source())); // sources take turns
+                leftOver.add(entry);
+                note(log.outbox.entry(entry.id(), entry));
                 flush();
-                leftOver.remove(envelope);
-                courier.carry(envelope, book.write(envelope, pageUrl), false);
+                leftOver.remove(entry);
+                notifier.send(entry, book.write(entry, pageUrl), false);
                 return;
             }
         }

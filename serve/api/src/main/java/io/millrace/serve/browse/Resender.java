@@ -3,10 +3,11 @@ package io.millrace.serve.browse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.log.EventWriter;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.serve.log.LogAnswers;
-import io.millrace.serve.log.TopicFollower;
 import io.millrace.serve.log.TopicReaders;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends dead letters again, each event once. The topic {@value #TOPIC} remembers which, for as long as letters are kept. */
 public final class Resender {
-    static final String TOPIC = "millrace.dead-letters.resent";
+    static final String TOPIC = InternalTopics.RESENT_DEAD_LETTERS;
 
     private static final Map<String, String> SETTINGS =
             Map.of("retention.ms", String.valueOf(TimeUnit.DAYS.toMillis(40)));

@@ -3,14 +3,13 @@ package io.millrace.serve.browse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.kafka.SchemaRegistryClient;
 import io.millrace.serve.log.ExactJson;
 import java.io.IOException;
-import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 import org.apache.avro.Conversions;
@@ -51,7 +50,7 @@ public final class SchemaDecoder implements Function<byte[], Shown> {
 
     private Function<byte[], Shown> decoder(int id) {
         try {
-            JsonNode found = schemas.ask("/schemas/ids/" + id);
+            JsonNode found = schemas.ask(SchemaRegistryClient.schemaPath(id));
             if (found.isMissingNode()) {
                 misses++;
                 return Shown::of;
@@ -73,33 +72,20 @@ public final class SchemaDecoder implements Function<byte[], Shown> {
         }
     }
 
-    /** Adds what a schema refers to, each before those that refer to it. */
-    private Map<String, String> references(JsonNode schema, String form, Map<String, String> found) {
-        for (JsonNode reference : schema.path("references")) {
-            String name = reference.path("name").asText();
-            if (found.putIfAbsent(name, "") == null) {
-                String subject = URLEncoder.encode(reference.path("subject").asText(), UTF_8)
-                        .replace("+", "%20");
-                JsonNode referred = schemas.ask("/subjects/" + subject + "/versions/"
-                        + reference.path("version").asInt() + form);
-                references(referred, form, found).remove(name);
-                found.put(name, referred.path("schema").asText());
-            }
-        }
-        return found;
+    private Map<String, String> references(JsonNode schema, String query) {
+        return SchemaRegistryClient.references(schema, (name, path) -> schemas.ask(path + query));
     }
 
     private Schema parse(JsonNode schema) {
         Schema.Parser parser = new Schema.Parser();
-        references(schema, "", new LinkedHashMap<>()).values().forEach(parser::parse);
+        references(schema, "").values().forEach(parser::parse);
         return parser.parse(schema.path("schema").asText());
     }
 
     private Function<byte[], Shown> protobuf(int id) {
-        String form = "?format=serialized";
-        JsonNode schema = schemas.ask("/schemas/ids/" + id + form);
-        var reader =
-                schemas.protobuf().of(schema.path("schema").asText(), references(schema, form, new LinkedHashMap<>()));
+        String form = SchemaRegistryClient.SERIALIZED;
+        JsonNode schema = schemas.ask(SchemaRegistryClient.schemaPath(id) + form);
+        var reader = schemas.protobuf().of(schema.path("schema").asText(), references(schema, form));
         return bytes -> reader.apply(Arrays.copyOfRange(bytes, HEAD_BYTES, bytes.length))
                 .map(fields -> new Shown(new String(ExactJson.bytes(fields), UTF_8), "protobuf", bytes.length, id))
                 .orElseGet(() -> digits(id, bytes));

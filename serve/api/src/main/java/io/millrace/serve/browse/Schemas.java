@@ -1,19 +1,14 @@
 package io.millrace.serve.browse;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.base.HttpClients;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.serve.log.ExactJson;
+import io.millrace.kafka.SchemaRegistryClient;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +19,7 @@ public final class Schemas {
 
     private volatile @Nullable URI registry;
     private volatile ProtobufReaders protobuf = ProtobufReaders.NONE;
-    private @Nullable HttpClient client;
+    private @Nullable SchemaRegistryClient client;
 
     /** A subject with one of its versions. */
     public record Subject(
@@ -38,7 +33,8 @@ public final class Schemas {
             String compatibility) {}
 
     /** Until this is said, there are no schemas. */
-    public void readFrom(String url, ProtobufReaders readers) {
+    public synchronized void readFrom(String url, ProtobufReaders readers) {
+        client = null;
         protobuf = readers;
         registry = URI.create(url.replaceFirst("/+$", ""));
     }
@@ -57,20 +53,20 @@ public final class Schemas {
 
     /** @param version null for the newest */
     public Optional<Subject> subject(String name, @Nullable Integer version) {
-        String encoded = URLEncoder.encode(name, UTF_8).replace("+", "%20");
-        JsonNode found = ask("/subjects/" + encoded + "/versions/" + (version == null ? "latest" : version));
+        String versions = SchemaRegistryClient.versionsPath(name);
+        JsonNode found = ask(versions + "/" + (version == null ? "latest" : version));
         if (found.isMissingNode()) {
             return Optional.empty();
         }
         return Optional.of(new Subject(
                 name,
-                ask("/subjects/" + encoded + "/versions"),
+                ask(versions),
                 found.path("version").asInt(),
                 found.path("id").asInt(),
                 found.path("schemaType").asText("AVRO"),
                 found.path("schema").asText(),
                 found.withArray("references"),
-                ask("/config/" + encoded + "?defaultToGlobal=true")
+                ask(SchemaRegistryClient.configPath(name) + "?defaultToGlobal=true")
                         .path("compatibilityLevel")
                         .asText()));
     }
@@ -81,29 +77,20 @@ public final class Schemas {
      * @throws MillraceException if it does not answer
      */
     JsonNode ask(String path) {
-        URI url = registry;
-        if (url == null) {
-            return ExactJson.MAPPER.missingNode();
-        }
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(URI.create(url + path)).timeout(TIMEOUT);
-        if (url.getUserInfo() != null) {
-            request.header(
-                    "Authorization",
-                    "Basic "
-                            + Base64.getEncoder()
-                                    .encodeToString(url.getUserInfo().getBytes(UTF_8)));
+        SchemaRegistryClient current = client();
+        if (current == null) {
+            return MissingNode.getInstance();
         }
         try {
-            HttpResponse<byte[]> answer = client().send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
-            if (answer.statusCode() != 200 && answer.statusCode() != 404) {
-                throw new IOException("status " + answer.statusCode());
+            SchemaRegistryClient.Response response = current.send(path, null);
+            if (response.status() != 200 && response.status() != 404) {
+                throw new IOException("status " + response.status());
             }
-            return ExactJson.tree(answer.statusCode() == 200 ? answer.body() : null);
+            return response.status() == 200 ? response.body() : MissingNode.getInstance();
         } catch (IOException e) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
-                    "The schema registry at " + url + " cannot be read: " + e,
+                    "The schema registry at " + current.address() + " cannot be read: " + e,
                     "Check that it runs, and --registry.",
                     e);
         } catch (InterruptedException e) {
@@ -112,12 +99,15 @@ public final class Schemas {
         }
     }
 
-    private synchronized HttpClient client() {
-        if (client == null) {
-            client = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(TIMEOUT)
-                    .build();
+    /** Created on first use, because most processes never browse schemas; null if there is no registry. */
+    private synchronized @Nullable SchemaRegistryClient client() {
+        URI url = registry;
+        if (client == null && url != null) {
+            client = new SchemaRegistryClient(
+                    HttpClients.create(TIMEOUT),
+                    List.of(url),
+                    SchemaRegistryClient.basicAuthorization(url.getUserInfo()),
+                    TIMEOUT);
         }
         return client;
     }

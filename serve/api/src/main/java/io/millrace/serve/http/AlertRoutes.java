@@ -69,7 +69,7 @@ final class AlertRoutes {
                 Route.delete("/api/silences/{id}", this::endSilence),
                 Route.get(
                         "/api/objectives",
-                        context -> Json.answer(context, Map.of("objectives", alerting.objectives()))));
+                        context -> JsonResponses.answer(context, Map.of("objectives", alerting.objectives()))));
     }
 
     private void list(Context context) {
@@ -105,7 +105,7 @@ final class AlertRoutes {
                 }
             }
         }
-        Json.answer(
+        JsonResponses.answer(
                 context,
                 new AlertList(
                         matched.stream().limit(asked.limit(10_000)).toList(),
@@ -125,7 +125,7 @@ final class AlertRoutes {
             throw unknown.get();
         }
         board.acknowledge(id, signature);
-        Json.answer(context, board.find(id).orElseThrow(unknown));
+        JsonResponses.answer(context, board.find(id).orElseThrow(unknown));
     }
 
     private static Signature signature(Context context, Arguments asked) {
@@ -136,7 +136,7 @@ final class AlertRoutes {
     private void silences(Context context) {
         board.awaitLoaded();
         Predicate<String> readable = rights.readable(context);
-        Json.answer(
+        JsonResponses.answer(
                 context,
                 Map.of(
                         "silences",
@@ -186,7 +186,7 @@ final class AlertRoutes {
         Signature made = signature(context, asked);
         Silence silence = new Silence(UUID.randomUUID().toString(), source, labels, made.atMillis() + millis, made);
         board.silence(silence);
-        Json.answer(context, silence);
+        JsonResponses.answer(context, silence);
     }
 
     private void endSilence(Context context) {
@@ -198,6 +198,6 @@ final class AlertRoutes {
                 .orElseThrow(() ->
                         ApiException.unknown("silence", id, List.of(), "GET /api/silences lists those that hold."));
         board.endSilence(id);
-        Json.answer(context, silence);
+        JsonResponses.answer(context, silence);
     }
 }

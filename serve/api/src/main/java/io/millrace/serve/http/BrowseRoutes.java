@@ -55,7 +55,7 @@ final class BrowseRoutes {
         return List.of(
                 Route.get(
                         "/api/topics",
-                        context -> Json.answer(
+                        context -> JsonResponses.answer(
                                 context,
                                 Map.of(
                                         "topics",
@@ -100,7 +100,7 @@ final class BrowseRoutes {
                                                         && key.equals(
                                                                 event.key().text())))
                                         .filter(event -> event.contains(search) && filter.passes(event.value()))));
-        Json.answer(context, found);
+        JsonResponses.answer(context, found);
     }
 
     private static TopicSearch.Range range(Arguments asked, TopicReader reader) {
@@ -142,7 +142,7 @@ final class BrowseRoutes {
                                                 record.offset(),
                                                 ExactJson.tree(record.value())))
                                         : Optional.empty()));
-        Json.answer(context, found);
+        JsonResponses.answer(context, found);
     }
 
     private static boolean hasKey(ConsumerRecord<byte[], byte[]> record, RowFields fields, List<String> key) {
@@ -170,7 +170,7 @@ final class BrowseRoutes {
 
     private void fromRegistry(Context context, Function<Schemas, Object> question) {
         try {
-            Json.answer(context, question.apply(browsing.schemas()));
+            JsonResponses.answer(context, question.apply(browsing.schemas()));
         } catch (MillraceException e) {
             throw new ApiException(
                     503, "registry_unavailable", e.getMessage(), Objects.requireNonNullElse(e.hint(), ""));

@@ -16,7 +16,7 @@ final class ControlGuard {
 
     static void check(Context context) {
         boolean hasLoggedIn = Caller.of(context).user() != null;
-        if (!hasLoggedIn && !SameMachine.sent(context)) {
+        if (!hasLoggedIn && !LocalRequests.isLocal(context)) {
             throw new ApiException(
                     403,
                     "not_from_here",

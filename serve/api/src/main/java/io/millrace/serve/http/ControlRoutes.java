@@ -42,7 +42,7 @@ final class ControlRoutes {
         if (after == null) {
             throw PipelineRoutes.unknown(name, sampler);
         }
-        Json.answer(context, new Outcome(after.name(), after.state(), after.problem()));
+        JsonResponses.answer(context, new Outcome(after.name(), after.state(), after.problem()));
     }
 
     private static PipelineControl.Action action(String word) {

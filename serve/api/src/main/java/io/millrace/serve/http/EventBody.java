@@ -1,10 +1,10 @@
 package io.millrace.serve.http;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.millrace.base.Json;
 import io.millrace.serve.log.EventWriter;
 import io.millrace.serve.table.JsonBytes;
 import io.millrace.serve.table.RowFields;
@@ -18,8 +18,6 @@ import java.util.List;
  * is written to the log with the very bytes it came in.
  */
 final class EventBody {
-
-    private static final JsonFactory JSON = new JsonFactory();
 
     private final byte[] body;
     private final List<String> keyNames;
@@ -37,7 +35,7 @@ final class EventBody {
 
     /** All events, or an {@link ApiException} that says where the body is wrong: nothing is written by halves. */
     List<EventWriter.Event> events() {
-        try (JsonParser parser = JSON.createParser(body)) {
+        try (JsonParser parser = Json.factory().createParser(body)) {
             JsonToken token = parser.nextToken();
             if (token == JsonToken.START_ARRAY) {
                 while (parser.nextToken() != JsonToken.END_ARRAY) {

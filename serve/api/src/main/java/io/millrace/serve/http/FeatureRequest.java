@@ -1,11 +1,9 @@
 package io.millrace.serve.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import io.millrace.data.NearestName;
+import io.millrace.serve.log.ExactJson;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,9 +22,6 @@ record FeatureRequest(List<Wanted> tables, JsonNode keys) {
     private static final int MAX_LOOKUPS = 10_000;
 
     private static final String EXAMPLE = "Send for example {\"tables\": [\"cards\"], \"keys\": [{\"card\": 7}]}.";
-    private static final ObjectMapper MAPPER = new ObjectMapper()
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
     /**
      * What is wanted of one table.
@@ -45,7 +40,7 @@ record FeatureRequest(List<Wanted> tables, JsonNode keys) {
     static FeatureRequest parse(byte[] body) throws IOException {
         JsonNode json;
         try {
-            json = MAPPER.readTree(body);
+            json = ExactJson.MAPPER.readTree(body);
         } catch (JsonProcessingException e) {
             throw malformed("The body is no JSON: " + e.getOriginalMessage());
         }

@@ -37,7 +37,7 @@ final class FeatureRoutes {
             }
             json.ascii("}");
         }
-        Json.answer(context, json.ascii("]}").toByteArray());
+        JsonResponses.answer(context, json.ascii("]}").toByteArray());
     }
 
     private static byte[] body(Context context) throws IOException {

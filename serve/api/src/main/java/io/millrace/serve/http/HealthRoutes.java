@@ -41,7 +41,7 @@ final class HealthRoutes {
         return List.of(
                 Route.get("/health", this::health),
                 Route.get("/ready", this::ready),
-                Route.get("/health/live", context -> Json.answer(context, new Health("ok", null, List.of()))));
+                Route.get("/health/live", context -> JsonResponses.answer(context, new Health("ok", null, List.of()))));
     }
 
     /** Whether readers see whole tables. A pipeline that has failed takes nothing away from them. */
@@ -57,7 +57,7 @@ final class HealthRoutes {
                 : loading.isEmpty()
                         ? new Health("ok", null, List.of())
                         : new Health("starting", "being read: " + String.join(", ", loading), List.of());
-        Json.answer(context, health);
+        JsonResponses.answer(context, health);
     }
 
     private void health(Context context) {
@@ -72,7 +72,8 @@ final class HealthRoutes {
         }
         String log = logProblem.get();
         context.status(log == null && troubled.isEmpty() ? 200 : 503);
-        Json.answer(context, log != null ? new Health("log unavailable", log, troubled) : ofPipelines(troubled));
+        JsonResponses.answer(
+                context, log != null ? new Health("log unavailable", log, troubled) : ofPipelines(troubled));
     }
 
     private static Health ofPipelines(List<Troubled> troubled) {

@@ -1,12 +1,12 @@
 package io.millrace.serve.http;
 
+import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.alert.AlertMetrics;
 import io.millrace.serve.alert.Alerting;
 import io.millrace.serve.browse.Browsing;
 import io.millrace.serve.log.Alerts;
 import io.millrace.serve.log.DeadLetters;
 import io.millrace.serve.log.EventWriter;
-import io.millrace.serve.log.TopicFollower;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PrometheusMetrics;
 import io.millrace.serve.pipeline.StatusSampler;
@@ -61,8 +61,8 @@ public final class HttpApi implements AutoCloseable {
     }
 
     /** Where it is reached. */
-    public HttpDoor door() {
-        return server.door();
+    public HttpListener listener() {
+        return server.listener();
     }
 
     /** Every route as {@code GET /path}. */
@@ -100,7 +100,7 @@ public final class HttpApi implements AutoCloseable {
                         parts.logAddress(),
                         slots)
                 .routes());
-        routes.add(Route.get("/api/openapi.json", context -> Json.answer(context, page.openApi())));
+        routes.add(Route.get("/api/openapi.json", context -> JsonResponses.answer(context, page.openApi())));
         routes.addAll(new HealthRoutes(parts.follower()::problem, parts.sampler(), parts.tables()).routes());
         routes.addAll(page.routes());
         return routes;

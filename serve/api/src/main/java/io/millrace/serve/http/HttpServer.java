@@ -2,7 +2,6 @@ package io.millrace.serve.http;
 
 import io.javalin.Javalin;
 import io.javalin.http.Context;
-import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
 import io.millrace.access.Rights;
 import io.millrace.serve.log.LogUnavailableException;
@@ -15,23 +14,19 @@ import org.slf4j.LoggerFactory;
 final class HttpServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
-    private final HttpDoor door;
+    private final HttpListener listener;
     private final Javalin javalin;
 
-    private HttpServer(HttpDoor door, Javalin javalin) {
-        this.door = door;
+    private HttpServer(HttpListener listener, Javalin javalin) {
+        this.listener = listener;
         this.javalin = javalin;
     }
 
     static HttpServer start(HttpAddress address, int streams, List<Route> routes) {
-        HttpDoor door = HttpDoor.take(address, "The page");
-        Javalin javalin = door.server("millrace-serve-http", streams + 32, Rights::ofPage);
+        HttpListener listener = HttpListener.bind(address, "The page");
+        Javalin javalin = listener.createServer("millrace-serve-http", streams + 32, Rights::ofPage);
         for (Route route : routes) {
-            javalin.addHttpHandler(route.method(), route.path(), route.handler());
-            if (route.method() == HandlerType.GET) {
-                // Left to itself, Javalin answers 200 to HEAD whatever GET would say.
-                javalin.addHttpHandler(HandlerType.HEAD, route.path(), route.handler());
-            }
+            HttpListener.addRoute(javalin, route.method(), route.path(), route.handler());
         }
         javalin.exception(ApiException.class, (e, context) -> answer(context, e));
         javalin.exception(
@@ -57,22 +52,22 @@ final class HttpServer implements AutoCloseable {
         });
         try {
             javalin.start();
-            return new HttpServer(door, javalin);
+            return new HttpServer(listener, javalin);
         } catch (RuntimeException e) {
             javalin.stop();
-            door.close();
+            listener.close();
             throw e;
         }
     }
 
-    HttpDoor door() {
-        return door;
+    HttpListener listener() {
+        return listener;
     }
 
     @Override
     public void close() {
         javalin.stop();
-        door.close();
+        listener.close();
     }
 
     private static void answer(Context context, ApiException error) {
@@ -80,7 +75,7 @@ final class HttpServer implements AutoCloseable {
             return;
         }
         context.status(error.status());
-        Json.answer(context, error.body());
+        JsonResponses.answer(context, error.body());
     }
 
     /** Javalin's own refusals: no such route, or not with this method. */

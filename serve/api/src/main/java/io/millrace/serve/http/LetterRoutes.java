@@ -73,7 +73,7 @@ final class LetterRoutes {
                                         .map(letter -> new WholeLetter(
                                                 ShownEvent.of(record, Shown::of),
                                                 browsing.resender().find(letter)))));
-        Json.answer(context, found);
+        JsonResponses.answer(context, found);
     }
 
     private void resendOne(Context context) throws IOException {
@@ -104,7 +104,7 @@ final class LetterRoutes {
                             + String.join(", ", outcome.left().keySet()) + ".",
                     "Nothing was written.");
         }
-        Json.answer(context, outcome.sent().get(0));
+        JsonResponses.answer(context, outcome.sent().get(0));
     }
 
     private void resendAll(Context context) throws IOException {
@@ -131,7 +131,8 @@ final class LetterRoutes {
             requireFit(old.length + places * (replacement.length() - find.length()));
             return shown.text().replace(find, replacement).getBytes(UTF_8);
         });
-        Json.answer(context, new Progress(outcome.sent().size(), outcome.left(), batch.after(), batch.before()));
+        JsonResponses.answer(
+                context, new Progress(outcome.sent().size(), outcome.left(), batch.after(), batch.before()));
     }
 
     private Resender.Outcome send(Context context, Arguments asked, List<Letter> letters, UnaryOperator<byte[]> edit) {

@@ -1,12 +1,12 @@
 package io.millrace.serve.http;
 
 import io.javalin.http.Context;
+import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.alert.Alerting;
 import io.millrace.serve.log.Alerts;
 import io.millrace.serve.log.DeadLetter;
 import io.millrace.serve.log.DeadLetters;
 import io.millrace.serve.log.NewestLog;
-import io.millrace.serve.log.TopicFollower;
 import io.millrace.serve.objective.ObjectiveStatus;
 import io.millrace.serve.pipeline.PipelineHistory;
 import io.millrace.serve.pipeline.PipelineView;
@@ -126,11 +126,11 @@ final class LiveStream {
                 histories.put(
                         view.summary().name(), sampler.history(view.summary().name()));
             }
-            events.event("history", Json.bytes(histories));
+            events.event("history", JsonResponses.bytes(histories));
         }
         events.event(
                 "status",
-                Json.bytes(new Status(
+                JsonResponses.bytes(new Status(
                         sample.atMillis(),
                         logAddress,
                         follower.problem(),
@@ -176,7 +176,7 @@ final class LiveStream {
         NewestLog.Slice<DeadLetter> news = deadLetters.newest(Math.max(0, sent.deadLetters), FEED_ROWS);
         if (news.upTo() != sent.deadLetters) {
             sent.deadLetters = news.upTo();
-            events.event("dead-letters", Json.bytes(new DeadLetterNews(news.upTo(), news.entries())));
+            events.event("dead-letters", JsonResponses.bytes(new DeadLetterNews(news.upTo(), news.entries())));
         }
     }
 }

@@ -2,9 +2,9 @@ package io.millrace.serve.http;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.javalin.http.Context;
+import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.log.DeadLetter;
 import io.millrace.serve.log.DeadLetters;
-import io.millrace.serve.log.TopicFollower;
 import io.millrace.serve.pipeline.PipelineHistory;
 import io.millrace.serve.pipeline.PipelineView;
 import io.millrace.serve.pipeline.PrometheusMetrics;
@@ -39,7 +39,7 @@ final class PipelineRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/api/pipelines", context -> Json.answer(context, list())),
+                Route.get("/api/pipelines", context -> JsonResponses.answer(context, list())),
                 Route.get("/api/pipelines/{name}", this::pipeline),
                 Route.get("/api/pipelines/{name}/watermarks", this::watermarks),
                 Route.get("/api/dead-letters", this::deadLetters),
@@ -61,12 +61,13 @@ final class PipelineRoutes {
     private void pipeline(Context context) {
         String name = context.pathParam("name");
         PipelineView view = sampler.pipeline(name).orElseThrow(() -> unknown(name, sampler));
-        Json.answer(context, new PipelineDetail(view, sampler.history(name)));
+        JsonResponses.answer(context, new PipelineDetail(view, sampler.history(name)));
     }
 
     private void watermarks(Context context) {
         String name = context.pathParam("name");
-        Json.answer(context, WatermarkReport.of(sampler.pipeline(name).orElseThrow(() -> unknown(name, sampler))));
+        JsonResponses.answer(
+                context, WatermarkReport.of(sampler.pipeline(name).orElseThrow(() -> unknown(name, sampler))));
     }
 
     static ApiException unknown(String name, StatusSampler sampler) {
@@ -85,7 +86,7 @@ final class PipelineRoutes {
                 .filter(letter -> pipeline == null || pipeline.equals(letter.pipeline()))
                 .limit(limit(context))
                 .toList();
-        Json.answer(context, new DeadLetterList(deadLetters.count(), letters));
+        JsonResponses.answer(context, new DeadLetterList(deadLetters.count(), letters));
     }
 
     /** A letter that was written before the request is in the answer, if the log gives it in time. */

@@ -2,8 +2,8 @@ package io.millrace.serve.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.javalin.http.Context;
+import io.millrace.base.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** SQL over the served tables, for clients that have HTTP only. */
 final class SqlRoutes {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int MAX_BODY_BYTES = 1 << 20;
     private static final int DEFAULT_ROWS = 1_000;
     private static final int MAX_ROWS = 100_000;
@@ -56,7 +55,7 @@ final class SqlRoutes {
                     "Try again, or use the PostgreSQL port.");
         }
         try {
-            Json.answer(context, known.answer(body.path("sql").asText(), limit.asInt(DEFAULT_ROWS)));
+            JsonResponses.answer(context, known.answer(body.path("sql").asText(), limit.asInt(DEFAULT_ROWS)));
         } finally {
             running.release();
         }
@@ -73,7 +72,7 @@ final class SqlRoutes {
                     "Send a shorter query.");
         }
         try {
-            return JSON.readTree(BodyText.utf8(body, context.contentType()));
+            return Json.mapper().readTree(BodyText.utf8(body, context.contentType()));
         } catch (JsonProcessingException e) {
             throw malformed("The body is not JSON: " + e.getOriginalMessage());
         }

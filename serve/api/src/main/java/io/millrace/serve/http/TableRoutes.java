@@ -44,7 +44,7 @@ final class TableRoutes {
 
     List<Route> routes() {
         return List.of(
-                Route.get("/api/tables", context -> Json.answer(context, new TableList(list()))),
+                Route.get("/api/tables", context -> JsonResponses.answer(context, new TableList(list()))),
                 Route.get("/api/tables/{name}", this::rows),
                 Route.get("/api/tables/{name}/changes", slots.handler(this::changes)),
                 Route.get("/api/tables/{name}/{key}", this::row));
@@ -163,7 +163,7 @@ final class TableRoutes {
     private void rows(Context context) {
         ServedTable table = open(context);
         TableQuery query = TableQuery.parse(table.descriptor(), context.queryParamMap(), TableQuery.DEFAULT_LIMIT);
-        Json.answer(context, rows(table, query));
+        JsonResponses.answer(context, rows(table, query));
     }
 
     /** The answer to a query, also as the live stream sends it. */
@@ -195,7 +195,7 @@ final class TableRoutes {
                     "Table '" + described.name() + "' has no row with key " + String.join(",", parts) + ".",
                     "Keys are the values of " + String.join(",", described.primaryKey()) + ", written as in the rows.");
         }
-        Json.answer(context, row.json());
+        JsonResponses.answer(context, row.json());
     }
 
     /** The key with which a path ends. */

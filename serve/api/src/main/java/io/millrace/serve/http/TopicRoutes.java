@@ -1,6 +1,7 @@
 package io.millrace.serve.http;
 
 import io.javalin.http.Context;
+import io.millrace.kafka.InternalTopics;
 import io.millrace.serve.log.EventWriter;
 import io.millrace.serve.log.LogUnavailableException;
 import java.io.IOException;
@@ -39,13 +40,13 @@ final class TopicRoutes {
                         "topic",
                         topic,
                         writer.topicNames().stream()
-                                .filter(name -> !name.startsWith("millrace.version"))
+                                .filter(name -> !InternalTopics.isHidden(name))
                                 .sorted()
                                 .toList(),
                         "Create the topic first, for example with a CREATE TABLE in a running pipeline.");
             }
             List<EventWriter.Position> positions = writer.write(topic, events);
-            Json.answer(context, new Written(topic, positions.size(), positions));
+            JsonResponses.answer(context, new Written(topic, positions.size(), positions));
         } catch (LogUnavailableException e) {
             throw new ApiException(
                     503,

@@ -2,6 +2,8 @@ package io.millrace.serve.notify;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.base.Backoff;
+import io.millrace.base.HttpClients;
 import io.millrace.serve.log.ExactJson;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +12,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Set;
 import java.util.function.Function;
@@ -21,10 +24,7 @@ final class HttpChannel implements Channel {
     /** Refusals of the body. Others, such as a wrong token, can be mended while the message waits. */
     private static final Set<Integer> FINAL = Set.of(400, 413, 422);
 
-    private final HttpClient client = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(TIMEOUT)
-            .build();
+    private final HttpClient client = HttpClients.create(TIMEOUT);
     private final URI url;
     private final Function<Notification, Object> body;
 
@@ -57,13 +57,10 @@ final class HttpChannel implements Channel {
         }
         int status = answer.statusCode();
         if (status / 100 != 2) {
-            long pauseSeconds = answer.headers()
-                    .firstValue("Retry-After")
-                    .filter(text -> text.matches("\\d{1,4}"))
-                    .map(Long::parseLong)
-                    .orElse(0L);
+            Duration retryAfter = Backoff.retryAfter(
+                    answer.headers().firstValue("Retry-After").orElse(null), Instant.now());
             throw new DeliveryException(
-                    url.getHost() + " answers with status " + status, FINAL.contains(status), pauseSeconds * 1000);
+                    url.getHost() + " answers with status " + status, FINAL.contains(status), retryAfter.toMillis());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.serve.pipeline;
 
+import io.millrace.base.Threads;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import java.util.ArrayList;
@@ -48,11 +49,7 @@ public final class StatusSampler implements AutoCloseable {
     public StatusSampler(Supplier<List<PipelineStatus>> pipelines, ServedTables tables) {
         this.pipelines = pipelines;
         this.tables = tables;
-        this.timer = Executors.newSingleThreadScheduledExecutor(work -> {
-            Thread thread = new Thread(work, "millrace-serve-sampler");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.timer = Executors.newSingleThreadScheduledExecutor(Threads.daemonFactory("millrace-serve-sampler"));
     }
 
     public void start() {

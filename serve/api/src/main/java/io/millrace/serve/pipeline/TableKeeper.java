@@ -1,5 +1,6 @@
 package io.millrace.serve.pipeline;
 
+import io.millrace.base.Threads;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableState;
@@ -48,11 +49,7 @@ public final class TableKeeper implements AutoCloseable {
         this.pipelines = pipelines;
         this.tables = tables;
         this.memoryBytes = memoryBytes;
-        this.timer = Executors.newSingleThreadScheduledExecutor(work -> {
-            Thread thread = new Thread(work, "millrace-serve-keeper");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.timer = Executors.newSingleThreadScheduledExecutor(Threads.daemonFactory("millrace-serve-keeper"));
     }
 
     public void start() {

@@ -213,7 +213,7 @@ class AlertBookTest implements AlertBook.Surroundings {
         nowMillis += seconds * 1000;
         book.advance(nowMillis);
         List<String> messages = new ArrayList<>();
-        for (Envelope due = book.due(receiver, nowMillis); due != null; due = book.due(receiver, nowMillis)) {
+        for (OutboxEntry due = book.due(receiver, nowMillis); due != null; due = book.due(receiver, nowMillis)) {
             messages.add(book.write(due, "").alerts().stream()
                     .map(item ->
                             item.status().word() + " " + item.row().get("id").asText())

@@ -1,6 +1,5 @@
 package io.millrace.connect.worker;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.javalin.Javalin;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
@@ -8,7 +7,8 @@ import io.millrace.access.Rights;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.http.ApiException;
-import io.millrace.serve.http.HttpDoor;
+import io.millrace.serve.http.HttpListener;
+import io.millrace.serve.http.JsonResponses;
 import java.io.IOException;
 import java.util.Map;
 import org.apache.kafka.connect.errors.AlreadyExistsException;
@@ -24,14 +24,14 @@ public final class ConnectApi implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectApi.class);
     private static final int THREADS = 16;
 
-    private final HttpDoor door;
+    private final HttpListener listener;
     private final PluginFolder plugins;
     private final ConnectWorker worker;
     private final Javalin javalin;
     private boolean isClosed;
 
-    private ConnectApi(WorkerOptions options, HttpDoor door) throws IOException {
-        this.door = door;
+    private ConnectApi(WorkerOptions options, HttpListener listener) throws IOException {
+        this.listener = listener;
         this.plugins = new PluginFolder(options.jars(), options.folders());
         try {
             this.worker = new ConnectWorker(options.bootstrapServers(), plugins.path(), url());
@@ -39,26 +39,26 @@ public final class ConnectApi implements AutoCloseable {
             plugins.close();
             throw e;
         }
-        this.javalin = door.server("millrace-connect-http", THREADS, Rights::ofConnect);
+        this.javalin = listener.createServer("millrace-connect-http", THREADS, Rights::ofConnect);
     }
 
     /** Starts a worker, which finds its connectors within seconds, on the port or any free one if it is taken. */
     public static ConnectApi start(WorkerOptions options) {
-        HttpDoor door = HttpDoor.take(options.address(), "Kafka Connect");
+        HttpListener listener = HttpListener.bind(options.address(), "Kafka Connect");
         try {
-            ConnectApi api = new ConnectApi(options, door);
+            ConnectApi api = new ConnectApi(options, listener);
             api.addRoutes();
             api.javalin.start();
             return api;
         } catch (IOException e) {
-            door.close();
+            listener.close();
             throw new MillraceException(
                     ErrorCode.IO,
                     "Kafka Connect does not start: " + e.getMessage(),
                     "Check that the folder for temporary files can be written.",
                     e);
         } catch (RuntimeException | Error e) {
-            door.close();
+            listener.close();
             throw e;
         }
     }
@@ -97,11 +97,7 @@ public final class ConnectApi implements AutoCloseable {
     }
 
     static void answer(Context http, int status, Object answer) {
-        try {
-            http.status(status).contentType("application/json").result(ConnectCall.JSON.writeValueAsBytes(answer));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Cannot write " + answer.getClass() + " as JSON.", e);
-        }
+        JsonResponses.answer(http.status(status), answer);
     }
 
     private static void refuse(Context http, int status, int code, String message) {
@@ -110,17 +106,17 @@ public final class ConnectApi implements AutoCloseable {
 
     /** The port that is bound. */
     public int port() {
-        return door.port();
+        return listener.port();
     }
 
     /** Whether the wanted port was taken, so that another one is bound. */
     public boolean isOnOtherPort() {
-        return door.isOnOtherPort();
+        return listener.isOnOtherPort();
     }
 
     /** What tools of this machine are told. */
     public String url() {
-        return door.url();
+        return listener.url();
     }
 
     @Override
@@ -130,7 +126,7 @@ public final class ConnectApi implements AutoCloseable {
         }
         isClosed = true;
         javalin.stop();
-        door.close();
+        listener.close();
         try {
             worker.close();
             plugins.close();

@@ -2,9 +2,8 @@ package io.millrace.connect.worker;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.javalin.http.Context;
+import io.millrace.base.Json;
 import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
@@ -19,9 +18,6 @@ import org.apache.kafka.connect.util.FutureCallback;
 
 /** A request to Connect. */
 record ConnectCall(Context http) {
-    static final ObjectMapper JSON =
-            new ObjectMapper().configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false);
-
     static final TypeReference<Map<String, String>> CONFIG = new TypeReference<>() {};
 
     /** As long as Connect's own server waits. */
@@ -53,7 +49,7 @@ record ConnectCall(Context http) {
             if (body.length > MAX_BODY_BYTES) {
                 throw new ConnectRestException(413, "The request is larger than " + MAX_BODY_BYTES + " bytes.");
             }
-            T read = JSON.readValue(body, type);
+            T read = Json.lenientReader().forType(type).readValue(body);
             if (read == null) {
                 throw new BadRequestException("The request is empty.");
             }

@@ -1,6 +1,7 @@
 package io.millrace.connect.worker;
 
 import io.millrace.data.BrokerLogins;
+import io.millrace.kafka.InternalTopics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -52,7 +53,7 @@ final class ConnectWorker implements AutoCloseable {
         settings.put("group.id", GROUP);
         settings.put("client.id", GROUP);
         for (String store : List.of("config", "offset", "status")) {
-            settings.put(store + ".storage.topic", "millrace.connect." + store);
+            settings.put(store + ".storage.topic", InternalTopics.CONNECT_PREFIX + store);
             settings.put(store + ".storage.replication.factor", "-1"); // as the brokers have it
         }
         settings.put("offset.storage.partitions", "1");

@@ -1,11 +1,10 @@
 package io.millrace.connect.worker;
 
+import io.millrace.base.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The jars of users as Connect wants them: each folder below one is a plugin. It has links only, and is gone when it is closed. */
 final class PluginFolder implements AutoCloseable {
@@ -28,10 +27,6 @@ final class PluginFolder implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (Stream<Path> links = Files.walk(path)) {
-            for (Path each : links.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(each);
-            }
-        }
+        FileTrees.delete(path);
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.sql.duck;
 
+import io.millrace.base.Threads;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
@@ -35,11 +36,8 @@ public final class DuckDatabase implements AutoCloseable {
     private final long memoryBytes;
     private final Pace pace;
     private final Deque<DuckConnection> idle = new ArrayDeque<>();
-    private final ScheduledThreadPoolExecutor watcher = new ScheduledThreadPoolExecutor(1, task -> {
-        Thread thread = new Thread(task, "millrace-sql-watcher");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final ScheduledThreadPoolExecutor watcher =
+            new ScheduledThreadPoolExecutor(1, Threads.daemonFactory("millrace-sql-watcher"));
     private @Nullable Opened opened;
 
     private record Opened(Connection database, Catalog catalog) {}

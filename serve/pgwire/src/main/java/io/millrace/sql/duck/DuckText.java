@@ -1,7 +1,7 @@
 package io.millrace.sql.duck;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -17,7 +17,6 @@ import java.util.stream.Collectors;
 
 /** A query as DuckDB gets it, and the way back from DuckDB's errors to the client's text. */
 final class DuckText {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final List<Token> tokens;
 
@@ -70,9 +69,9 @@ final class DuckText {
 
     private static JsonNode details(String message) {
         try {
-            return JSON.readTree(message.substring(Math.max(0, message.indexOf('{'))));
+            return Json.mapper().readTree(message.substring(Math.max(0, message.indexOf('{'))));
         } catch (IOException e) {
-            return JSON.createObjectNode(); // the driver's own errors are plain text
+            return Json.mapper().createObjectNode(); // the driver's own errors are plain text
         }
     }
 

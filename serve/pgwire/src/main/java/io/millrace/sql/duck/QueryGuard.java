@@ -1,7 +1,7 @@
 package io.millrace.sql.duck;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
  * DuckDB's own parser, so no spelling gets around it.
  */
 final class QueryGuard {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Set<String> READING_NODES =
             Set.of("SELECT_NODE", "SET_OPERATION_NODE", "RECURSIVE_CTE_NODE", "CTE_NODE");
     private static final Set<String> TABLE_FUNCTIONS = Set.of(
@@ -66,7 +65,7 @@ final class QueryGuard {
             parser.setString(1, query.sql());
             try (ResultSet result = parser.executeQuery()) {
                 result.next();
-                return JSON.readTree(result.getString(1));
+                return Json.mapper().readTree(result.getString(1));
             }
         } catch (IOException e) {
             throw new SqlFailure(SqlState.LIMIT_EXCEEDED, "the query is nested too deeply");

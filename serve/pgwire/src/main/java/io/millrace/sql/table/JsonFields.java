@@ -1,6 +1,6 @@
 package io.millrace.sql.table;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
 import java.io.IOException;
@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * JSON object, so this only looks for where values end. Immutable.
  */
 public final class JsonFields {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final byte[][] names;
     private final boolean[] staysJson;
@@ -103,7 +102,9 @@ public final class JsonFields {
 
     private static byte[] unescaped(byte[] json, int start, int end) {
         try {
-            return JSON.readValue(json, start, end - start, String.class).getBytes(StandardCharsets.UTF_8);
+            return Json.mapper()
+                    .readValue(json, start, end - start, String.class)
+                    .getBytes(StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new IllegalArgumentException(e);
         }

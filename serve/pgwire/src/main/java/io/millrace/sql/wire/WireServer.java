@@ -1,6 +1,7 @@
 package io.millrace.sql.wire;
 
 import io.millrace.access.Access;
+import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.http.HttpAddress;
@@ -77,9 +78,7 @@ public final class WireServer implements AutoCloseable {
 
     /** Runs something on a thread on which queries can run. */
     public static void start(String name, Runnable task) {
-        Thread thread = new Thread(null, task, name, STACK_BYTES);
-        thread.setDaemon(true);
-        thread.start();
+        Threads.daemon(name, STACK_BYTES, task).start();
     }
 
     private void accept() {

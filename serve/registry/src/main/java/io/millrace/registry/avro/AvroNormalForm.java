@@ -1,15 +1,12 @@
 package io.millrace.registry.avro;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.millrace.base.Json;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,11 +17,6 @@ import java.util.TreeSet;
  */
 final class AvroNormalForm {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    /** Defaults stay as they are written. */
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
-            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .build();
 
     private static final Set<String> PRIMITIVE =
             Set.of("null", "boolean", "int", "long", "float", "double", "bytes", "string");
@@ -36,7 +28,8 @@ final class AvroNormalForm {
 
     static String of(String schema) {
         try {
-            return type(JSON.readTree(schema), "").toString();
+            // The exact mapper keeps default values as they are written.
+            return type(Json.exactMapper().readTree(schema), "").toString();
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("Avro writes its schemas as JSON", e);
         }

@@ -1,6 +1,7 @@
 package io.millrace.registry.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.Json;
 import io.millrace.registry.schema.SchemaType;
 import io.millrace.registry.store.SchemaContent;
 import io.millrace.registry.store.SchemaVersion;
@@ -11,7 +12,7 @@ final class Answers {
 
     /** @param text the schema in the form that was asked for */
     static ObjectNode version(SchemaVersion version, String text) {
-        ObjectNode answer = Call.JSON
+        ObjectNode answer = Json.mapper()
                 .createObjectNode()
                 .put("subject", version.subject().toString())
                 .put("version", version.version())
@@ -24,7 +25,7 @@ final class Answers {
     }
 
     static ObjectNode content(SchemaContent content, String text) {
-        ObjectNode answer = Call.JSON.createObjectNode();
+        ObjectNode answer = Json.mapper().createObjectNode();
         addContent(answer, content, text);
         return answer;
     }
@@ -34,7 +35,7 @@ final class Answers {
             answer.put("schemaType", content.type().name());
         }
         if (!content.references().isEmpty()) {
-            answer.set("references", Call.JSON.valueToTree(content.references()));
+            answer.set("references", Json.mapper().valueToTree(content.references()));
         }
         if (content.metadata() != null) {
             answer.set("metadata", content.metadata());

@@ -2,8 +2,8 @@ package io.millrace.registry.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.javalin.http.Context;
+import io.millrace.base.Json;
 import io.millrace.registry.RegistryException;
 import io.millrace.registry.SchemaRequest;
 import io.millrace.registry.VersionNumber;
@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A request, in the words of the registry. */
 final class Call {
-    static final ObjectMapper JSON = new ObjectMapper();
 
     private static final int MAX_BODY_BYTES = 10 << 20;
     /** What clients of Confluent's cloud may ask for as well. To leave it out without a word would be to promise it. */
@@ -108,7 +107,7 @@ final class Call {
             throw RegistryException.of(413, "The request is larger than " + MAX_BODY_BYTES + " bytes.");
         }
         try {
-            JsonNode json = JSON.readTree(body);
+            JsonNode json = Json.mapper().readTree(body);
             if (!json.isObject()) {
                 throw RegistryException.of(400, "The request should have a JSON object.");
             }

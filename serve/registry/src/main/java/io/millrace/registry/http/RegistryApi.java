@@ -1,16 +1,15 @@
 package io.millrace.registry.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.javalin.Javalin;
 import io.javalin.http.Context;
-import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
 import io.millrace.access.Rights;
 import io.millrace.registry.Registry;
 import io.millrace.registry.RegistryException;
 import io.millrace.registry.store.RegistryUnavailableException;
 import io.millrace.serve.http.ApiException;
-import io.millrace.serve.http.HttpDoor;
+import io.millrace.serve.http.HttpListener;
+import io.millrace.serve.http.JsonResponses;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,9 +33,9 @@ final class RegistryApi implements AutoCloseable {
         this.javalin = javalin;
     }
 
-    static RegistryApi start(String bootstrapServers, HttpDoor door) {
+    static RegistryApi start(String bootstrapServers, HttpListener listener) {
         Registry registry = new Registry(bootstrapServers);
-        Javalin javalin = door.server("millrace-registry-http", THREADS, Rights::ofRegistry);
+        Javalin javalin = listener.createServer("millrace-registry-http", THREADS, Rights::ofRegistry);
         for (Route route : routes(registry)) {
             add(javalin, route, route.path());
             add(javalin, route, "/contexts/{context}" + (route.path().equals("/") ? "" : route.path()));
@@ -68,15 +67,11 @@ final class RegistryApi implements AutoCloseable {
     }
 
     private static void add(Javalin javalin, Route route, String path) {
-        javalin.addHttpHandler(
-                route.method(), path, context -> answer(context, route.action().answer(new Call(context))));
-        if (route.method() == HandlerType.GET) {
-            // Left to itself, Javalin answers 200 to HEAD whatever GET would say.
-            javalin.addHttpHandler(
-                    HandlerType.HEAD,
-                    path,
-                    context -> answer(context, route.action().answer(new Call(context))));
-        }
+        HttpListener.addRoute(
+                javalin,
+                route.method(),
+                path,
+                context -> answer(context, route.action().answer(new Call(context))));
     }
 
     private static void refuse(Context context, int status, int code, String message) {
@@ -88,14 +83,8 @@ final class RegistryApi implements AutoCloseable {
         String accepted = String.valueOf(context.header("Accept"));
         boolean isPlain = accepted.contains(PLAIN_TYPE) && !accepted.contains("schemaregistry");
         context.contentType(isPlain ? PLAIN_TYPE : TYPE);
-        try {
-            context.result(
-                    answer instanceof String text
-                            ? text.getBytes(StandardCharsets.UTF_8)
-                            : Call.JSON.writeValueAsBytes(answer));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("Cannot write " + answer.getClass() + " as JSON.", e);
-        }
+        context.result(
+                answer instanceof String text ? text.getBytes(StandardCharsets.UTF_8) : JsonResponses.bytes(answer));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.registry.http;
 
-import io.millrace.serve.http.HttpDoor;
+import io.millrace.base.Threads;
+import io.millrace.serve.http.HttpListener;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ClosedSelectorException;
@@ -18,30 +19,28 @@ public final class RegistryServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryServer.class);
 
     private final RegistryOptions options;
-    private final HttpDoor door;
+    private final HttpListener listener;
     private final Selector firstClient;
     private @Nullable RegistryApi api;
     private boolean isClosed;
 
-    private RegistryServer(RegistryOptions options, HttpDoor door) throws IOException {
+    private RegistryServer(RegistryOptions options, HttpListener listener) throws IOException {
         this.options = options;
-        this.door = door;
+        this.listener = listener;
         this.firstClient = Selector.open();
-        door.channel().configureBlocking(false);
-        door.channel().register(firstClient, SelectionKey.OP_ACCEPT);
+        listener.channel().configureBlocking(false);
+        listener.channel().register(firstClient, SelectionKey.OP_ACCEPT);
     }
 
     /** Takes the port, or any free one if it is taken, and returns at once. */
     public static RegistryServer start(RegistryOptions options) {
-        HttpDoor door = HttpDoor.take(options.address(), "The schema registry");
+        HttpListener listener = HttpListener.bind(options.address(), "The schema registry");
         try {
-            RegistryServer server = new RegistryServer(options, door);
-            Thread thread = new Thread(server::awaitFirstClient, "millrace-registry");
-            thread.setDaemon(true);
-            thread.start();
+            RegistryServer server = new RegistryServer(options, listener);
+            Threads.startDaemon("millrace-registry", server::awaitFirstClient);
             return server;
         } catch (IOException e) {
-            door.close();
+            listener.close();
             throw new UncheckedIOException(e);
         }
     }
@@ -53,8 +52,8 @@ public final class RegistryServer implements AutoCloseable {
             synchronized (this) {
                 if (!isClosed) {
                     firstClient.close();
-                    door.channel().configureBlocking(true);
-                    api = RegistryApi.start(options.bootstrapServers(), door);
+                    listener.channel().configureBlocking(true);
+                    api = RegistryApi.start(options.bootstrapServers(), listener);
                 }
             }
         } catch (IOException | RuntimeException e) {
@@ -66,17 +65,17 @@ public final class RegistryServer implements AutoCloseable {
 
     /** The port that is bound. */
     public int port() {
-        return door.port();
+        return listener.port();
     }
 
     /** Whether the wanted port was taken, so that another one is bound. */
     public boolean isOnOtherPort() {
-        return door.isOnOtherPort();
+        return listener.isOnOtherPort();
     }
 
     /** What clients of this machine call {@code schema.registry.url}. */
     public String url() {
-        return door.url();
+        return listener.url();
     }
 
     @Override
@@ -92,6 +91,6 @@ public final class RegistryServer implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("The registry does not stop waiting: {}", e.getMessage());
         }
-        door.close();
+        listener.close();
     }
 }

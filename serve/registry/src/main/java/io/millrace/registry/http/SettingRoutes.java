@@ -2,6 +2,7 @@ package io.millrace.registry.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.Json;
 import io.millrace.registry.Registry;
 import io.millrace.registry.RegistryException;
 import io.millrace.registry.schema.CompatibilityLevel;
@@ -66,7 +67,7 @@ final class SettingRoutes {
     }
 
     private static ObjectNode settings(Settings settings, String level) {
-        ObjectNode answer = Call.JSON.createObjectNode();
+        ObjectNode answer = Json.mapper().createObjectNode();
         if (settings.level() != null) {
             answer.put(level, settings.level().name());
         }

@@ -2,6 +2,7 @@ package io.millrace.registry.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.Json;
 import io.millrace.registry.Registry;
 import io.millrace.registry.RegistryException;
 import io.millrace.registry.SchemaRequest;
@@ -85,7 +86,7 @@ final class SubjectRoutes {
         SchemaVersion registered = registry.register(call.subject(), call.schema(), call.flag("normalize"));
         return call.takesMore()
                 ? answer(call, registered)
-                : Call.JSON.createObjectNode().put("id", registered.id());
+                : Json.mapper().createObjectNode().put("id", registered.id());
     }
 
     private Object lookUp(Call call) {
@@ -157,9 +158,9 @@ final class SubjectRoutes {
     }
 
     private static Object compatible(Call call, List<String> obstacles) {
-        ObjectNode answer = Call.JSON.createObjectNode().put("is_compatible", obstacles.isEmpty());
+        ObjectNode answer = Json.mapper().createObjectNode().put("is_compatible", obstacles.isEmpty());
         if (call.flag("verbose")) {
-            answer.set("messages", Call.JSON.valueToTree(obstacles));
+            answer.set("messages", Json.mapper().valueToTree(obstacles));
         }
         return answer;
     }

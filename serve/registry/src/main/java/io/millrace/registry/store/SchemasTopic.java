@@ -1,20 +1,23 @@
 package io.millrace.registry.store;
 
-import io.millrace.data.BrokerLogins;
+import io.millrace.kafka.CompactedTopic;
+import io.millrace.kafka.ConsumerProfile;
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.TopicAdmin;
+import io.millrace.kafka.TopicFollower;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.IsolationLevel;
@@ -22,7 +25,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,15 +37,16 @@ import org.slf4j.LoggerFactory;
  * said is only written if the topic still says so; else it is made again.
  */
 public final class SchemasTopic implements AutoCloseable {
-    public static final String NAME = "_schemas";
+    public static final String NAME = InternalTopics.SCHEMAS;
 
     private static final Logger LOG = LoggerFactory.getLogger(SchemasTopic.class);
     private static final int ATTEMPTS = 20;
-    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final TopicPartition PARTITION = new TopicPartition(NAME, 0);
 
     private final String bootstrapServers;
     private final Admin admin;
-    private final TopicReader reader;
+    private final TopicFollower follower;
     private final RegistryState state = new RegistryState();
     /** There while nobody else has written since this registry did. */
     private @Nullable TopicWriter writer;
@@ -58,26 +61,35 @@ public final class SchemasTopic implements AutoCloseable {
     /** Reads the topic, which is made if it is not there. */
     public SchemasTopic(String bootstrapServers) {
         this.bootstrapServers = bootstrapServers;
-        admin = Admin.create(settings());
+        admin = clients().admin();
         try {
             makeOrCheck();
         } catch (RuntimeException e) {
             admin.close(Duration.ZERO);
             throw e;
         }
-        reader = new TopicReader(settings(), NAME, new TopicReader.Sink() {
+        follower = new TopicFollower(
+                "millrace-registry-reader", bootstrapServers, () -> clients().consumer(ConsumerProfile.FOLLOW));
+        follower.follow(NAME, new TopicFollower.RecordSink() {
             @Override
             public void accept(ConsumerRecord<byte[], byte[]> record) {
                 apply(record);
             }
 
+            /** Only called if the topic was recreated, because retention is not tracked. */
             @Override
-            public void restarted() {
+            public void dropped(int partition, long firstOffset) {
                 synchronized (state) {
                     state.clear();
                 }
             }
+
+            @Override
+            public boolean tracksRetention() {
+                return false;
+            }
         });
+        follower.start();
         try {
             catchUp();
         } catch (RuntimeException e) {
@@ -87,19 +99,16 @@ public final class SchemasTopic implements AutoCloseable {
     }
 
     private void makeOrCheck() {
-        if (await(admin.listTopics().names()).contains(NAME)) {
-            check();
-            return;
-        }
-        NewTopic wanted = new NewTopic(NAME, Optional.of(1), Optional.empty())
-                .configs(Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT));
+        TopicAdmin topics = new TopicAdmin(admin, TIMEOUT);
         try {
-            await(admin.createTopics(List.of(wanted)).all());
-        } catch (RegistryUnavailableException e) {
-            if (!(e.getCause() instanceof TopicExistsException)) {
-                throw e;
+            if (topics.names().contains(NAME) || !topics.createIfMissing(CompactedTopic.newTopic(NAME, Map.of()))) {
+                check();
             }
-            check(); // another registry was faster
+        } catch (KafkaException e) {
+            throw unavailable(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unavailable(e);
         }
     }
 
@@ -121,13 +130,10 @@ public final class SchemasTopic implements AutoCloseable {
         }
     }
 
-    private Map<String, Object> settings() {
-        Map<String, Object> settings = new HashMap<>();
-        settings.putAll(BrokerLogins.of(bootstrapServers));
-        settings.put("client.id", "millrace-registry");
-        settings.put("request.timeout.ms", TIMEOUT_MILLIS / 2);
-        settings.put("enable.metrics.push", "false");
-        return settings;
+    /** A request that gets no answer can be repeated once within the timeout. */
+    private KafkaClients clients() {
+        return KafkaClients.of(bootstrapServers, "millrace-registry")
+                .with(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT.toMillis() / 2);
     }
 
     private void apply(ConsumerRecord<byte[], byte[]> record) {
@@ -151,21 +157,18 @@ public final class SchemasTopic implements AutoCloseable {
 
     /** Waits until everything is known here that the topic has now. */
     public void catchUp() {
-        TopicPartition partition = new TopicPartition(NAME, 0);
         ListOffsetsOptions committed = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED);
-        awaitRead(await(admin.listOffsets(Map.of(partition, OffsetSpec.latest()), committed)
-                        .partitionResult(partition))
+        awaitRead(await(admin.listOffsets(Map.of(PARTITION, OffsetSpec.latest()), committed)
+                        .partitionResult(PARTITION))
                 .offset());
     }
 
     private void awaitRead(long end) {
+        Future<Void> reached = follower.reached(PARTITION, end);
         try {
-            if (!reader.await(end, TIMEOUT_MILLIS)) {
-                throw unavailable(new TimeoutException());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw unavailable(e);
+            await(reached);
+        } finally {
+            reached.cancel(false);
         }
     }
 
@@ -212,7 +215,7 @@ public final class SchemasTopic implements AutoCloseable {
 
     private TopicWriter writer() throws TopicWriter.OvertakenException {
         if (writer == null) {
-            writer = new TopicWriter(settings(), TIMEOUT_MILLIS);
+            writer = new TopicWriter(clients(), TIMEOUT);
         }
         return writer;
     }
@@ -226,7 +229,7 @@ public final class SchemasTopic implements AutoCloseable {
 
     private <T> T await(Future<T> answer) {
         try {
-            return answer.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw unavailable(e.getCause() == null ? e : e.getCause());
         } catch (TimeoutException e) {
@@ -238,15 +241,16 @@ public final class SchemasTopic implements AutoCloseable {
     }
 
     private RegistryUnavailableException unavailable(Throwable cause) {
-        String why =
-                cause instanceof TimeoutException ? "no answer within " + TIMEOUT_MILLIS + " ms" : cause.getMessage();
+        String why = cause instanceof TimeoutException
+                ? "no answer within " + TIMEOUT.toMillis() + " ms"
+                : cause.getMessage();
         return new RegistryUnavailableException(
                 "The log at " + bootstrapServers + " does not take or give schemas: " + why, cause);
     }
 
     @Override
     public void close() {
-        reader.close();
+        follower.close();
         synchronized (this) {
             closeWriter();
         }

@@ -2,8 +2,8 @@ package io.millrace.registry.store;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.Json;
 import io.millrace.registry.schema.SchemaType;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,24 +28,23 @@ import org.jspecify.annotations.Nullable;
  * @param value null if what the key names is gone
  */
 public record TopicRecord(ObjectNode key, @Nullable ObjectNode value) {
-    static final ObjectMapper JSON = new ObjectMapper();
 
     static TopicRecord read(byte[] key, byte @Nullable [] value) throws IOException {
-        JsonNode content = value == null ? null : JSON.readTree(value);
+        JsonNode content = value == null ? null : Json.mapper().readTree(value);
         return new TopicRecord(
-                JSON.readValue(key, ObjectNode.class), content instanceof ObjectNode object ? object : null);
+                Json.mapper().readValue(key, ObjectNode.class), content instanceof ObjectNode object ? object : null);
     }
 
     static byte[] bytes(ObjectNode json) {
         try {
-            return JSON.writeValueAsBytes(json);
+            return Json.mapper().writeValueAsBytes(json);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("a tree can be written", e);
         }
     }
 
     private static ObjectNode key(String type, @Nullable String subject) {
-        return JSON.createObjectNode().put("keytype", type).put("subject", subject);
+        return Json.mapper().createObjectNode().put("keytype", type).put("subject", subject);
     }
 
     private static ObjectNode versionKey(SchemaVersion version) {
@@ -56,7 +55,8 @@ public record TopicRecord(ObjectNode key, @Nullable ObjectNode value) {
 
     public static TopicRecord of(SchemaVersion version) {
         SchemaContent content = version.content();
-        ObjectNode value = JSON.createObjectNode()
+        ObjectNode value = Json.mapper()
+                .createObjectNode()
                 .put("subject", version.subject().toString())
                 .put("version", version.version())
                 .put("id", version.id());
@@ -64,7 +64,7 @@ public record TopicRecord(ObjectNode key, @Nullable ObjectNode value) {
             value.put("schemaType", content.type().name());
         }
         if (!content.references().isEmpty()) {
-            value.set("references", JSON.valueToTree(content.references()));
+            value.set("references", Json.mapper().valueToTree(content.references()));
         }
         if (content.metadata() != null) {
             value.set("metadata", content.metadata());
@@ -82,13 +82,15 @@ public record TopicRecord(ObjectNode key, @Nullable ObjectNode value) {
 
     /** All versions of a subject up to this one are deleted, and can be had back. */
     public static TopicRecord deleted(Subject subject, int version) {
-        ObjectNode value =
-                JSON.createObjectNode().put("subject", subject.toString()).put("version", version);
+        ObjectNode value = Json.mapper()
+                .createObjectNode()
+                .put("subject", subject.toString())
+                .put("version", version);
         return new TopicRecord(key("DELETE_SUBJECT", subject.toString()).put("magic", 0), value);
     }
 
     public static TopicRecord of(Subject subject, @Nullable Settings settings) {
-        ObjectNode value = settings == null ? null : JSON.createObjectNode();
+        ObjectNode value = settings == null ? null : Json.mapper().createObjectNode();
         if (settings != null && settings.level() != null) {
             value.put("compatibilityLevel", settings.level().name());
         }
@@ -101,7 +103,7 @@ public record TopicRecord(ObjectNode key, @Nullable ObjectNode value) {
     public static TopicRecord of(Subject subject, @Nullable Mode mode) {
         return new TopicRecord(
                 key("MODE", nameOrNull(subject)).put("magic", 0),
-                mode == null ? null : JSON.createObjectNode().put("mode", mode.name()));
+                mode == null ? null : Json.mapper().createObjectNode().put("mode", mode.name()));
     }
 
     private static @Nullable String nameOrNull(Subject subject) {
@@ -109,13 +111,14 @@ public record TopicRecord(ObjectNode key, @Nullable ObjectNode value) {
     }
 
     public static TopicRecord context(String context) {
-        ObjectNode key = JSON.createObjectNode()
+        ObjectNode key = Json.mapper()
+                .createObjectNode()
                 .put("keytype", "CONTEXT")
                 .put("tenant", "default")
                 .put("context", context)
                 .put("magic", 0);
         return new TopicRecord(
-                key, JSON.createObjectNode().put("tenant", "default").put("context", context));
+                key, Json.mapper().createObjectNode().put("tenant", "default").put("context", context));
     }
 
     /**
@@ -124,8 +127,8 @@ public record TopicRecord(ObjectNode key, @Nullable ObjectNode value) {
      */
     public static TopicRecord highestIds(Map<String, Integer> byContext) {
         return new TopicRecord(
-                JSON.createObjectNode().put("keytype", "NOOP").put("magic", 0),
-                JSON.createObjectNode().set("highestIds", JSON.valueToTree(byContext)));
+                Json.mapper().createObjectNode().put("keytype", "NOOP").put("magic", 0),
+                Json.mapper().createObjectNode().set("highestIds", Json.mapper().valueToTree(byContext)));
     }
 
     /** In bytes. */

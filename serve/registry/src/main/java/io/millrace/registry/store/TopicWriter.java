@@ -1,17 +1,17 @@
 package io.millrace.registry.store;
 
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
  * Writes to the topic as long as no other registry does. All use one and the same transactional id, of which Kafka lets only the
@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 final class TopicWriter implements AutoCloseable {
     private static final String TRANSACTIONS = "millrace.registry." + SchemasTopic.NAME;
 
-    private final KafkaProducer<byte[], byte[]> producer;
+    private final Producer<byte[], byte[]> producer;
 
     /** Another registry writes now. */
     static final class OvertakenException extends Exception {
@@ -32,14 +32,10 @@ final class TopicWriter implements AutoCloseable {
     }
 
     /** From here on nothing is written that others have decided before. */
-    TopicWriter(Map<String, Object> clientSettings, int timeoutMillis) throws OvertakenException {
-        Map<String, Object> settings = new HashMap<>(clientSettings);
-        settings.put("transactional.id", TRANSACTIONS);
-        settings.put("transaction.timeout.ms", timeoutMillis);
-        settings.put("max.block.ms", timeoutMillis);
-        settings.put("delivery.timeout.ms", timeoutMillis);
-        settings.put("linger.ms", 0);
-        producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+    TopicWriter(KafkaClients clients, Duration timeout) throws OvertakenException {
+        producer = clients.transactional(TRANSACTIONS, timeout)
+                .with(ProducerConfig.MAX_BLOCK_MS_CONFIG, timeout.toMillis())
+                .producer(ProducerProfile.INTERACTIVE);
         try {
             producer.initTransactions();
         } catch (KafkaException e) {

@@ -1,5 +1,7 @@
 package io.millrace.serve.log;
 
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.TopicFollower;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class DeadLetters implements TopicFollower.RecordSink {
 
     /** The topic that pipelines write dead letters to. */
-    public static final String TOPIC = "millrace.dead-letters";
+    public static final String TOPIC = InternalTopics.DEAD_LETTERS;
 
     public static final int RETAINED = 1000;
     private static final int PREVIEW_BYTES = 1024;

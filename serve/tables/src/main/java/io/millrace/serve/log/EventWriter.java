@@ -1,5 +1,6 @@
 package io.millrace.serve.log;
 
+import io.millrace.kafka.TopicAdmin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,13 +14,13 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.TopicExistsException;
 import org.jspecify.annotations.Nullable;
 
 /** Writes events that came over HTTP to the log, and waits for the log's word that it has them. */
 public final class EventWriter implements AutoCloseable {
 
     private static final Duration TOPICS_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CREATE_TIMEOUT = Duration.ofSeconds(15);
 
     private final LogClients clients;
     private volatile Set<String> knownTopics = Set.of();
@@ -49,11 +50,12 @@ public final class EventWriter implements AutoCloseable {
         }
         NewTopic wanted = new NewTopic(topic, Optional.of(1), Optional.empty()).configs(settings);
         try {
-            LogAnswers.await(clients.admin().createTopics(List.of(wanted)).all(), "make topic '" + topic + "'");
-        } catch (LogUnavailableException e) {
-            if (!(e.getCause() instanceof TopicExistsException)) {
-                throw e;
-            }
+            new TopicAdmin(clients.admin(), CREATE_TIMEOUT).createIfMissing(wanted);
+        } catch (KafkaException e) {
+            throw new LogUnavailableException("The Kafka log did not make topic '" + topic + "': " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new LogUnavailableException("Interrupted while creating topic '" + topic + "'.", e);
         }
     }
 

@@ -1,9 +1,12 @@
 package io.millrace.serve.log;
 
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.ServedFormat;
+import io.millrace.kafka.ServedFormat.EpochHeader;
+import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableRecord;
 import io.millrace.serve.table.TableTopics;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
@@ -20,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 /** Served tables over the topics that a follower reads. */
 public final class FollowedTables implements TableTopics {
 
-    private static final String VERSION_HEADER = "millrace.version";
-
     private final TopicFollower follower;
     private final WholeEpochs epochs;
     private final Alerts alerts;
@@ -36,7 +37,7 @@ public final class FollowedTables implements TableTopics {
     private final class Sink implements TopicFollower.RecordSink {
         private final ServedTable table;
         private byte @Nullable [] lastHeader;
-        private @Nullable EpochMark lastMark;
+        private @Nullable EpochHeader lastMark;
 
         Sink(ServedTable table) {
             this.table = table;
@@ -52,33 +53,19 @@ public final class FollowedTables implements TableTopics {
                             record.timestamp(),
                             record.partition(),
                             record.offset(),
-                            changeSize(record)),
+                            ServedFormat.versionSwitchSize(record.headers())),
                     mark(record));
         }
 
         /** Most records have that of the one before. */
-        private @Nullable EpochMark mark(ConsumerRecord<byte[], byte[]> record) {
-            Header header = record.headers().lastHeader(EpochMark.HEADER);
+        private @Nullable EpochHeader mark(ConsumerRecord<byte[], byte[]> record) {
+            Header header = record.headers().lastHeader(InternalTopics.EPOCH_HEADER);
             byte[] value = header == null ? null : header.value();
             if (!Arrays.equals(value, lastHeader)) {
                 lastHeader = value;
-                lastMark = EpochMark.of(value);
+                lastMark = EpochHeader.decode(value);
             }
             return lastMark;
-        }
-
-        /** The header is {@code 1f2e3d4c 1200}: which change, and how many records it has. */
-        private static long changeSize(ConsumerRecord<byte[], byte[]> record) {
-            Header header = record.headers().lastHeader(VERSION_HEADER);
-            if (header == null) {
-                return 0;
-            }
-            String text = new String(header.value(), StandardCharsets.US_ASCII);
-            try {
-                return Long.parseLong(text.substring(text.indexOf(' ') + 1));
-            } catch (NumberFormatException e) {
-                return 0;
-            }
         }
 
         @Override

@@ -1,6 +1,8 @@
 package io.millrace.serve.log;
 
-import io.millrace.data.BrokerLogins;
+import io.millrace.kafka.ConsumerProfile;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,17 +13,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.jspecify.annotations.Nullable;
 
 /** Clients of a Kafka broker. */
 public final class KafkaLogClients implements LogClients {
 
     private static final AtomicInteger READERS = new AtomicInteger();
+    private static final int RECORD_OVERHEAD_BYTES = 1024;
 
     private final String bootstrapServers;
     private final Map<String, String> clientProperties;
@@ -38,39 +39,19 @@ public final class KafkaLogClients implements LogClients {
 
     @Override
     public Consumer<byte[], byte[]> consumer() {
-        return consumer(settings("millrace-serve-follower"), 4 << 20);
+        return clients(FOLLOWER_NAME).consumer(ConsumerProfile.FOLLOW);
     }
 
     @Override
     public Consumer<byte[], byte[]> reader() {
-        Map<String, Object> settings = settings("millrace-serve-reader-" + READERS.incrementAndGet());
-        settings.put("fetch.max.wait.ms", "10"); // the next request waits behind a fetch at the end of a topic
-        return consumer(settings, 256 << 10);
-    }
-
-    private static Consumer<byte[], byte[]> consumer(Map<String, Object> settings, int fetchBytes) {
-        settings.put("enable.auto.commit", "false");
-        settings.put("auto.offset.reset", "earliest");
-        settings.put("allow.auto.create.topics", "false");
-        settings.put("isolation.level", "read_committed");
-        settings.put("max.poll.records", "5000");
-        settings.put("fetch.min.bytes", "1");
-        settings.put("max.partition.fetch.bytes", String.valueOf(fetchBytes));
-        settings.put("default.api.timeout.ms", "5000");
-        return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+        return clients("millrace-serve-reader-" + READERS.incrementAndGet()).consumer(ConsumerProfile.BROWSE);
     }
 
     @Override
     public Producer<byte[], byte[]> producer() {
-        Map<String, Object> settings = settings("millrace-serve-writer");
-        settings.put("acks", "all");
-        settings.put("enable.idempotence", "true");
-        settings.put("linger.ms", "1");
-        settings.put("max.block.ms", "5000");
-        settings.put("request.timeout.ms", "5000");
-        settings.put("delivery.timeout.ms", "10000");
-        settings.put("max.request.size", String.valueOf(maxRecordBytes + 1024));
-        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+        return clients("millrace-serve-writer")
+                .with(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, maxRecordBytes + RECORD_OVERHEAD_BYTES)
+                .producer(ProducerProfile.INTERACTIVE);
     }
 
     @Override
@@ -108,17 +89,15 @@ public final class KafkaLogClients implements LogClients {
             throw new IllegalStateException("The server is closed.");
         }
         if (admin == null) {
-            admin = Admin.create(settings("millrace-serve-admin"));
+            admin = clients("millrace-serve-admin").admin();
         }
         return admin;
     }
 
-    private Map<String, Object> settings(String clientId) {
-        Map<String, Object> settings = new HashMap<>(clientProperties);
-        settings.putAll(BrokerLogins.of(bootstrapServers));
-        settings.put("client.id", clientId);
-        settings.putIfAbsent("reconnect.backoff.max.ms", "1000");
-        settings.putIfAbsent("enable.metrics.push", "false");
-        return settings;
+    /** Readers must never see aborted rows, so the properties cannot change the isolation level. */
+    private KafkaClients clients(String clientId) {
+        Map<String, String> properties = new HashMap<>(clientProperties);
+        properties.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrapServers);
+        return KafkaClients.of(properties, clientId).with(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
     }
 }

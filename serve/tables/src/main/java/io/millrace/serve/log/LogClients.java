@@ -1,5 +1,6 @@
 package io.millrace.serve.log;
 
+import io.millrace.kafka.TopicFollower;
 import java.time.Duration;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
@@ -9,10 +10,18 @@ import org.apache.kafka.clients.producer.Producer;
 /** Opens clients of the log; each call may take as long as loading the Kafka classes, a few hundred milliseconds. */
 public interface LogClients extends AutoCloseable {
 
+    /** The name of the follower's thread and of its consumer. */
+    String FOLLOWER_NAME = "millrace-serve-follower";
+
     /** A consumer without a group, from the earliest offset, reading committed records only. */
     Consumer<byte[], byte[]> consumer();
 
-    /** The same for short reads at any place; several may be open at once. */
+    /** A follower that reads with {@link #consumer}; not started yet. */
+    default TopicFollower newFollower() {
+        return new TopicFollower(FOLLOWER_NAME, address(), this::consumer);
+    }
+
+    /** A consumer like {@link #consumer} for short reads at any place; several may be open at once. */
     Consumer<byte[], byte[]> reader();
 
     /** Shared, and closed with this. */

@@ -1,9 +1,11 @@
 package io.millrace.serve.log;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.Json;
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
@@ -29,10 +31,9 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 public final class TableCatalog {
-    public static final String TOPIC = "millrace.tables";
+    public static final String TOPIC = InternalTopics.TABLES;
 
     private static final Logger LOG = LoggerFactory.getLogger(TableCatalog.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private final TopicFollower follower;
     private final ServedTables tables;
@@ -45,7 +46,7 @@ public final class TableCatalog {
     }
 
     public static ProducerRecord<String, String> entry(TableDescriptor table) {
-        ObjectNode value = JSON.createObjectNode().put("topic", table.topic());
+        ObjectNode value = Json.mapper().createObjectNode().put("topic", table.topic());
         ArrayNode columns = value.putArray("columns");
         table.columns()
                 .forEach(
@@ -78,7 +79,7 @@ public final class TableCatalog {
         }
         newest.forEach((name, value) -> {
             try {
-                serve(descriptor(name, JSON.readTree(value)));
+                serve(descriptor(name, Json.mapper().readTree(value)));
             } catch (IOException | IllegalArgumentException e) {
                 LOG.warn("Table '{}' is not served as topic {} describes it: {}", name, TOPIC, e.getMessage());
             }

@@ -1,40 +1,39 @@
 package io.millrace.serve.log;
 
+import io.millrace.kafka.TopicScanner;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 
 /** The committed events of one topic, at any place. Offsets are by the number of the partition. */
 public final class TopicReader {
-    private static final Duration POLL = Duration.ofMillis(20);
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration SCAN_TIMEOUT = Duration.ofSeconds(15);
 
     private final Consumer<byte[], byte[]> consumer;
+    private final TopicScanner scanner;
     private final String topic;
     private final List<TopicPartition> partitions;
 
     TopicReader(Consumer<byte[], byte[]> consumer, String topic) {
         this.consumer = consumer;
         this.topic = topic;
-        this.partitions = consumer.partitionsFor(topic).stream()
-                .map(partition -> new TopicPartition(topic, partition.partition()))
-                .toList();
+        this.scanner = new TopicScanner(consumer, topic, REQUEST_TIMEOUT);
+        this.partitions = scanner.partitions();
     }
 
     public Map<Integer, Long> beginnings() {
-        return byNumber(consumer.beginningOffsets(partitions));
+        return byNumber(scanner.beginningOffsets(partitions));
     }
 
     public Map<Integer, Long> ends() {
-        return byNumber(consumer.endOffsets(partitions));
+        return byNumber(scanner.endOffsets(partitions));
     }
 
     /** The first events that were written at this time or later; the end where there is none. */
@@ -63,18 +62,6 @@ public final class TopicReader {
      */
     public void scan(int partition, long from, long to, Predicate<ConsumerRecord<byte[], byte[]>> taker) {
         TopicPartition place = new TopicPartition(topic, partition);
-        consumer.assign(List.of(place));
-        consumer.seek(place, from);
-        long deadlineNanos = System.nanoTime() + PATIENCE_NANOS;
-        while (consumer.position(place) < to) {
-            for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-                if (record.offset() >= to || !taker.test(record)) {
-                    return;
-                }
-            }
-            if (System.nanoTime() - deadlineNanos > 0) {
-                throw new KafkaException("partition " + partition + " does not answer in time");
-            }
-        }
+        scanner.scan(Map.of(place, from), Map.of(place, to), SCAN_TIMEOUT, taker);
     }
 }

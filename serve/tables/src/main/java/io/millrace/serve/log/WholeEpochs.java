@@ -1,5 +1,7 @@
 package io.millrace.serve.log;
 
+import io.millrace.kafka.ServedFormat.EpochHeader;
+import io.millrace.kafka.ServedFormat.TopicCount;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableRecord;
 import java.util.ArrayDeque;
@@ -31,7 +33,7 @@ final class WholeEpochs {
 
     private final Map<String, Followed> byTopic = new HashMap<>();
     private final Map<String, TreeMap<Long, Transaction>> openByWriter = new HashMap<>();
-    private final Map<String, EpochMark> newestByTopic = new HashMap<>();
+    private final Map<String, EpochHeader> newestByTopic = new HashMap<>();
     private boolean isWatching;
 
     private static final class Followed {
@@ -65,9 +67,9 @@ final class WholeEpochs {
     private static final class Transaction {
         final Map<Followed, Part> parts = new LinkedHashMap<>();
         final CompletableFuture<Void> applied = new CompletableFuture<>();
-        EpochMark mark;
+        EpochHeader mark;
 
-        Transaction(EpochMark mark) {
+        Transaction(EpochHeader mark) {
             this.mark = mark;
         }
     }
@@ -104,7 +106,7 @@ final class WholeEpochs {
             return;
         }
         followed.isLoading = false;
-        EpochMark newest = newestByTopic.get(table.descriptor().topic());
+        EpochHeader newest = newestByTopic.get(table.descriptor().topic());
         table.setEpoch(newest == null ? null : newest.epoch());
         if (followed.passed.isEmpty()) {
             table.settled();
@@ -127,7 +129,7 @@ final class WholeEpochs {
                 .toList();
     }
 
-    synchronized void accept(ServedTable table, TableRecord record, @Nullable EpochMark mark) {
+    synchronized void accept(ServedTable table, TableRecord record, @Nullable EpochHeader mark) {
         Followed followed = followed(table);
         if (followed == null) {
             return;
@@ -142,7 +144,7 @@ final class WholeEpochs {
         Transaction transaction = openByWriter
                 .computeIfAbsent(mark.writer(), writer -> new TreeMap<>())
                 .computeIfAbsent(mark.epoch(), epoch -> new Transaction(mark));
-        if (!mark.shares().isEmpty()) {
+        if (!mark.topics().isEmpty()) {
             transaction.mark = mark;
         }
         Part part = transaction.parts.computeIfAbsent(followed, first -> new Part());
@@ -153,22 +155,22 @@ final class WholeEpochs {
         watch();
     }
 
-    private void notePassed(Followed followed, @Nullable EpochMark mark) {
+    private void notePassed(Followed followed, @Nullable EpochHeader mark) {
         if (mark == null) {
             followed.table.setEpoch(null);
             return;
         }
         followed.passed.merge(mark.writer(), mark.epoch(), Math::max);
-        for (EpochMark.Share share : mark.shares()) {
-            EpochMark newest = newestByTopic.merge(share.topic(), mark, WholeEpochs::newer);
-            Followed other = byTopic.get(share.topic());
+        for (TopicCount count : mark.topics()) {
+            EpochHeader newest = newestByTopic.merge(count.topic(), mark, WholeEpochs::newer);
+            Followed other = byTopic.get(count.topic());
             if (other != null) {
                 other.table.setEpoch(newest.epoch());
             }
         }
     }
 
-    private static EpochMark newer(EpochMark one, EpochMark other) {
+    private static EpochHeader newer(EpochHeader one, EpochHeader other) {
         boolean isNewer = one.writer().equals(other.writer())
                 ? one.epoch() > other.epoch()
                 : one.timeMillis() > other.timeMillis();
@@ -203,26 +205,26 @@ final class WholeEpochs {
     }
 
     private boolean isComplete(Transaction transaction) {
-        EpochMark mark = transaction.mark;
-        for (EpochMark.Share share : mark.shares()) {
-            Followed followed = byTopic.get(share.topic());
+        EpochHeader mark = transaction.mark;
+        for (TopicCount count : mark.topics()) {
+            Followed followed = byTopic.get(count.topic());
             if (followed != null && !followed.isLoading && !followed.hasPassed(mark.writer(), mark.epoch())) {
                 Part part = transaction.parts.get(followed);
-                if ((part == null ? 0 : part.rows) < share.rows()
-                        || !followed.hasPassed(mark.writer(), share.before())) {
+                if ((part == null ? 0 : part.rows) < count.rows()
+                        || !followed.hasPassed(mark.writer(), count.previousEpoch())) {
                     return false;
                 }
             }
         }
-        return !mark.shares().isEmpty();
+        return !mark.topics().isEmpty();
     }
 
     private void apply(Transaction transaction) {
-        EpochMark mark = transaction.mark;
+        EpochHeader mark = transaction.mark;
         Set<Followed> tables = new LinkedHashSet<>(transaction.parts.keySet());
-        for (EpochMark.Share share : mark.shares()) {
-            newestByTopic.put(share.topic(), mark);
-            Optional.ofNullable(byTopic.get(share.topic())).ifPresent(tables::add);
+        for (TopicCount count : mark.topics()) {
+            newestByTopic.put(count.topic(), mark);
+            Optional.ofNullable(byTopic.get(count.topic())).ifPresent(tables::add);
         }
         for (Followed followed : tables) {
             followed.passed.merge(mark.writer(), mark.epoch(), Math::max);

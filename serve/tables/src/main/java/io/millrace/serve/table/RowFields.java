@@ -1,8 +1,8 @@
 package io.millrace.serve.table;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.millrace.base.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Rows stay encoded in memory; this is the one place that looks inside them. Immutable, safe to share.
  */
 public final class RowFields {
-
-    private static final JsonFactory JSON = new JsonFactory();
 
     private final Map<String, Integer> slots = new HashMap<>();
     private final int count;
@@ -37,7 +35,7 @@ public final class RowFields {
      */
     public @Nullable String[] texts(byte[] row) throws IOException {
         @Nullable String[] texts = new String[count];
-        try (JsonParser parser = JSON.createParser(row)) {
+        try (JsonParser parser = Json.factory().createParser(row)) {
             readObject(parser, row, texts, null);
         }
         return texts;
@@ -46,7 +44,7 @@ public final class RowFields {
     /** The bytes of each field's value, as they stand in the row; null when the field is absent. */
     public byte @Nullable [][] slices(byte[] row) throws IOException {
         byte[][] slices = new byte[count][];
-        try (JsonParser parser = JSON.createParser(row)) {
+        try (JsonParser parser = Json.factory().createParser(row)) {
             readObject(parser, row, null, slices);
         }
         return slices;
@@ -57,7 +55,7 @@ public final class RowFields {
      * can only be white space between tokens, so it becomes a space, in place.
      */
     public static void checkObject(byte[] row) throws IOException {
-        try (JsonParser parser = JSON.createParser(row)) {
+        try (JsonParser parser = Json.factory().createParser(row)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("not a JSON object");
             }

@@ -2,6 +2,7 @@ package io.millrace.serve.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.kafka.ServedFormat.EpochHeader;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
@@ -105,7 +106,7 @@ class WholeEpochsTest implements TableTopics {
     private void arrive(String topic, int key, @Nullable String row, String header) {
         TableRecord record =
                 new TableRecord(bytes("{\"k\":" + key + "}"), row == null ? null : bytes(row), 0, key % 3, offset++, 0);
-        epochs.accept(tables.find(topic).orElseThrow(), record, EpochMark.of(bytes(header)));
+        epochs.accept(tables.find(topic).orElseThrow(), record, EpochHeader.decode(bytes(header)));
     }
 
     private static byte[] bytes(String text) {

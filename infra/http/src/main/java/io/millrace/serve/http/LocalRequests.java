@@ -6,13 +6,13 @@ import java.net.UnknownHostException;
 import java.util.List;
 
 /** Whether a request is from this machine, and not from a proxy here that speaks for somebody elsewhere. */
-final class SameMachine {
+final class LocalRequests {
 
     private static final List<String> SIGNS_OF_A_PROXY = List.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via");
 
-    private SameMachine() {}
+    private LocalRequests() {}
 
-    static boolean sent(Context context) {
+    static boolean isLocal(Context context) {
         String from = context.req().getRemoteAddr();
         boolean isHere = isLoopback(from) || from.equals(context.req().getLocalAddr());
         return isHere && SIGNS_OF_A_PROXY.stream().allMatch(name -> context.header(name) == null);

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param alerts what is said of each, by id
  * @param refusal why the receiver will never take it; null if it has, or may yet
  */
-record Envelope(
+record OutboxEntry(
         String id,
         String receiver,
         Alert.Source source,
@@ -20,7 +20,7 @@ record Envelope(
         Map<String, Notification.Status> alerts,
         boolean answered,
         @Nullable String refusal) {
-    Envelope answeredWith(@Nullable String newRefusal) {
-        return new Envelope(id, receiver, source, group, createdMillis, alerts, true, newRefusal);
+    OutboxEntry answeredWith(@Nullable String newRefusal) {
+        return new OutboxEntry(id, receiver, source, group, createdMillis, alerts, true, newRefusal);
     }
 }

@@ -1,9 +1,12 @@
 package io.millrace.serve.alert;
 
+import io.millrace.base.Backoff;
+import io.millrace.base.Threads;
 import io.millrace.serve.notify.Channel;
 import io.millrace.serve.notify.DeliveryException;
 import io.millrace.serve.notify.Notification;
 import io.millrace.serve.notify.Receiver;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,11 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries one message at a time to one receiver, on a thread of its own: a receiver that is away holds up no other. */
-final class Courier {
-    private static final Logger LOG = LoggerFactory.getLogger(Courier.class);
-    private static final long FIRST_PAUSE_MILLIS = 500;
-    private static final long LONGEST_PAUSE_MILLIS = 60_000;
+/** Sends one notification at a time to one receiver, on its own thread, so that an unavailable receiver delays no other. */
+final class Notifier {
+    private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
+    private static final Backoff BACKOFF = Backoff.exponential(Duration.ofMillis(500), Duration.ofMinutes(1));
 
     private final Receiver receiver;
     private final Supplier<Channel> opener;
@@ -26,11 +28,11 @@ final class Courier {
     private final AtomicLong failed = new AtomicLong();
 
     private @Nullable Channel channel;
-    private @Nullable Thread errand;
-    private volatile @Nullable Envelope answered;
+    private @Nullable Thread sender;
+    private volatile @Nullable OutboxEntry answered;
     private volatile @Nullable String problem;
 
-    Courier(Receiver receiver, Supplier<Channel> opener, Runnable onAnswer) {
+    Notifier(Receiver receiver, Supplier<Channel> opener, Runnable onAnswer) {
         this.receiver = receiver;
         this.opener = opener;
         this.onAnswer = onAnswer;
@@ -46,59 +48,58 @@ final class Courier {
     }
 
     boolean isFree() {
-        return errand == null;
+        return sender == null;
     }
 
     /** Returns at once, and tries until the message is taken or refused for good. */
-    void carry(Envelope envelope, Notification message, boolean isRetry) {
-        errand = new Thread(() -> deliver(envelope, message, isRetry), "millrace-notify-" + receiver.name());
-        errand.setDaemon(true);
-        errand.start();
+    void send(OutboxEntry entry, Notification message, boolean isRetry) {
+        sender = Threads.startDaemon("millrace-notify-" + receiver.name(), () -> deliver(entry, message, isRetry));
     }
 
-    /** The envelope, once, when it has its answer; the courier is free then. */
+    /** The entry, once, when it has its answer; the notifier is free then. */
     @Nullable
-    Envelope takeAnswered() {
-        Envelope envelope = answered;
-        if (envelope != null) {
+    OutboxEntry takeAnswered() {
+        OutboxEntry entry = answered;
+        if (entry != null) {
             answered = null;
-            errand = null;
+            sender = null;
         }
-        return envelope;
+        return entry;
     }
 
-    private void deliver(Envelope envelope, Notification message, boolean isRetry) {
+    private void deliver(OutboxEntry entry, Notification message, boolean isRetry) {
         try {
-            long pauseMillis = 0;
-            long askedMillis = 0;
-            while (!closing.await(Math.max(pauseMillis, askedMillis), TimeUnit.MILLISECONDS)) {
+            long failures = 0;
+            Duration delay = Duration.ZERO;
+            while (!closing.await(delay.toMillis(), TimeUnit.MILLISECONDS)) {
+                Duration retryAfter = Duration.ZERO;
                 try {
                     channel = channel == null ? opener.get() : channel;
-                    channel.send(message, isRetry || pauseMillis > 0);
+                    channel.send(message, isRetry || failures > 0);
                     sent.incrementAndGet();
                     problem = null;
-                    answer(envelope, null);
+                    answer(entry, null);
                     return;
                 } catch (DeliveryException e) {
                     fail(String.valueOf(e.getMessage()), e.isFinal());
                     if (e.isFinal()) {
-                        answer(envelope, e.getMessage());
+                        answer(entry, e.getMessage());
                         return;
                     }
-                    askedMillis = e.pauseMillis();
+                    retryAfter = Duration.ofMillis(e.pauseMillis());
                 } catch (RuntimeException | LinkageError e) {
                     LOG.debug("Sending to {} failed.", receiver.name(), e);
                     fail("sending failed with " + e.getClass().getName(), false);
                 }
-                pauseMillis = Math.min(LONGEST_PAUSE_MILLIS, Math.max(FIRST_PAUSE_MILLIS, 2 * pauseMillis));
+                delay = BACKOFF.delay(++failures, retryAfter);
             }
         } catch (InterruptedException e) {
-            // The envelope is stored: the next process carries it.
+            // The entry is stored: the next process sends it.
         }
     }
 
-    private void answer(Envelope envelope, @Nullable String refusal) {
-        answered = envelope.answeredWith(refusal);
+    private void answer(OutboxEntry entry, @Nullable String refusal) {
+        answered = entry.answeredWith(refusal);
         onAnswer.run();
     }
 
@@ -117,9 +118,9 @@ final class Courier {
     /** Makes no further attempt, and waits for the one that is under way: without its answer it would be made again. */
     void finish(long deadlineNanos) throws InterruptedException {
         closing.countDown();
-        if (errand != null) {
-            TimeUnit.NANOSECONDS.timedJoin(errand, deadlineNanos - System.nanoTime());
-            errand.interrupt();
+        if (sender != null) {
+            TimeUnit.NANOSECONDS.timedJoin(sender, deadlineNanos - System.nanoTime());
+            sender.interrupt();
         }
     }
 }

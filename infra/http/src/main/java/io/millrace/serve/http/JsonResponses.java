@@ -1,27 +1,25 @@
 package io.millrace.serve.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.javalin.http.Context;
+import io.millrace.base.Json;
 
-/** Answers in JSON. */
-final class Json {
+/** Writes JSON response bodies. */
+public final class JsonResponses {
 
     static final String TYPE = "application/json";
 
-    private static final ObjectMapper MAPPER = new ObjectMapper();
+    private JsonResponses() {}
 
-    private Json() {}
-
-    static byte[] bytes(Object value) {
+    public static byte[] bytes(Object value) {
         try {
-            return MAPPER.writeValueAsBytes(value);
+            return Json.mapper().writeValueAsBytes(value);
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("Cannot write " + value.getClass() + " as JSON.", e);
         }
     }
 
-    static void answer(Context context, Object value) {
+    public static void answer(Context context, Object value) {
         answer(context, bytes(value));
     }
 
