@@ -57,7 +57,7 @@ public final class RequiredProgram {
         }
     }
 
-    private static <T> T skip(String reason) {
+    private static Path skip(String reason) {
         System.err.println("SKIPPED: " + reason);
         return Assumptions.abort(reason);
     }

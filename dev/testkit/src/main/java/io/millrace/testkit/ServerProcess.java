@@ -1,5 +1,6 @@
 package io.millrace.testkit;
 
+import io.millrace.base.FileTrees;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,11 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * A real server for a test: on a port of 127.0.0.1 that was free, with an empty folder of its own. It is gone when it is
@@ -89,7 +88,7 @@ public final class ServerProcess implements AutoCloseable {
             server.start();
             return server;
         } catch (Throwable e) {
-            delete(folder);
+            FileTrees.delete(folder);
             throw e;
         }
     }
@@ -146,9 +145,7 @@ public final class ServerProcess implements AutoCloseable {
     @Override
     public void close() throws IOException {
         kill();
-        if (Files.exists(folder)) {
-            delete(folder);
-        }
+        FileTrees.delete(folder);
     }
 
     /** Runs a program to its end, as the user that servers run as; what it has written. */
@@ -192,14 +189,6 @@ public final class ServerProcess implements AutoCloseable {
                 if (attempt == 100) {
                     throw e;
                 }
-            }
-        }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
             }
         }
     }
