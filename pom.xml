@@ -87,6 +87,10 @@
     <!-- ./quick and ./millrace give something harmless instead: a new compiler may have new warnings. -->
     <on.warning>-Werror</on.warning>
     <errorprone.version>2.42.0</errorprone.version>
+    <!-- Later ones refuse their JSpecify mode on most builds of JDK 17. -->
+    <nullaway.version>0.12.10</nullaway.version>
+    <!-- Settings and classes that the tests of every module have. -->
+    <every.test>${maven.multiModuleProjectDirectory}/dev/testkit/src/every-test</every.test>
     <!-- "+" in modules that test generated classes. Elsewhere, checking the classes of libraries again is a fifth of a JVM's start. -->
     <verify.bytecode>-</verify.bytecode>
     <!-- true: no packages for people, only jars. -->
@@ -708,7 +712,7 @@
         <directory>src/test/resources</directory>
       </testResource>
       <testResource>
-        <directory>${maven.multiModuleProjectDirectory}/dev/testkit/src/every-test</directory>
+        <directory>${every.test}/resources</directory>
       </testResource>
     </testResources>
     <pluginManagement>
@@ -751,6 +755,17 @@
           </compilerArgs>
           <proc>none</proc>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.build.testSourceDirectory}</root>
+                <root>${every.test}/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -767,6 +782,9 @@
         <version>2.46.1</version>
         <configuration>
           <java>
+            <includes>
+              <include>src/*/java/**/*.java</include>
+            </includes>
             <palantirJavaFormat>
               <version>2.80.0</version>
             </palantirJavaFormat>
@@ -832,6 +850,73 @@
                 <arg>-Xep:ArrayRecordComponent:OFF</arg>
               </compilerArgs>
             </configuration>
+            <executions>
+              <!-- NullAway checks the main sources of every package that is not exempt. It is a compilation of its own, because Error
+                   Prone as the compiler cannot load further checks; a module without such a package skips it. The goal is
+                   testCompile because compile would make its output the module's artifact. -->
+              <execution>
+                <id>nullaway</id>
+                <goals>
+                  <goal>testCompile</goal>
+                </goals>
+                <configuration>
+                  <compilerId>javac</compilerId>
+                  <compileSourceRoots>
+                    <root>${project.build.sourceDirectory}</root>
+                  </compileSourceRoots>
+                  <outputDirectory>${project.build.directory}/nullaway</outputDirectory>
+                  <generatedTestSourcesDirectory>${project.build.directory}/nullaway-generated</generatedTestSourcesDirectory>
+                  <!-- Packages from before the check, without their subpackages. This list only shrinks. -->
+                  <testExcludes>
+                    <exclude>org/apache/**</exclude>
+                    <exclude>io/millrace/*.java</exclude>
+                    <exclude>%regex[(?x) io/millrace/(
+                      access | app | app/command | app/control | app/demo | app/deploy | app/flink | app/install
+                      | app/pipeline | app/service | app/settings | app/sql | backbone | bench/checksum |
+                      bench/event | bench/keys | bench/nexmark | bench/run | connect | connect/avro |
+                      connect/builtin | connect/cdc | connect/faker | connect/feed | connect/file |
+                      connect/flink | connect/format | connect/format/csv | connect/format/json |
+                      connect/format/raw | connect/host | connect/iceberg | connect/jdbc | connect/kafka |
+                      connect/kinesis | connect/mqtt | connect/onnx | connect/openai | connect/opensearch |
+                      connect/parquet | connect/plugin | connect/protobuf | connect/pulsar | connect/redis |
+                      connect/registry | connect/s3 | connect/testkit | connect/webhook | connect/worker | data
+                      | dataflow | distribution | engine | engine/epoch | engine/factory | engine/graph |
+                      engine/recovery | engine/run | expression | expression/code | expression/function |
+                      expression/regexp | expression/runtime | expression/user | flink | flink/cluster |
+                      flink/job | operators | operators/aggregate | operators/join | operators/lateral |
+                      operators/match | operators/over | operators/process | operators/rank | operators/sort |
+                      operators/window | plan | plan/changelog | plan/expression | plan/json | plan/spec |
+                      planner | planner/collect | registry | registry/avro | registry/http | registry/json |
+                      registry/protobuf | registry/schema | registry/store | serve | serve/alert | serve/browse
+                      | serve/http | serve/log | serve/notify | serve/objective | serve/pipeline | serve/table |
+                      sql | sql/duck | sql/session | sql/table | sql/text | sql/type | sql/wire | state |
+                      testkit
+                    )/\w+(-info)?\.java]</exclude>
+                  </testExcludes>
+                  <proc>none</proc>
+                  <annotationProcessorPaths combine.self="override">
+                    <path>
+                      <groupId>com.google.errorprone</groupId>
+                      <artifactId>error_prone_core</artifactId>
+                      <version>${errorprone.version}</version>
+                    </path>
+                    <path>
+                      <groupId>com.uber.nullaway</groupId>
+                      <artifactId>nullaway</artifactId>
+                      <version>${nullaway.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                  <compilerArgs combine.self="override">
+                    <arg>-Xlint:none</arg>
+                    <arg>-implicit:none</arg>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-Xplugin:ErrorProne -XepDisableAllChecks -Xep:NullAway:ERROR
+                      -XepOpt:NullAway:AnnotatedPackages=io.millrace -XepOpt:NullAway:JSpecifyMode=true</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
             <dependencies>
               <dependency>
                 <groupId>org.codehaus.plexus</groupId>
@@ -847,6 +932,13 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- The unit tier: tests that start no broker, server, browser or process, and run no long oracle. -->
+    <profile>
+      <id>unit</id>
+      <properties>
+        <excludedGroups>slow,programs</excludedGroups>
+      </properties>
     </profile>
   </profiles>
 </project>

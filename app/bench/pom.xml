@@ -73,6 +73,12 @@
       <testResource>
         <directory>src/test/resources</directory>
       </testResource>
+      <testResource>
+        <directory>${every.test}/resources</directory>
+        <excludes>
+          <exclude>logback-test.xml</exclude>
+        </excludes>
+      </testResource>
     </testResources>
     <plugins>
       <plugin>

@@ -217,6 +217,12 @@
       <testResource>
         <directory>src/test/resources</directory>
       </testResource>
+      <testResource>
+        <directory>${every.test}/resources</directory>
+        <excludes>
+          <exclude>logback-test.xml</exclude>
+        </excludes>
+      </testResource>
     </testResources>
     <plugins>
       <plugin>
@@ -326,4 +332,38 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- A profile, so that a build without packages does not even download the plugin. -->
+    <profile>
+      <id>sbom</id>
+      <activation>
+        <property>
+          <name>!skip.packages</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <!-- Describes all libraries; the module distribution makes the SBOM and the notices of each package from that. -->
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.1</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <outputFormat>json</outputFormat>
+                  <outputDirectory>${program.directory}</outputDirectory>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

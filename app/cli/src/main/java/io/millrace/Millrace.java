@@ -8,6 +8,7 @@ import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.sql.ProjectScripts;
 import io.millrace.app.sql.ResultFormat;
 import io.millrace.app.sql.StatementRunner;
+import io.millrace.base.PublicApi;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedScript;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For one thread.
  */
+@PublicApi
 public final class Millrace implements AutoCloseable {
     private static final String BROKER = "BROKER";
     private static final String DATA = "DATA";

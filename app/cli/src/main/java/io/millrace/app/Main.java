@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import io.millrace.app.command.ErrorReport;
 import io.millrace.app.command.RootCommand;
 import io.millrace.app.command.ServiceSettings;
+import io.millrace.base.PublicApi;
 import io.millrace.data.MillraceException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ import picocli.CommandLine;
  * Where the process starts. Results go to standard output, everything else to standard error. Exit codes: 0 done, 1 failed
  * while running, 2 wrong use or an SQL error.
  */
+@PublicApi
 public final class Main {
     private Main() {}
 

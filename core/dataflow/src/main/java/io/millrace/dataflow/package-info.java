@@ -4,4 +4,5 @@
  * against these runs in the engine, in the test harness and in a simulation alike.
  */
 @org.jspecify.annotations.NullMarked
+@io.millrace.base.PublicApi
 package io.millrace.dataflow;

@@ -32,10 +32,19 @@ final class DebianPackage {
         this.target = target;
     }
 
-    /** @param version Maven's; Debian has ~ before what comes before a release */
+    static String fileName(String version) {
+        return "millrace_" + debianVersion(version) + "_all.deb";
+    }
+
+    /** Debian marks a pre-release with {@code ~}. */
+    private static String debianVersion(String version) {
+        return version.replace("-", "~");
+    }
+
+    /** @param version Maven's */
     Path make(List<PackedFile> program, String version) throws IOException {
-        String debianVersion = version.replace("-", "~");
-        Path file = target.resolve("millrace_" + debianVersion + "_all.deb");
+        String debianVersion = debianVersion(version);
+        Path file = target.resolve(fileName(version));
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             OutputStream out = Channels.newOutputStream(channel);

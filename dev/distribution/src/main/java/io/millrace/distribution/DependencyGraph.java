@@ -1,7 +1,7 @@
 package io.millrace.distribution;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.base.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -37,7 +37,7 @@ final class DependencyGraph {
     }
 
     static DependencyGraph read(Path json) throws IOException {
-        return new DependencyGraph(new ObjectMapper().readTree(json.toFile()));
+        return new DependencyGraph(Json.mapper().readTree(json.toFile()));
     }
 
     private void add(JsonNode node) {

@@ -1,5 +1,6 @@
 package io.millrace.distribution;
 
+import io.millrace.base.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +83,7 @@ final class ImageSystem {
     /** The JDK's own, as {@code /usr/bin/millrace}: it reads a file with the options of the JVM. */
     private void addLauncher(List<PackedFile> files, RuntimeImage runtime, Path app) throws IOException {
         Path launcher = target.resolve("launcher");
-        Commands.delete(launcher);
+        FileTrees.delete(launcher);
         Path nothing = Files.createDirectories(launcher.resolve("runtime/lib"));
         Files.writeString(Files.createDirectories(launcher.resolve("input")).resolve("none.jar"), "");
         Commands.run(

@@ -1,8 +1,10 @@
 package io.millrace.distribution;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import io.millrace.base.FileTrees;
+import io.millrace.base.Json;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,8 +30,7 @@ final class OciImage {
     static final int USER = 10001;
 
     private static final String OCI = "application/vnd.oci.image.";
-    private static final ObjectMapper JSON =
-            new ObjectMapper().configure(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS, true);
+    private static final ObjectWriter JSON = Json.mapper().writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
 
     private final CompressedFiles contents;
     private final Path folder;
@@ -47,7 +48,7 @@ final class OciImage {
     OciImage(CompressedFiles contents, Path folder) throws IOException {
         this.contents = contents;
         this.folder = folder;
-        Commands.delete(folder);
+        FileTrees.delete(folder);
         Files.createDirectories(folder);
     }
 
@@ -127,7 +128,7 @@ final class OciImage {
                 tar.closeArchiveEntry();
             }
         }
-        Commands.delete(folder);
+        FileTrees.delete(folder);
     }
 
     private static String path(Blob blob) {

@@ -1,9 +1,12 @@
 package io.millrace.distribution;
 
+import io.millrace.base.FileTrees;
+import io.millrace.base.Json;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,34 +36,71 @@ public final class Packages {
         this.files = root.resolve("dev/distribution/src/main/files");
     }
 
-    /** @param arguments the folder of the checkout, and the version */
+    /** @param arguments the folder of the checkout, the version, and the version of Flink */
     public static void main(String[] arguments) throws IOException {
-        new Packages(Path.of(arguments[0]).toAbsolutePath().normalize(), arguments[1]).make();
+        new Packages(Path.of(arguments[0]).toAbsolutePath().normalize(), arguments[1]).make(arguments[2]);
     }
 
-    private void make() throws IOException {
+    private void make(String flinkVersion) throws IOException {
         CompletableFuture<RuntimeImage> linking =
                 CompletableFuture.supplyAsync(() -> unchecked(() -> RuntimeImage.make(target)));
         Path lib = target.resolve("lib");
-        deleteFilesIn(lib);
+        FileTrees.delete(lib);
+        deleteEarlierPackages();
         Path app = root.resolve("app/target");
         ProgramLibraries.prepare(app.resolve("lib"), DependencyGraph.read(app.resolve("dependencies.json")), lib);
         List<PackedFile> program = program(lib);
+        List<Component> jars = jarComponents(app, flinkVersion).of(program);
         contents.prepare(program);
         RuntimeImage runtime = linking.join();
         List<PackedFile> java = runtime.files();
         contents.prepare(java);
-        List<PackedFile> both = Stream.concat(program.stream(), java.stream()).toList();
+        List<Component> jarsAndJava = concat(jars, List.of(SystemComponents.javaRuntime(runtime)));
 
         String name = "millrace-" + version;
         List<Making<Path>> packages = new ArrayList<>(List.of(
-                () -> archive(program, name, name),
-                () -> archive(both, name, name + "-" + RuntimeImage.platform()),
-                () -> new DebianPackage(contents, files.resolve("debian"), target).make(program, version)));
+                () -> archive(program, jars, name, name + ".tar.gz"),
+                () -> archive(
+                        concat(program, java), jarsAndJava, name, name + "-" + RuntimeImage.platform() + ".tar.gz"),
+                () -> new DebianPackage(contents, files.resolve("debian"), target)
+                        .make(concat(program, inventory(DebianPackage.fileName(version), jars)), version)));
         if (RuntimeImage.platform().startsWith("linux")) { // it takes the C library of this machine
-            packages.add(() -> image(program, runtime));
+            packages.add(() -> image(program, jarsAndJava, runtime));
         }
         packages.parallelStream().map(Packages::unchecked).forEachOrdered(Packages::say);
+    }
+
+    /** Those of another version would be taken for this build's. */
+    private void deleteEarlierPackages() throws IOException {
+        try (DirectoryStream<Path> earlier = Files.newDirectoryStream(target, "millrace*.{tar.gz,deb,tar}")) {
+            for (Path file : earlier) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private JarComponents jarComponents(Path app, String flinkVersion) throws IOException {
+        Path bom = app.resolve("bom.json");
+        if (!Files.exists(bom)) {
+            throw new IOException(bom + " is missing: the CycloneDX plugin does not run while Maven is offline");
+        }
+        String corrections = Files.readString(files.resolve("licenses.json")).replace("${flink.version}", flinkVersion);
+        return new JarComponents(
+                Json.mapper().readTree(bom.toFile()), Json.mapper().readTree(corrections));
+    }
+
+    /** Writes the SBOM and the third-party notices of one package. */
+    private List<PackedFile> inventory(String packageName, List<Component> components) throws IOException {
+        Path folder = Files.createDirectories(target.resolve("inventory").resolve(packageName));
+        Files.writeString(folder.resolve(Sbom.FILE), Sbom.text(packageName, version, components));
+        Files.writeString(folder.resolve(ThirdPartyNotices.FILE), ThirdPartyNotices.text(components));
+        return Stream.of(Sbom.FILE, ThirdPartyNotices.FILE)
+                .map(name -> new PackedFile(name, folder.resolve(name)))
+                .toList();
+    }
+
+    private static <T> List<T> concat(List<T> first, List<T> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 
     private interface Making<T> {
@@ -72,16 +112,6 @@ public final class Packages {
             return making.make();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void deleteFilesIn(Path folder) throws IOException {
-        if (Files.exists(folder)) {
-            try (Stream<Path> old = Files.list(folder)) {
-                for (Path file : old.toList()) {
-                    Files.delete(file);
-                }
-            }
         }
     }
 
@@ -106,21 +136,26 @@ public final class Packages {
     }
 
     /** @param folder the one that it unpacks to */
-    private Path archive(List<PackedFile> packed, String folder, String name) throws IOException {
-        Path file = target.resolve(name + ".tar.gz");
+    private Path archive(List<PackedFile> packed, List<Component> components, String folder, String name)
+            throws IOException {
+        Path file = target.resolve(name);
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
             TarArchive tar = new TarArchive(contents, out);
-            tar.add(packed.stream().map(one -> one.in(folder)).toList());
+            tar.add(concat(packed, inventory(name, components)).stream()
+                    .map(one -> one.in(folder))
+                    .toList());
             tar.finish();
         }
         return file;
     }
 
     /** In layers, with what changes seldom first. */
-    private Path image(List<PackedFile> program, RuntimeImage runtime) throws IOException {
+    private Path image(List<PackedFile> program, List<Component> components, RuntimeImage runtime) throws IOException {
         String home = "opt/millrace";
         List<PackedFile> system =
                 new ArrayList<>(new ImageSystem(files.resolve("image"), target).files(runtime, root.resolve("app")));
+        String name = "millrace-" + version + "-image.tar";
+        List<PackedFile> inventory = inventory(name, concat(components, SystemComponents.libraries(system)));
         runtime.files().forEach(file -> system.add(file.in(home)));
         Predicate<PackedFile> isOurs =
                 file -> !file.name().startsWith("app/lib/") || file.name().contains("/millrace-");
@@ -135,9 +170,11 @@ public final class Packages {
                 .filter(isOurs.negate())
                 .map(file -> file.in(home))
                 .toList()));
-        image.addLayer(tar -> tar.add(
-                program.stream().filter(isOurs).map(file -> file.in(home)).toList()));
-        Path file = target.resolve("millrace-" + version + "-image.tar");
+        image.addLayer(tar -> tar.add(concat(program, inventory).stream()
+                .filter(isOurs)
+                .map(file -> file.in(home))
+                .toList()));
+        Path file = target.resolve(name);
         image.write(file, "millrace:" + version);
         return file;
     }

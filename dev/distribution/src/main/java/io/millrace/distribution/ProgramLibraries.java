@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * name, so that Java loads what fits this version and nothing that is left of another one.
  */
 final class ProgramLibraries {
-    private static final String CLASS_PATH_JAR = "optional-libraries.jar";
+    static final String CLASS_PATH_JAR = "optional-libraries.jar";
 
     private ProgramLibraries() {}
 
@@ -42,7 +42,7 @@ final class ProgramLibraries {
         try (Stream<Path> jars = Files.list(all)) {
             for (Path jar : jars.sorted().toList()) {
                 if (!left.contains(jar.getFileName().toString())) {
-                    NeedlessEntries.copy(jar, folder.resolve(jar.getFileName()));
+                    Files.copy(jar, folder.resolve(jar.getFileName()));
                 }
             }
         }
@@ -79,7 +79,7 @@ final class ProgramLibraries {
         }
     }
 
-    private static String sha256(Path file) throws IOException {
+    static String sha256(Path file) throws IOException {
         try (DigestInputStream in =
                         new DigestInputStream(Files.newInputStream(file), MessageDigest.getInstance("SHA-256"));
                 InputStream closed = in) {

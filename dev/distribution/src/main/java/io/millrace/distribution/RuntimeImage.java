@@ -1,5 +1,6 @@
 package io.millrace.distribution;
 
+import io.millrace.base.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ final class RuntimeImage {
         RuntimeImage image = new RuntimeImage(jdk, target.resolve("runtime-" + version(jdk)));
         if (!Files.exists(image.folder)) {
             Path making = target.resolve("runtime-in-the-making");
-            Commands.delete(making);
+            FileTrees.delete(making);
             Commands.run(
                     jdk.resolve("bin/jlink").toString(),
                     "--add-modules=" + MODULES,

@@ -1,7 +1,6 @@
 package io.millrace.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.connect.OptionalLibraries;
 import io.millrace.connect.OptionalLibrary;
@@ -89,20 +88,5 @@ class ProgramLibrariesTest {
             assertThat(jar.getManifest().getMainAttributes().getValue(Attributes.Name.CLASS_PATH))
                     .isEqualTo("optional/client-4.jar optional/codec-5-linux.jar");
         }
-    }
-
-    @Test
-    void leavesOutPartsOfJars() throws IOException {
-        jar("flink-shaded-netty-9", "io/Channel.class", "META-INF/native/libquiche42_linux.so");
-        try (JarFile jar =
-                new JarFile(prepare().resolve("flink-shaded-netty-9.jar").toFile())) {
-            assertThat(jar.stream().map(ZipEntry::getName)).containsExactly("io/Channel.class");
-        }
-    }
-
-    @Test
-    void noticesWhenThereIsNothingToLeaveOutAnyMore() throws IOException {
-        jar("flink-shaded-netty-9", "io/Channel.class");
-        assertThatThrownBy(this::prepare).hasMessageContaining("flink-shaded-netty-9.jar has nothing any more");
     }
 }

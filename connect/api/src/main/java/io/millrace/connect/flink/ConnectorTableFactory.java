@@ -1,5 +1,6 @@
 package io.millrace.connect.flink;
 
+import io.millrace.base.PublicApi;
 import io.millrace.connect.Connector;
 import io.millrace.connect.OptionalLibraries;
 import io.millrace.data.Secrets;
@@ -23,6 +24,7 @@ import org.apache.flink.table.types.logical.RowType;
  *
  * <p>On Flink a sink has every row at least once. A source starts again where Flink's last checkpoint has it.
  */
+@PublicApi
 public abstract class ConnectorTableFactory implements DynamicTableSourceFactory, DynamicTableSinkFactory {
     private final Class<? extends Connector> type;
     private final Connector connector;

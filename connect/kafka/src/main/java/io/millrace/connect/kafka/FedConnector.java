@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.base.PublicApi;
 import io.millrace.connect.Connector;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.feed.FeedTable;
@@ -30,6 +31,7 @@ import org.apache.kafka.clients.admin.NewTopic;
  * A connector whose events cannot be read again outside: a {@link io.millrace.connect.feed.Feed} puts them into a topic first, and
  * pipelines read that, with all that goes for Kafka: exactly once, after a crash too, and from the beginning for a new question.
  */
+@PublicApi
 public abstract class FedConnector implements KafkaBackedConnector {
     private ClassLoader userClasses = FedConnector.class.getClassLoader();
 

@@ -1,5 +1,6 @@
 package io.millrace.flink.job;
 
+import io.millrace.base.PublicApi;
 import io.millrace.data.Secrets;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import org.apache.flink.table.api.TableEnvironment;
  * The main class of a {@link JobJar}: submits the plan that is in the same jar. It runs on the cluster, where nothing of Millrace is but
  * what the jar brings.
  */
+@PublicApi
 public final class PlanJob {
     /** Flink's CompiledPlan. */
     static final String PLAN = "millrace/plan.json";

@@ -1,0 +1,174 @@
+package io.millrace.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.base.PublicApi;
+import io.millrace.distribution.ApiSignatures.Api;
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.Modifier;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+
+/** Holds this build against the last release, as {@code src/test/released} records it. */
+class ApiCompatibilityTest {
+    private static final Path CHECKOUT = Path.of("../..");
+    private static final Path API = Path.of("src/test/released/api.txt");
+    private static final Path CLASSES = Path.of("src/test/released/classes.txt");
+    private static final Path ARTIFACTS = Path.of("src/test/released/artifacts.txt");
+    private static final String HEAD = """
+            # Generated from a built checkout of the last release:
+            #   QUICK_OPTIONS=-Dapi.release=/path/to/it ./quick ApiCompatibilityTest#recordsARelease
+            """;
+
+    @Test
+    void thePublicApiIsCompatible() throws IOException {
+        List<Api> released = ApiSignatures.parse(Files.readString(API));
+        assertThat(released).extracting(Api::name).contains("io.millrace.Millrace");
+        List<String> breaks = new ArrayList<>();
+        for (Api api : released) {
+            Optional<Class<?>> type = current(api.name());
+            if (type.isEmpty()) {
+                breaks.add(api.name() + " was removed");
+            } else if (!isMarked(type.get())) {
+                breaks.add(api.name() + " is no longer marked @PublicApi");
+            } else {
+                breaks.addAll(ApiSignatures.breaks(api, type.get()));
+            }
+        }
+        assertThat(breaks).as("changes that break users of the last release").isEmpty();
+    }
+
+    @Test
+    void everyPublicClassKeepsItsName() throws IOException {
+        assertThat(entries(CLASSES))
+                .isNotEmpty()
+                .filteredOn(name -> current(name)
+                        .filter(type -> Modifier.isPublic(type.getModifiers()))
+                        .isEmpty())
+                .as("public classes of the last release that are gone; leave a @Deprecated forwarder")
+                .isEmpty();
+    }
+
+    @Test
+    void everyMavenArtifactStillExists() throws IOException {
+        Set<String> current = new TreeSet<>();
+        for (Path module : modules(CHECKOUT)) {
+            current.add(artifactId(module));
+        }
+        assertThat(current).containsAll(entries(ARTIFACTS));
+    }
+
+    /** The API is what this checkout marks, with the signatures that it has in the release. */
+    @Test
+    @EnabledIfSystemProperty(named = "api.release", matches = ".+")
+    void recordsARelease() throws Exception {
+        Path release = Path.of(System.getProperty("api.release"));
+        Set<String> artifacts = new TreeSet<>();
+        Set<String> names = new TreeSet<>();
+        List<URL> classPath = new ArrayList<>();
+        for (Path module : modules(release)) {
+            artifacts.add(artifactId(module));
+            for (Path jar : jars(module.resolve("target"), release.resolve("app/target/lib"), artifactId(module))) {
+                classPath.add(jar.toUri().toURL());
+                names.addAll(classNames(jar));
+            }
+        }
+        for (String library : System.getProperty("java.class.path").split(File.pathSeparator)) {
+            classPath.add(Path.of(library).toUri().toURL());
+        }
+        StringBuilder api = new StringBuilder(HEAD);
+        StringBuilder classes = new StringBuilder(HEAD);
+        try (URLClassLoader loader =
+                new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            for (String name : names) {
+                Class<?> type = loader.loadClass(name);
+                if (isAccessible(type)) {
+                    if (type.getEnclosingClass() == null) {
+                        classes.append(name).append('\n');
+                    }
+                    if (current(type.getNestHost().getName())
+                            .filter(ApiCompatibilityTest::isMarked)
+                            .isPresent()) {
+                        api.append('\n').append(ApiSignatures.of(type).text());
+                    }
+                }
+            }
+        }
+        Files.writeString(API, api);
+        Files.writeString(CLASSES, classes);
+        Files.writeString(ARTIFACTS, HEAD + String.join("\n", artifacts) + "\n");
+    }
+
+    private static Optional<Class<?>> current(String name) {
+        try {
+            return Optional.of(ApiCompatibilityTest.class.getClassLoader().loadClass(name));
+        } catch (ClassNotFoundException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isMarked(Class<?> type) {
+        return type.getNestHost().isAnnotationPresent(PublicApi.class)
+                || type.getPackage().isAnnotationPresent(PublicApi.class);
+    }
+
+    private static boolean isAccessible(Class<?> type) {
+        return ApiSignatures.isVisible(type.getModifiers())
+                && (type.getEnclosingClass() == null || isAccessible(type.getEnclosingClass()));
+    }
+
+    private static List<String> entries(Path file) throws IOException {
+        return Files.readAllLines(file).stream()
+                .filter(line -> !line.startsWith("#"))
+                .toList();
+    }
+
+    private static List<Path> modules(Path checkout) throws IOException {
+        return Pattern.compile("<module>(.*)</module>")
+                .matcher(Files.readString(checkout.resolve("pom.xml")))
+                .results()
+                .map(module -> checkout.resolve(module.group(1)))
+                .toList();
+    }
+
+    private static String artifactId(Path module) throws IOException {
+        return Files.readString(module.resolve("pom.xml"))
+                .replaceFirst("(?s).*?</parent>.*?<artifactId>(.*?)</artifactId>.*", "$1");
+    }
+
+    /** The jar of the command line is in the program's folder only. */
+    private static List<Path> jars(Path target, Path program, String artifactId) throws IOException {
+        List<Path> jars = new ArrayList<>();
+        for (Path folder : List.of(target, program)) {
+            try (var found = Files.newDirectoryStream(folder, artifactId + "-[0-9]*.jar")) {
+                found.forEach(jars::add);
+            }
+        }
+        jars.removeIf(jar -> jar.toString().endsWith("-tests.jar"));
+        assertThat(jars).as("the jar of " + artifactId).isNotEmpty();
+        return jars;
+    }
+
+    private static List<String> classNames(Path jar) throws IOException {
+        try (ZipFile zip = new ZipFile(jar.toFile())) {
+            return zip.stream()
+                    .map(ZipEntry::getName)
+                    .filter(name -> name.startsWith("io/millrace/") && name.endsWith(".class"))
+                    .map(name -> name.replace(".class", "").replace('/', '.'))
+                    .toList();
+        }
+    }
+}

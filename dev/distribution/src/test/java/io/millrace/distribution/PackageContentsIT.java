@@ -1,0 +1,143 @@
+package io.millrace.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.apache.commons.compress.archivers.ArchiveEntry;
+import org.apache.commons.compress.archivers.ArchiveInputStream;
+import org.apache.commons.compress.archivers.ar.ArArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.cyclonedx.Version;
+import org.cyclonedx.parsers.JsonParser;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Reads each package that the build has made, and holds its SBOM and notices against its files. */
+@Tag("slow")
+class PackageContentsIT {
+    private static final Path BUILT_JARS = Path.of("../../app/target/lib");
+
+    /** The folder of the installation in an archive, the Debian package and the image. */
+    private static final Pattern HOME = Pattern.compile("^(millrace-[^/]+|\\./usr/share/millrace|opt/millrace)/");
+
+    /** By name within the installation; other files have their absolute path. */
+    private final Map<String, String> hashes = new TreeMap<>();
+
+    private final Map<String, String> texts = new TreeMap<>();
+
+    static List<Path> packages() throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("target"))) {
+            return files.filter(file -> file.getFileName().toString().matches("millrace.*\\.(tar\\.gz|deb|tar)"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("packages")
+    void holdsUnchangedJarsAndDescribesThem(Path file) throws Exception {
+        read(file);
+        Map<String, String> jars = new TreeMap<>(hashes);
+        jars.keySet().removeIf(name -> !name.startsWith("app/lib/") || !name.endsWith(".jar"));
+        assertThat(jars).hasSizeGreaterThan(100);
+        for (Map.Entry<String, String> jar : jars.entrySet()) {
+            Path built = BUILT_JARS.resolve(Path.of(jar.getKey()).getFileName());
+            if (!built.endsWith(ProgramLibraries.CLASS_PATH_JAR)) {
+                assertThat(jar.getValue()).as("SHA-256 of " + jar.getKey()).isEqualTo(ProgramLibraries.sha256(built));
+            }
+        }
+
+        assertThat(texts).containsKeys(Sbom.FILE, ThirdPartyNotices.FILE);
+        assertThat(new JsonParser().validate(texts.get(Sbom.FILE), Version.VERSION_16))
+                .isEmpty();
+        Map<String, String> describedJars = new TreeMap<>();
+        List<String> others = new ArrayList<>();
+        for (JsonNode component :
+                new ObjectMapper().readTree(texts.get(Sbom.FILE)).path("components")) {
+            String location = component.at("/evidence/occurrences/0/location").asText();
+            if (location.endsWith(".jar")) {
+                describedJars.put(location, component.at("/hashes/0/content").asText());
+            } else {
+                others.add(component.path("name").asText());
+                assertThat(hashes.keySet()).anyMatch(name -> name.startsWith(location));
+            }
+            if (!location.matches("app/lib/(millrace|optional)-.*")) {
+                assertThat(notice(location)).as(location).containsPattern("License: .*\\[\\d+]|Copyright: ");
+            }
+        }
+        assertThat(describedJars).isEqualTo(jars);
+        assertThat(others.contains("openjdk")).isEqualTo(hashes.containsKey("runtime/bin/java"));
+        assertThat(others.contains("libc6")).isEqualTo(file.toString().endsWith("-image.tar"));
+        assertThat(texts.get(ThirdPartyNotices.FILE))
+                .contains(
+                        "TERMS AND CONDITIONS FOR USE, REPRODUCTION, AND DISTRIBUTION", // the Apache License
+                        "Apache Kafka\nCopyright", // a NOTICE file
+                        "Contains: org.apache.flink:flink-sql-avro-confluent-registry",
+                        "SIL OPEN FONT LICENSE");
+    }
+
+    /** The entry of one component in the notices. */
+    private String notice(String location) {
+        String notices = texts.get(ThirdPartyNotices.FILE);
+        int start = notices.indexOf("Location: " + location + "\n");
+        return start < 0 ? "" : notices.substring(start, notices.indexOf("\n\n", start));
+    }
+
+    private void read(Path file) throws Exception {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            if (file.toString().endsWith(".tar.gz")) {
+                readFiles(in);
+                return;
+            }
+            ArchiveInputStream<?> outer =
+                    file.toString().endsWith(".deb") ? new ArArchiveInputStream(in) : new TarArchiveInputStream(in);
+            for (ArchiveEntry entry = outer.getNextEntry(); entry != null; entry = outer.getNextEntry()) {
+                boolean isLayer = entry.getName().startsWith("blobs/") && entry.getSize() > 100_000;
+                if (isLayer || entry.getName().equals("data.tar.gz")) {
+                    readFiles(outer);
+                }
+            }
+        }
+    }
+
+    private void readFiles(InputStream compressed) throws Exception {
+        // Before JDK 23, GZIPInputStream looks for a further member only if bytes are available.
+        InputStream members = new BufferedInputStream(compressed) {
+            @Override
+            public int available() {
+                return 1;
+            }
+        };
+        TarArchiveInputStream tar = new TarArchiveInputStream(new GZIPInputStream(members, 1 << 16));
+        for (ArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
+            String name = HOME.matcher(entry.getName()).find()
+                    ? HOME.matcher(entry.getName()).replaceFirst("")
+                    : "/" + entry.getName();
+            byte[] bytes = tar.readAllBytes();
+            hashes.put(
+                    name,
+                    HexFormat.of()
+                            .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes)));
+            if (name.equals(Sbom.FILE) || name.equals(ThirdPartyNotices.FILE)) {
+                texts.put(name, new String(bytes, StandardCharsets.UTF_8));
+            }
+        }
+    }
+}
