@@ -11,9 +11,11 @@ import io.millrace.bench.run.NexmarkSettings;
 import io.millrace.bench.run.QueryResult;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A small run of the real thing: both engines, each in a process of its own. */
+@Tag("slow")
 class NexmarkBenchTest {
     private static final long EVENTS = 20_000;
 

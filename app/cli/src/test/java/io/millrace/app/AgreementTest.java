@@ -14,10 +14,12 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A metric, a table, an alert and a feature say the same as the events; also when the SQL is edited and the process starts again. */
+@Tag("slow")
 class AgreementTest {
     private static final String SQL = """
             SET 'millrace.objective' = 'fresh within %d min';

@@ -35,12 +35,14 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The same SQL file on a real Flink cluster over Kafka. */
 @Timeout(300)
+@Tag("slow")
 class DeployTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int HALF = 2_000;

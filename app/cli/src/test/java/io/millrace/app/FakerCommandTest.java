@@ -3,11 +3,13 @@ package io.millrace.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables of made-up rows, as tutorials of Flink begin with them. */
+@Tag("slow")
 class FakerCommandTest {
     @TempDir
     private Path folder;

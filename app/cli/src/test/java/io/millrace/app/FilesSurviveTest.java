@@ -38,12 +38,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** From files to files through a pipeline that keeps its state, and is killed. */
+@Tag("slow")
 class FilesSurviveTest {
     private static final Map<String, PlannedScript> PLANNED = new ConcurrentHashMap<>();
     private static final int BOXES = 30_000;

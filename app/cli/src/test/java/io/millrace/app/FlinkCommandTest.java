@@ -16,12 +16,14 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What people expect of a pipeline holds on Flink in the process too. */
 @Timeout(120)
+@Tag("slow")
 class FlinkCommandTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

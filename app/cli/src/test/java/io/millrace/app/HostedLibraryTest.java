@@ -21,12 +21,14 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Formats that are not ours: a user's own, from a jar in {@code lib/}; Debezium's changes; files in Avro, which Flink writes. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class HostedLibraryTest {
     private static final Duration RUN_LIMIT = Duration.ofSeconds(100);
 

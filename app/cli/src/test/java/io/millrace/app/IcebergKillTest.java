@@ -11,11 +11,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code millrace run --state} writes an Iceberg table and is killed. In the end every row is there once. */
+@Tag("slow")
 class IcebergKillTest {
     private static final int FILES = 8;
     private static final int ROWS = 5_000;

@@ -29,12 +29,14 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands over topics of a broker that all tests share. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class KafkaCommandTest {
     private static final int TOPIC_LIMIT_BYTES = 2 * Limits.MAX_EVENT_BYTES;
 

@@ -31,12 +31,14 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** SQL over the tables of a pipeline that runs: by the PostgreSQL port, by HTTP and by {@code millrace sql}. */
 @Timeout(180)
+@Tag("slow")
 class LiveSqlTest {
     private static final String SQL = """
             CREATE TABLE transfers (payer INT, payee INT, amount INT) WITH ('connector' = 'datagen', 'rows-per-second' = '500',

@@ -17,11 +17,13 @@ import org.apache.flink.table.connector.source.lookup.cache.LookupCache;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.data.StringData;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A connector that can only look rows up serves joins on both engines, with nothing but its classes and two lines in its jar. */
+@Tag("slow")
 class LookupConnectorTest {
     @TempDir
     private Path folder;

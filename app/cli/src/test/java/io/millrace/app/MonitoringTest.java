@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code monitoring/} has for Prometheus and Grafana fits what Millrace measures. */
+@Tag("programs")
 class MonitoringTest {
     private static final Path MONITORING =
             Path.of("../..", "monitoring").toAbsolutePath().normalize();

@@ -37,6 +37,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>{@code -Dnexmark.kills=N -Dkills.seed=M} kills N times, in another way for each M.
  */
+@Tag("slow")
 class NexmarkKillTest {
     private static final List<NexmarkQuery> QUERIES = List.of(
             NexmarkQuery.Q3,

@@ -20,12 +20,14 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The views of the page in a real browser, by keyboard, over a folder with ten pipelines. {@code -Dmillrace.shots=FOLDER} keeps pictures. */
+@Tag("programs")
 class PageViewsTest {
     private static final String MARKUP = "<img src=x onerror=alert(1)>";
     private static final String SHOP = """

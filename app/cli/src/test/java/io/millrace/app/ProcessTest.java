@@ -29,12 +29,14 @@ import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands as processes of their own: how they end when somebody stops them, and a Kafka client of another language. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class ProcessTest {
     private static final Duration START_LIMIT = Duration.ofSeconds(60);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
@@ -177,6 +179,7 @@ class ProcessTest {
     }
 
     @Test
+    @Tag("programs")
     void takesEventsOfOtherClientsAndServesThem() throws Exception {
         Kafkajs.install();
         Chromium.program();

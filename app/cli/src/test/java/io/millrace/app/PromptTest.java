@@ -27,12 +27,14 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.impl.ExternalTerminal;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The prompt of {@code millrace sql} on a terminal whose keys the test presses. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class PromptTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final String CTRL_C = "\003";

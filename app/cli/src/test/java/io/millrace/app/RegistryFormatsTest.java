@@ -23,6 +23,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** JSON and Protobuf with schemas in a registry: written and read on both engines, and by a client of other people. */
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class RegistryFormatsTest {
     private static final String COLUMNS = "id BIGINT NOT NULL, name STRING, paid DECIMAL(10, 2), seen TIMESTAMP(3),"
             + " tags ARRAY<STRING>, shop ROW<city STRING, opened DATE>, counts MAP<STRING, INT>, share DOUBLE";
@@ -126,6 +128,7 @@ class RegistryFormatsTest {
     }
 
     @Test
+    @Tag("programs")
     void eventsGoToAndComeFromAClientForNode() throws Exception {
         NodePackage node = NodePackage.install("kafkajs-registry", "@kafkajs/confluent-schema-registry@4.1.0");
         String columns = "id BIGINT NOT NULL, name STRING, shop ROW<city STRING>, kind STRING";

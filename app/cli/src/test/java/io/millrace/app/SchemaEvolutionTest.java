@@ -27,12 +27,14 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example of that name: producers move to new schemas while the pipeline runs. */
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class SchemaEvolutionTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Path EXAMPLE = Path.of("../..", "examples", "schema-evolution");

@@ -17,12 +17,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example {@code examples/search}: what changes in a real PostgreSQL arrives in a real OpenSearch. */
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("programs")
 class SearchExampleTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Path EXAMPLE = Path.of("../..", "examples", "search");

@@ -50,10 +50,12 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code millrace secure} writes lets clients in to a running {@code millrace up}, and nobody else. */
+@Tag("slow")
 class SecureTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

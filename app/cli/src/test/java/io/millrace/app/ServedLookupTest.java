@@ -6,12 +6,14 @@ import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows are looked up in the results of another pipeline. */
+@Tag("slow")
 class ServedLookupTest {
     private static final String CUSTOMERS = """
             CREATE TABLE customers (id INT, city STRING, seen TIMESTAMP(3), PRIMARY KEY (id) NOT ENFORCED)

@@ -25,10 +25,12 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that stands by goes on where the first one was, after a crash and when it takes over. */
+@Tag("slow")
 class StandbyTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String FOLLOWED = "of state that this process has followed.";

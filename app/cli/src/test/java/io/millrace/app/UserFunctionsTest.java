@@ -7,12 +7,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Functions from jars that are not on the class path, named by a script and found in {@code lib/}. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class UserFunctionsTest {
     private static final Duration RUN_LIMIT = Duration.ofSeconds(100);
 

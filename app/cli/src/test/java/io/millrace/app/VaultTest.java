@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Passwords come from a real Vault, over TLS. */
+@Tag("programs")
 class VaultTest {
     @Test
     void readsWhatVaultKvPutHasWritten() throws Exception {

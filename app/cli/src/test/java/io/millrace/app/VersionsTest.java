@@ -25,12 +25,14 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Changed SQL under {@code millrace up}, and the way back, with a process that is killed at the worst moments. */
 @Timeout(value = 240, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class VersionsTest {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final String TABLE = "millrace.served.totals";

@@ -22,10 +22,12 @@ import java.util.List;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients and TLS contexts, against servers on the loopback interface. */
+@Tag("slow")
 class HttpClientsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final String PASSWORD = "changeit";

@@ -24,12 +24,14 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A pipeline that goes on with the state of a standby delivers what one would that had never stopped. */
+@Tag("slow")
 class FollowerTest {
     private static final String[] SPLITS = {"a", "b", "c"};
     private static final long NO_SNAPSHOTS = 600_000;

@@ -16,8 +16,10 @@ import org.apache.flink.table.data.conversion.DataStructureConverters;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.types.Row;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 
 /** Base of tests that hold expressions to Flink's own results, with our kernels and with Flink's library. */
+@Tag("slow")
 abstract class OracleTest {
     private static final EvaluationContext CONTEXT = EvaluationContext.of(1_700_000_000_123L, 5L);
 

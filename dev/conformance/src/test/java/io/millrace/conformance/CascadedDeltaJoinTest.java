@@ -14,10 +14,12 @@ import org.apache.flink.table.test.program.SourceTestStep;
 import org.apache.flink.table.test.program.TableTestProgram;
 import org.apache.flink.types.Row;
 import org.apache.flink.types.RowKind;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Delta joins of delta joins, which none of Flink's programs has. */
+@Tag("slow")
 class CascadedDeltaJoinTest {
     private static final String SQL = """
             INSERT INTO snk SELECT a0, a1, b1, b2, c1, d1, total, b0, c0, d0 FROM (

@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every compiled plan that Flink's tests carry, from Flink 1.18 to 2.3, can be read. */
+@Tag("slow")
 class CompiledPlansTest {
     @Test
     void readsEveryPlan() {

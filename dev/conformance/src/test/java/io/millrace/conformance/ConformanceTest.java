@@ -6,12 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs Flink's table test programs and holds the engine to what {@code CONFORMANCE.md} says of them. */
+@Tag("slow")
 class ConformanceTest {
     /** Tests run in the folder of the module. */
     private static final Path PAGE = Path.of("../..", "CONFORMANCE.md");

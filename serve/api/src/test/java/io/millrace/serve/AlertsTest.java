@@ -41,6 +41,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Timeout;
 /** From rows in a real log to real receivers, and over restarts. */
 @Timeout(180)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("slow")
 class AlertsTest {
     private static final String ODD = "<!channel> @all [a](b) {{id}}\r\nBcc: eve@example.test Grüße";
     private static final List<TableColumn> COLUMNS =
@@ -161,6 +163,7 @@ class AlertsTest {
     }
 
     @Test
+    @Tag("programs")
     void alertmanagerHasTheAlertUntilItsRowGoes() throws Exception {
         Path program = RequiredProgram.find("prometheus-alertmanager", "prometheus-alertmanager", "alertmanager");
         try (ServerProcess process = ServerProcess.start((port, folder) -> List.of(

@@ -56,12 +56,14 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Searching topics and sending letters again, over a real broker with users and rules. */
 @Timeout(180)
+@Tag("slow")
 class BrowseTest {
     private static final int EVENTS = 3000;
     private static final long FIRST_MILLIS = System.currentTimeMillis() - 60_000;
@@ -273,6 +275,7 @@ class BrowseTest {
     }
 
     @Test
+    @Tag("programs")
     void anAddressLeadsThroughTheLoginToItsView() throws Exception {
         try (Chromium browser = new Chromium()) {
             browser.trustAnyCertificate();

@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who may start and stop pipelines over HTTP. */
+@Tag("slow")
 class PipelineControlTest {
 
     private final List<String> asked = new ArrayList<>();

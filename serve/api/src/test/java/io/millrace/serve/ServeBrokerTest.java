@@ -11,12 +11,14 @@ import io.millrace.testkit.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The serving process over a real broker, which goes away and comes back. */
 @Timeout(120)
+@Tag("slow")
 class ServeBrokerTest {
 
     private static final String TOPIC = SampleTables.REVENUE.topic();

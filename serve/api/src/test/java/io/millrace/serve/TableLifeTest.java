@@ -15,11 +15,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What a reader sees of a table while it is read, filled anew, dropped by its topic, or too large. */
 @Timeout(60)
+@Tag("slow")
 class TableLifeTest {
 
     private static final TableDescriptor VOTES = TableDescriptor.keyed(

@@ -8,12 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The endpoint as programs outside of Java see it. */
 @Timeout(400)
+@Tag("programs")
 class ClientsTest {
     private static final String PORT = "" + Shop.ENDPOINT.port();
     private static final String URL = "postgresql://ann@127.0.0.1:" + PORT + "/millrace";

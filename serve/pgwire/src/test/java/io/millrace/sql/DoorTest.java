@@ -21,12 +21,14 @@ import java.sql.Connection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who comes in, and what a reader cannot reach. */
 @Timeout(120)
+@Tag("slow")
 class DoorTest {
     private static final String LOOK_UP = "SELECT name FROM shop_customers WHERE id = 1";
 

@@ -33,12 +33,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.postgresql.PGConnection;
 
 /** The endpoint as PostgreSQL's JDBC driver sees it. */
 @Timeout(120)
+@Tag("slow")
 class JdbcTest {
     private static final String ENDLESS = "SELECT sum(hash(range)) FROM range(1000000000000)";
 
@@ -94,6 +96,7 @@ class JdbcTest {
     }
 
     @Test
+    @Tag("programs")
     void formatsTimesAsPostgresDoes() throws Exception {
         String template =
                 "YYYY-MM-DD\"T\"HH24:MI:SS.MS US OF yy iyyy-iw-id DDD HH12 AM FMDD.FMMM. FMHH FMDay, Dy Mon FMMonth 5% \"day \\\"%Y\" \\\"";

@@ -36,12 +36,14 @@ import java.util.TreeMap;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.types.logical.RowType;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The demo's SQL gives the same tables however its stream is cut into epochs, and however often it is restarted. */
+@Tag("slow")
 class RetailCutsTest {
     private static final int LINES = 6_000;
     private static final RowType ORDER_LINES = TestRows.rowType(

@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The demo's SQL file gives equal final tables on the native engine and on Flink, both from and to Kafka. */
+@Tag("slow")
 class RetailEnginesTest {
     private static final int LINES = 20_000;
     private static final List<String> SERVED =

@@ -17,11 +17,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Each use case of the gallery as {@code millrace demo NAME --once} runs it; the large ones on a part of their data. */
 @Timeout(300)
+@Tag("slow")
 class UseCasesTest {
     private static final Path EXAMPLES =
             Path.of("../..", "examples").toAbsolutePath().normalize();
@@ -112,6 +114,7 @@ class UseCasesTest {
     }
 
     @Test
+    @Tag("programs")
     void orders() throws Exception {
         RequiredProgram.find("nodejs npm", "npm");
         toEnd("orders", event -> number(event, "order_id") <= 300);

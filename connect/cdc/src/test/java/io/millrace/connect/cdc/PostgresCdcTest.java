@@ -11,11 +11,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A table of a real PostgreSQL and the log of its changes agree, whatever happens to either. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("programs")
 class PostgresCdcTest {
     private static PostgresServer postgres;
     private static EmbeddedBroker broker;

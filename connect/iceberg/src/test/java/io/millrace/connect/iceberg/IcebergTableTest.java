@@ -39,10 +39,12 @@ import org.apache.iceberg.hadoop.HadoopTables;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.util.ByteBuffers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is written here Iceberg's own reader reads, and the other way round. */
+@Tag("slow")
 class IcebergTableTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -222,6 +224,7 @@ class IcebergTableTest {
     }
 
     @Test
+    @Tag("programs")
     void catalogsInDatabasesAndTablesInBuckets() throws Exception {
         try (PostgresServer server = PostgresServer.start();
                 MinioServer buckets = MinioServer.start()) {

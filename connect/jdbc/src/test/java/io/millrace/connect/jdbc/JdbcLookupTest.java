@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.connect.testkit.SqlRun;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("programs")
 class JdbcLookupTest {
     private static final String ORDERS = "CREATE TABLE orders (id INT, customer INT, code STRING, `at` AS PROCTIME())";
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.connect.testkit.SqlRun;
 import io.millrace.testkit.MariaDbServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** MySQL itself, by the driver of MariaDB. */
+@Tag("programs")
 class JdbcMySqlTest {
     @Test
     void aTableIsReadLookedUpAndWritten() throws Exception {

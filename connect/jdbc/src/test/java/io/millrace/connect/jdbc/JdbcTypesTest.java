@@ -3,9 +3,11 @@ package io.millrace.connect.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.connect.testkit.SqlRun;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is read from one table and written to another is the same there. */
+@Tag("programs")
 class JdbcTypesTest {
     @Test
     void valuesOfPostgresStayWhatTheyAre() throws Exception {

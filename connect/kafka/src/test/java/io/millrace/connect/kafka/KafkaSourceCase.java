@@ -21,10 +21,12 @@ import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.VarCharType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 
 /** A broker for the tests of one class, and tables that read its topics. */
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
+@Tag("slow")
 abstract class KafkaSourceCase {
     static final RowType TYPE =
             RowType.of(new LogicalType[] {new BigIntType(), VarCharType.STRING_TYPE}, new String[] {"id", "name"});

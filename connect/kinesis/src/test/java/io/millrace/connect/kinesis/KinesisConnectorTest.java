@@ -42,6 +42,7 @@ import org.apache.flink.types.Row;
 import org.apache.flink.types.RowKind;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import software.amazon.awssdk.services.kinesis.KinesisClient;
@@ -52,6 +53,7 @@ import software.amazon.awssdk.services.kinesis.model.PutRecordsResultEntry;
 import software.amazon.awssdk.services.kinesis.model.StreamStatus;
 
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
+@Tag("programs")
 class KinesisConnectorTest {
     private static final RowType TYPE = RowType.of(
             false, new LogicalType[] {new IntType(), VarCharType.STRING_TYPE}, new String[] {"n", "customer"});

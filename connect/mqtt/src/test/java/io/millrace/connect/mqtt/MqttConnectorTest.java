@@ -30,12 +30,14 @@ import org.apache.flink.table.data.StringData;
 import org.apache.flink.types.RowKind;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(value = 90, unit = TimeUnit.SECONDS)
+@Tag("programs")
 class MqttConnectorTest {
     private static ServerProcess mosquitto;
     private static EmbeddedBroker log;

@@ -16,9 +16,11 @@ import java.util.HexFormat;
 import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class ServerTrustTest {
     private static final char[] PASSWORD = "password".toCharArray();
 

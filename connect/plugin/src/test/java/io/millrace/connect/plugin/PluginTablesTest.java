@@ -34,10 +34,12 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tables of plugins: a published one for files, and one that is as difficult as plugins may be. */
+@Tag("slow")
 class PluginTablesTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

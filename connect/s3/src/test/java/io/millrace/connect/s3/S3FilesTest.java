@@ -41,11 +41,13 @@ import org.apache.flink.types.RowKind;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables of files in a bucket of a real MinIO. */
+@Tag("programs")
 class S3FilesTest {
     private static final RowType TYPE = TestRows.rowType("dock STRING, parcel INT");
     private static final Lineage LINEAGE = new Lineage("parcels", "a1");

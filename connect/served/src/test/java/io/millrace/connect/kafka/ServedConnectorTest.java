@@ -33,10 +33,12 @@ import org.apache.flink.types.RowKind;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class ServedConnectorTest {
     private static final RowType TYPE = RowType.of(
             new LogicalType[] {VarCharType.STRING_TYPE, new TimestampType(3)}, new String[] {"country", "hour"});

@@ -49,12 +49,14 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Epochs that are visible as one, each once, whatever happens to the process or the broker. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("slow")
 class TransactionalSinkTest {
     private static final RowType TYPE =
             RowType.of(new LogicalType[] {new BigIntType(), VarCharType.STRING_TYPE}, new String[] {"id", "name"});

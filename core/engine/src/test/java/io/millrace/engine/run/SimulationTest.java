@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.engine.recovery.SimulatedDisk;
 import io.millrace.engine.recovery.SimulatedDisk.Fault;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Pipelines that crash at any moment, by seed. A seed that fails is the same run again. */
+@Tag("slow")
 class SimulationTest {
     private static final long FROM = Long.getLong("simulation.from", 1);
 

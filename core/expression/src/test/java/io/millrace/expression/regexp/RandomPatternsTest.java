@@ -6,12 +6,14 @@ import io.millrace.expression.runtime.Slice;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random patterns on random texts, beside {@code java.util.regex}. Another seed, and more patterns, by {@code
  * -Dregexp.seed=N -Dregexp.patterns=M}.
  */
+@Tag("slow")
 class RandomPatternsTest {
     private static final int TEXTS = 24;
     private static final int LONGEST_TEXT = 12;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * What random queries once found is right, and stays so. {@code -Doracle.case=FILE} judges a finding that is not yet among
  * them.
  */
+@Tag("slow")
 class FoundCasesTest {
     private static DatabaseJudge judge;
 

@@ -13,12 +13,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random queries over random streams make the tables that a database answers over what is left of the streams. A few seeds
  * always; {@code -Doracle.seeds=N} runs N of them, {@code -Doracle.from=M} begins with seed M.
  */
+@Tag("slow")
 class RandomQueriesTest {
     private static final int SEEDS = 100;
     /** Over how many sets of streams a query is judged. */

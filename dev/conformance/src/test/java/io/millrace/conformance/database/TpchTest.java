@@ -6,10 +6,12 @@ import io.millrace.conformance.database.NativeQuery.Cut;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The queries of TPC-H give a database's answers, however its tables came to be what they are. */
+@Tag("slow")
 class TpchTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Programs that were wrong once, in {@code src/test/resources/oracle}, give the tables that Flink gave. */
+@Tag("slow")
 class GoldenCasesTest {
     private static final Path FOLDER = Path.of("src", "test", "resources", "oracle");
 

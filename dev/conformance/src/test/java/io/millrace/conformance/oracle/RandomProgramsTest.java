@@ -6,12 +6,14 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Programs drawn from seeds give the same tables on the engine as on Flink. A few seeds always; {@code -Doracle.seeds=N}
  * runs N of them, {@code -Doracle.from=M} begins with seed M.
  */
+@Tag("slow")
 class RandomProgramsTest {
     private static final int SEEDS = 25;
     private static final int SHRINK_TRIES = 400;

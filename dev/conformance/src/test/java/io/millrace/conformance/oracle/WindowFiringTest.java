@@ -18,6 +18,7 @@ import org.apache.flink.types.Row;
 import org.apache.flink.types.RowKind;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Windows in GROUP BY under the options {@code table.exec.emit.*}: row by row the engine gives the changes that Flink gives,
  * and cut in any way the same table.
  */
+@Tag("slow")
 class WindowFiringTest {
     private static final int SEEDS = 1;
     private static final int IN_TIME = 3;

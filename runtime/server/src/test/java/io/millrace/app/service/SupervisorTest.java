@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What becomes of one pipeline when its file, its input or its surroundings change. */
 @Timeout(30)
+@Tag("slow")
 class SupervisorTest {
     private final MillraceException topicMissing =
             new MillraceException(ErrorCode.NOT_FOUND, "topic 'orders' does not exist", "Create it.", null);

@@ -14,9 +14,11 @@ import org.apache.flink.avro.registry.confluent.shaded.io.confluent.kafka.schema
 import org.apache.flink.avro.registry.confluent.shaded.io.confluent.kafka.schemaregistry.client.rest.exceptions.RestClientException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Confluent's own client for Java, as Flink's format {@code avro-confluent} brings it. */
+@Tag("slow")
 class ConfluentClientTest {
     private static final AvroSchema FIRST = new AvroSchema(RegistryClient.record("a"));
     private static final AvroSchema SECOND = new AvroSchema(RegistryClient.record("a", "b=0"));

@@ -7,10 +7,12 @@ import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.testkit.NodePackage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Registry clients of Node.js: they register schemas, write events with them and read those. */
+@Tag("programs")
 class NodeClientsTest {
     private static EmbeddedBroker broker;
     private static RegistryServer server;

@@ -19,9 +19,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The API of Confluent's registry, call by call, over a real broker. Each test has subjects of its own. */
+@Tag("slow")
 class RegistryApiTest {
     private static EmbeddedBroker broker;
     private static RegistryServer server;
