@@ -66,6 +66,7 @@
 
     <module>dev/testkit</module>
     <module>dev/connector-testkit</module>
+    <module>dev/architecture</module>
     <module>dev/distribution</module>
     <module>dev/conformance</module>
   </modules>

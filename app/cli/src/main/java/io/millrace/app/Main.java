@@ -1,16 +1,7 @@
 package io.millrace.app;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import io.millrace.app.command.ErrorReport;
-import io.millrace.app.command.RootCommand;
-import io.millrace.app.command.ServiceSettings;
+import io.millrace.app.command.Cli;
 import io.millrace.base.PublicApi;
-import io.millrace.data.MillraceException;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
-import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
 
 /**
  * Where the process starts. Results go to standard output, everything else to standard error. Exit codes: 0 done, 1 failed
@@ -21,50 +12,11 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] arguments) {
-        System.exit(run(arguments));
+        Cli.main(arguments);
     }
 
     /** Runs a command line and returns its exit code. */
     public static int run(String... arguments) {
-        RootCommand root = new RootCommand();
-        CommandLine commandLine = commandLine(root, arguments);
-        String[] complete;
-        try {
-            complete = ServiceSettings.into(() -> commandLine(new RootCommand(), arguments), arguments);
-        } catch (MillraceException e) {
-            ErrorReport.print(e, false, System.err);
-            return ErrorReport.exitCode(e);
-        }
-        commandLine.setExecutionStrategy(parsed -> {
-            if (root.isDebug()) {
-                showLibraryLogs();
-            }
-            try {
-                return new CommandLine.RunLast().execute(parsed);
-            } catch (LinkageError | VirtualMachineError e) { // picocli lets them through, as a trace of the stack
-                throw new CommandLine.ExecutionException(commandLine, "failed", new IllegalStateException(e));
-            }
-        });
-        commandLine.setExecutionExceptionHandler((failure, command, parsed) -> {
-            ErrorReport.print(failure, root.isDebug(), System.err);
-            return ErrorReport.exitCode(failure);
-        });
-        return commandLine.execute(complete);
-    }
-
-    private static CommandLine commandLine(RootCommand root, String... arguments) {
-        return root.commandLine(arguments)
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .setUsageHelpAutoWidth(true)
-                .setAbbreviatedOptionsAllowed(false)
-                .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8))
-                .setOut(new PrintWriter(System.out, true, StandardCharsets.UTF_8));
-    }
-
-    private static void showLibraryLogs() {
-        if (LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger logger
-                && logger.getLevel() == Level.OFF) {
-            logger.setLevel(Level.INFO);
-        }
+        return Cli.run(arguments);
     }
 }

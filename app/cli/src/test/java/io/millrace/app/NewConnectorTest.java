@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connectors that no other module knows by name get the same treatment as the built-in ones. */
-@Tag("integration")
+@Tag("slow")
 class NewConnectorTest {
     private static final List<MemorySink> SINKS = new CopyOnWriteArrayList<>();
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a second {@code millrace up} writes when the input of its pipelines has ended. */
-@Tag("integration")
+@Tag("programs")
 class RestartTest {
     private static final String FILE = """
             CREATE TABLE lakes (name STRING, depth INT)

@@ -1,8 +1,8 @@
 package io.millrace.connect;
 
-import io.millrace.connect.format.ExternalRows;
 import io.millrace.data.Batch;
 import io.millrace.data.ErrorCode;
+import io.millrace.data.ExternalValues;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +23,7 @@ public final class RefusedRows {
     }
 
     public static DeadLetter letter(Batch batch, int row, RowType type, String destination, String reason) {
-        byte[] text = ExternalRows.row(batch, row, type).toString().getBytes(StandardCharsets.UTF_8);
+        byte[] text = ExternalValues.row(batch, row, type).toString().getBytes(StandardCharsets.UTF_8);
         return DeadLetter.refused(null, text, destination, reason);
     }
 

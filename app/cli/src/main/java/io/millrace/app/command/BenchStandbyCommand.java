@@ -1,6 +1,5 @@
 package io.millrace.app.command;
 
-import io.millrace.app.Main;
 import io.millrace.bench.run.StandbyBench;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -40,7 +39,7 @@ final class BenchStandbyCommand implements Callable<Integer> {
             throw new MillraceException(ErrorCode.USAGE, "--keys and --rounds are at least 1", null, null);
         }
         System.out.printf(LINE, "", "no new result ms", "no answer ms");
-        new StandbyBench(Main.class, keys)
+        new StandbyBench(Cli.class, keys)
                 .run(
                         rounds,
                         result ->

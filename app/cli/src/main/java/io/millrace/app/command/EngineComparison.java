@@ -1,7 +1,6 @@
 package io.millrace.app.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.app.Main;
 import io.millrace.app.demo.TopicContents;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.backbone.Topics;
@@ -62,7 +61,7 @@ final class EngineComparison {
         List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current().info().command().orElse("java"));
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Cli.class.getName()));
         command.addAll(List.of("run", folder.resolve("retail.sql").toString(), "--engine", engine));
         command.addAll(List.of("--workers", String.valueOf(workers), "--broker", bootstrapServers));
         command.addAll(List.of("--set", "DATA=" + folder, "--set", "BOUNDS='scan.bounded.mode' = 'latest-offset'"));

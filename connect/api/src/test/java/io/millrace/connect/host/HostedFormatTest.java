@@ -10,11 +10,11 @@ import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.Encoder;
 import io.millrace.connect.format.EncoderRequest;
-import io.millrace.connect.format.ExternalRows;
 import io.millrace.connect.format.FormatFinder;
 import io.millrace.connect.format.Formats;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchBuilder;
+import io.millrace.data.ExternalValues;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NotNativeException;
 import io.millrace.dataflow.TableDefinition;
@@ -173,7 +173,7 @@ class HostedFormatTest {
     private static List<String> rows(Batch batch, RowType type) {
         List<String> rows = new ArrayList<>();
         for (int row = 0; row < batch.size(); row++) {
-            rows.add(ExternalRows.row(batch, row, type).toString());
+            rows.add(ExternalValues.row(batch, row, type).toString());
         }
         return rows;
     }

@@ -1,7 +1,7 @@
 package io.millrace.connect.builtin;
 
-import io.millrace.connect.format.ExternalRows;
 import io.millrace.data.Batch;
+import io.millrace.data.ExternalValues;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ record StagedRows(List<Row> list) implements StagedOutput {
         @Override
         public void write(Batch batch) {
             for (int i = 0; i < batch.size(); i++) {
-                rows.add(ExternalRows.row(batch, i, type));
+                rows.add(ExternalValues.row(batch, i, type));
             }
         }
 

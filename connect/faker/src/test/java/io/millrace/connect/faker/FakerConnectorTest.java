@@ -3,7 +3,7 @@ package io.millrace.connect.faker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.connect.format.ExternalRows;
+import io.millrace.data.ExternalValues;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.LookupRequest;
 import io.millrace.dataflow.LookupTable;
@@ -63,7 +63,7 @@ class FakerConnectorTest {
         @Override
         public void emit(SourceBatch batch) {
             for (int i = 0; i < batch.rowCount(); i++) {
-                rows.add(ExternalRows.row(batch.rows(), i, type));
+                rows.add(ExternalValues.row(batch.rows(), i, type));
             }
             ends.put(batch.split(), batch.to());
         }

@@ -1,8 +1,8 @@
 package io.millrace.connect.kafka;
 
-import io.millrace.connect.format.ExternalRows;
 import io.millrace.data.Batch;
 import io.millrace.data.ErrorCode;
+import io.millrace.data.ExternalValues;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.SinkWriter;
@@ -63,7 +63,7 @@ final class KafkaSinkWriter implements SinkWriter {
     }
 
     private DeadLetter refused(Batch batch, int row, MillraceException reason) {
-        byte[] text = ExternalRows.row(batch, row, target.type()).toString().getBytes(StandardCharsets.UTF_8);
+        byte[] text = ExternalValues.row(batch, row, target.type()).toString().getBytes(StandardCharsets.UTF_8);
         String hint = reason.hint() == null ? "" : ". " + reason.hint();
         return DeadLetter.refused(null, text, target.topics().toString(), reason.getMessage() + hint);
     }

@@ -1,8 +1,8 @@
 package io.millrace.connect.opensearch;
 
 import io.millrace.connect.TableOptions;
-import io.millrace.connect.format.ExternalRows;
 import io.millrace.data.Batch;
+import io.millrace.data.ExternalValues;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.data.Values;
@@ -126,13 +126,13 @@ final class IndexName {
         }
         DateTimeFormatter format = format(options, pattern, type.getTypeRoot());
         return (batch, i) -> {
-            Object value = ExternalRows.value(Values.get(batch.column(column), type, i), type);
+            Object value = ExternalValues.value(Values.get(batch.column(column), type, i), type);
             return value == null ? "null" : format.format(inUtc((TemporalAccessor) value));
         };
     }
 
     private static String text(Batch batch, int row, int column, LogicalType type) {
-        return String.valueOf(ExternalRows.value(Values.get(batch.column(column), type, row), type));
+        return String.valueOf(ExternalValues.value(Values.get(batch.column(column), type, row), type));
     }
 
     private static TemporalAccessor inUtc(TemporalAccessor value) {

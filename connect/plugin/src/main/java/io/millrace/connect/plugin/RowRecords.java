@@ -1,8 +1,8 @@
 package io.millrace.connect.plugin;
 
 import io.millrace.connect.TableOptions;
-import io.millrace.connect.format.ExternalRows;
 import io.millrace.data.Batch;
+import io.millrace.data.ExternalValues;
 import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
@@ -88,7 +88,7 @@ final class RowRecords {
         @Override
         public void write(Batch batch) {
             for (int i = 0; i < batch.size(); i++) {
-                Row row = ExternalRows.row(batch, i, type);
+                Row row = ExternalValues.row(batch, i, type);
                 boolean isThere = Batch.isAddition(batch.rowKind(i));
                 Struct value = (Struct) ConnectValues.of(row, valueSchema);
                 entries.add(new Entry(key(value), !isThere ? null : isBare ? value.get(ONLY_COLUMN) : value));

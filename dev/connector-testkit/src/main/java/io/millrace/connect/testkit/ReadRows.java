@@ -1,6 +1,6 @@
 package io.millrace.connect.testkit;
 
-import io.millrace.connect.format.ExternalRows;
+import io.millrace.data.ExternalValues;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceReader;
@@ -59,7 +59,7 @@ public final class ReadRows implements AutoCloseable, SplitOutput {
     @Override
     public synchronized void emit(SourceBatch batch) {
         for (int i = 0; i < batch.rowCount(); i++) {
-            rows.add(ExternalRows.row(batch.rows(), i, type));
+            rows.add(ExternalValues.row(batch.rows(), i, type));
         }
     }
 

@@ -2,7 +2,6 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.flink.FlinkPlan;
 import io.millrace.app.pipeline.PipelineAlerts;
-import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.flink.cluster.FlinkCluster;
@@ -185,7 +184,7 @@ public final class FlinkDeployer {
     /** Without options that are nobody's business. */
     private static List<PlannedTable> servedTables(PlannedScript script, String bootstrapServers) {
         return script.tables().stream()
-                .filter(table -> table.connector().equals(ServedOptions.IDENTIFIER) && table.isSink())
+                .filter(table -> table.isServed() && table.isSink())
                 .map(table -> {
                     Map<String, String> options = new HashMap<>(table.options());
                     options.keySet().removeIf(key -> !PLACE_OPTIONS.contains(key) && !PipelineAlerts.isOption(key));

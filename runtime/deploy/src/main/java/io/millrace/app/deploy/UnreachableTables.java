@@ -1,7 +1,6 @@
 package io.millrace.app.deploy;
 
-import io.millrace.connect.Connector;
-import io.millrace.connect.kafka.FedConnector;
+import io.millrace.app.pipeline.TableTraits;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedScript;
@@ -13,11 +12,8 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Tables that a plan uses and that another machine cannot read or write. */
 final class UnreachableTables {
@@ -36,11 +32,11 @@ final class UnreachableTables {
      */
     static void refuse(PlannedScript script, String bootstrapServers, List<String> hosts, ClassLoader userClasses) {
         boolean isHere = hosts.stream().allMatch(UnreachableTables::isThisMachine);
-        Set<String> fed = fed(userClasses);
+        TableTraits traits = new TableTraits(userClasses);
         List<String> problems = new ArrayList<>();
         for (PlannedTable table : script.tables()) {
             if (table.isSource() || table.isSink()) {
-                if (fed.contains(table.connector()) && table.isSource()) {
+                if (table.isSource() && traits.isFed(table)) {
                     problems.add(table.name() + ": a table of '" + table.connector()
                             + "' is read by 'millrace up', which puts its events into Kafka; a cluster reads it there");
                 } else if (!isHere) {
@@ -57,14 +53,6 @@ final class UnreachableTables {
         }
     }
 
-    /** Connectors whose events are gone once they are read. */
-    private static Set<String> fed(ClassLoader userClasses) {
-        return ServiceLoader.load(Connector.class, userClasses).stream()
-                .filter(provider -> FedConnector.class.isAssignableFrom(provider.type()))
-                .map(provider -> provider.get().identifier())
-                .collect(Collectors.toSet());
-    }
-
     private static List<String> problems(PlannedTable table, String bootstrapServers) {
         List<String> problems = new ArrayList<>();
         Map<String, String> options = table.options();
@@ -72,7 +60,7 @@ final class UnreachableTables {
         if (path != null && !HAS_SCHEME.matcher(path).matches()) {
             problems.add(table.name() + ": the file " + path + " is on this machine");
         }
-        if (table.connector().equals("served") && !options.containsKey("properties.bootstrap.servers")) {
+        if (table.isServed() && !options.containsKey("properties.bootstrap.servers")) {
             addIfHere(problems, table, "the broker", bootstrapServers);
         }
         options.forEach((key, value) -> {

@@ -1,9 +1,9 @@
 package io.millrace.app.flink;
 
+import io.millrace.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -37,12 +37,9 @@ final class KafkaReaders {
      * @return empty if the broker does not say which partitions there are
      */
     static OptionalInt count(Map<String, String> options, int most) {
-        Map<String, Object> properties =
-                new HashMap<>(ConfigurationUtils.getPrefixedKeyValuePairs(PROPERTIES, Configuration.fromMap(options)));
-        properties.put("request.timeout.ms", ANSWER_MILLIS);
-        properties.put("default.api.timeout.ms", ANSWER_MILLIS);
-        properties.put("enable.metrics.push", "false");
-        try (Admin admin = Admin.create(properties)) {
+        Map<String, String> properties =
+                ConfigurationUtils.getPrefixedKeyValuePairs(PROPERTIES, Configuration.fromMap(options));
+        try (Admin admin = KafkaClients.of(properties, "millrace-partitions").admin(Duration.ofMillis(ANSWER_MILLIS))) {
             List<TopicPartition> partitions = partitions(admin, topics(admin, options));
             admin.close(Duration.ZERO);
             return partitions.isEmpty() ? OptionalInt.empty() : OptionalInt.of(count(partitions, most));

@@ -10,12 +10,12 @@ import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.Encoder;
 import io.millrace.connect.format.EncoderRequest;
-import io.millrace.connect.format.ExternalRows;
 import io.millrace.connect.format.Format;
 import io.millrace.connect.host.HostedFormats;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.ErrorCode;
+import io.millrace.data.ExternalValues;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.TableDefinition;
 import java.io.ByteArrayOutputStream;
@@ -353,7 +353,7 @@ class AvroConfluentFormatTest {
         Batch batch = builder.build();
         List<String> rows = new ArrayList<>();
         for (int row = 0; row < batch.size(); row++) {
-            rows.add(ExternalRows.row(batch, row, type).toString());
+            rows.add(ExternalValues.row(batch, row, type).toString());
         }
         return rows;
     }

@@ -9,9 +9,9 @@ import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.Encoder;
 import io.millrace.connect.format.EncoderRequest;
-import io.millrace.connect.format.ExternalRows;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchBuilder;
+import io.millrace.data.ExternalValues;
 import io.millrace.dataflow.TableDefinition;
 import java.io.IOException;
 import java.io.InputStream;
@@ -148,13 +148,13 @@ class AvroDifferentialTest {
         BatchBuilder builder = new BatchBuilder(type);
         reader.decode(padded, 5, 5 + event.length, builder, Decoder.RowEnd.PLAIN);
         Batch batch = builder.build();
-        return ExternalRows.row(batch, 0, type).toString();
+        return ExternalValues.row(batch, 0, type).toString();
     }
 
     /** As columns, which keep no more of a timestamp than its type declares. */
     private static String text(RowData row, RowType type) {
         BatchBuilder builder = new BatchBuilder(type);
         builder.append(row);
-        return ExternalRows.row(builder.build(), 0, type).toString();
+        return ExternalValues.row(builder.build(), 0, type).toString();
     }
 }

@@ -14,8 +14,8 @@ import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.Encoder;
 import io.millrace.connect.format.EncoderRequest;
-import io.millrace.connect.format.ExternalRows;
 import io.millrace.data.BatchBuilder;
+import io.millrace.data.ExternalValues;
 import io.millrace.dataflow.TableDefinition;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
@@ -157,12 +157,12 @@ class ProtobufDifferentialTest {
         System.arraycopy(event, 0, padded, 5, event.length);
         BatchBuilder builder = new BatchBuilder(type);
         reader.decode(padded, 5, 5 + event.length, builder, Decoder.RowEnd.PLAIN);
-        return ExternalRows.row(builder.build(), 0, type).toString();
+        return ExternalValues.row(builder.build(), 0, type).toString();
     }
 
     private static String text(RowData row, RowType type) {
         BatchBuilder builder = new BatchBuilder(type);
         builder.append(row);
-        return ExternalRows.row(builder.build(), 0, type).toString();
+        return ExternalValues.row(builder.build(), 0, type).toString();
     }
 }

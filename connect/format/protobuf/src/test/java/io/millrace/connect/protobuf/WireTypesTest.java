@@ -16,9 +16,9 @@ import io.millrace.connect.format.ByteSink;
 import io.millrace.connect.format.DecodeException;
 import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
-import io.millrace.connect.format.ExternalRows;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchBuilder;
+import io.millrace.data.ExternalValues;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.flink.table.data.ArrayData;
@@ -63,8 +63,8 @@ class WireTypesTest {
             decoder.decode(sink.toByteArray(), 0, sink.size(), builder, Decoder.RowEnd.PLAIN);
             BatchBuilder expected = new BatchBuilder(rowType);
             expected.append(row);
-            String asRead = ExternalRows.row(builder.build(), 0, rowType).toString();
-            String written = ExternalRows.row(expected.build(), 0, rowType).toString();
+            String asRead = ExternalValues.row(builder.build(), 0, rowType).toString();
+            String written = ExternalValues.row(expected.build(), 0, rowType).toString();
             // What is not there has the default of its type, or is null where there could be many.
             Object zero = theirs.getField(message.findFieldByName("one"));
             assertThat(asRead)
@@ -94,7 +94,7 @@ class WireTypesTest {
                 .hasMessage("another message than Numbers of schema 7: [1]");
         Batch batch = builder.build();
         assertThat(batch.size()).isEqualTo(2);
-        assertThat(ExternalRows.row(batch, 1, type)).hasToString("+I[5]");
+        assertThat(ExternalValues.row(batch, 1, type)).hasToString("+I[5]");
     }
 
     private static DynamicMessage theirs(Descriptor message, RowData row, RowType type) {

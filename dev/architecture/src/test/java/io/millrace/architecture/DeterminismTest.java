@@ -1,13 +1,9 @@
-package io.millrace.engine;
+package io.millrace.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
@@ -23,8 +19,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 
-/** What may not be called where an epoch is computed, and no cycles between packages. */
-class ArchitectureTest {
+/** What may not be called where an epoch is computed. */
+class DeterminismTest {
     private static final String[] DETERMINISTIC = {
         "io.millrace.operators..",
         "io.millrace.expression..",
@@ -37,11 +33,6 @@ class ArchitectureTest {
             Set.of(HashMap.class.getName(), HashSet.class.getName(), IdentityHashMap.class.getName());
     private static final Set<String> MAP_ITERATION = Set.of("entrySet", "keySet", "values", "forEach");
     private static final Set<String> SET_ITERATION = Set.of("iterator", "stream", "forEach", "toArray");
-
-    /** Of all tests: reading them takes longer than all rules. */
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .importPackages("io.millrace");
 
     @Test
     void nothingThatComputesAnEpochReadsAClock() {
@@ -59,7 +50,7 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .areAssignableTo(java.time.InstantSource.class)
                 .because("an epoch that is run again must see the same time: use the epoch's clock")
-                .check(CLASSES);
+                .check(Product.CLASSES);
     }
 
     @Test
@@ -75,7 +66,7 @@ class ArchitectureTest {
                 .orShould()
                 .callConstructor(Random.class)
                 .because("an epoch that is run again must draw the same")
-                .check(CLASSES);
+                .check(Product.CLASSES);
     }
 
     /** A map may be a field of type {@code Map}: so whoever makes one without an order must not go through any. */
@@ -97,7 +88,7 @@ class ArchitectureTest {
                     }
                 })
                 .because("what an epoch emits must not depend on the order of a hash table")
-                .check(CLASSES);
+                .check(Product.CLASSES);
     }
 
     private static boolean goesThrough(JavaMethodCall call) {
@@ -126,29 +117,6 @@ class ArchitectureTest {
                 .orShould()
                 .callConstructor(Thread.class, Runnable.class)
                 .because("operators compute and return; the engine drives")
-                .check(CLASSES);
-    }
-
-    @Test
-    void packagesHaveNoCycles() {
-        slices().matching("io.millrace.(**)").should().beFreeOfCycles().check(CLASSES);
-    }
-
-    @Test
-    void theEngineDoesNotKnowThePlanner() {
-        noClasses()
-                .that()
-                .resideInAnyPackage(
-                        "io.millrace.data..",
-                        "io.millrace.plan..",
-                        "io.millrace.state..",
-                        "io.millrace.dataflow..",
-                        "io.millrace.operators..",
-                        "io.millrace.engine..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("org.apache.flink.table.planner..", "org.apache.flink.table.api.internal..")
-                .because("a known pipeline starts without loading the planner")
-                .check(CLASSES);
+                .check(Product.CLASSES);
     }
 }
