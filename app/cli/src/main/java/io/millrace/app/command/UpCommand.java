@@ -99,7 +99,7 @@ final class UpCommand implements Callable<Integer> {
         }
         HttpAddress address = page.address(folder);
         if (other != null) {
-            Rehearsal.run(workers);
+            Warmup.run(workers);
         }
         try (Service service = new Service(said::say, DeployedPipelines.watch(folder));
                 Stage ready = other == null ? null : new Stage(projectOf(other), service, address, terminal);

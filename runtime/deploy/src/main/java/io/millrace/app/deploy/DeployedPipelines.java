@@ -1,7 +1,7 @@
 package io.millrace.app.deploy;
 
-import io.millrace.app.service.Elsewhere;
 import io.millrace.app.service.Journal;
+import io.millrace.app.service.RemotePipelines;
 import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The pipelines of a folder that were deployed to Flink clusters. */
-public final class DeployedPipelines implements Elsewhere {
+public final class DeployedPipelines implements RemotePipelines {
     private static final long LOOK_MILLIS = 1_000;
 
     private final Deployments folder;

@@ -52,8 +52,8 @@ public final class LetteredKafkaFactory extends KafkaDynamicTableFactory {
                 (others, ours) -> others + "," + ours);
         return super.createKafkaTableSource(
                 physicalDataType,
-                keyFormat == null ? null : new LetteredFormat(keyFormat, run),
-                new LetteredFormat(valueFormat, run),
+                keyFormat == null ? null : new DeadLetterFormat(keyFormat, run),
+                new DeadLetterFormat(valueFormat, run),
                 keyProjection,
                 valueProjection,
                 keyPrefix,

@@ -89,7 +89,7 @@ public final class PipelineStarter {
             @Nullable PipelineStates states,
             Place place) {
         PlannedScript script =
-                states == null || engine == EngineChoice.FLINK ? newest : states.withKeptPlan(name, newest);
+                states == null || engine == EngineChoice.FLINK ? newest : states.withStoredPlan(name, newest);
         if (!script.equals(newest)) {
             terminal.say(name
                     + " goes on with the plan that its state belongs to; this release would plan it otherwise: 'millrace"

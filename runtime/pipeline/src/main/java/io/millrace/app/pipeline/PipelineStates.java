@@ -93,7 +93,7 @@ public final class PipelineStates {
     }
 
     /** The script as it is to be run: with the plan that its state belongs to, if another release has planned it otherwise. */
-    PlannedScript withKeptPlan(String pipeline, PlannedScript script) {
+    PlannedScript withStoredPlan(String pipeline, PlannedScript script) {
         Set<String> known = versions(pipeline).all();
         if (known.contains(id(script))) {
             return script;
@@ -106,10 +106,10 @@ public final class PipelineStates {
                 .orElse(script);
     }
 
-    private Optional<KeptPlan> kept(String pipeline, String id) {
+    private Optional<StoredPlan> kept(String pipeline, String id) {
         Path folder = root.resolve(pipeline).resolve(id);
         try {
-            return KeptPlan.load(folder, addresses);
+            return StoredPlan.load(folder, addresses);
         } catch (IOException e) {
             throw failure(folder, e);
         }
@@ -125,7 +125,7 @@ public final class PipelineStates {
 
     /** @param ofFile what is in the SQL file */
     public Versions choose(String pipeline, PlannedScript ofFile) {
-        PlannedScript newest = withKeptPlan(pipeline, ofFile);
+        PlannedScript newest = withStoredPlan(pipeline, ofFile);
         String id = id(newest);
         PipelineVersions known = versions(pipeline);
         if (known.current().isEmpty()) {
@@ -145,8 +145,8 @@ public final class PipelineStates {
 
     private @Nullable PlannedScript runnable(String pipeline, String id) {
         return kept(pipeline, id)
-                .filter(KeptPlan::isWhole)
-                .map(KeptPlan::script)
+                .filter(StoredPlan::isWhole)
+                .map(StoredPlan::script)
                 .orElse(null);
     }
 
@@ -156,7 +156,7 @@ public final class PipelineStates {
      * @throws MillraceException if there is none
      */
     public void rollBack(String pipeline, PlannedScript ofFile) {
-        String id = id(withKeptPlan(pipeline, ofFile));
+        String id = id(withStoredPlan(pipeline, ofFile));
         write(pipeline, versions(pipeline).rolledBack(pipeline, id));
     }
 
@@ -172,7 +172,7 @@ public final class PipelineStates {
 
     /** Whether there is state of a pipeline, and of one that computed the same. */
     public boolean has(String pipeline, PlannedScript script) {
-        return versions(pipeline).current().equals(id(withKeptPlan(pipeline, script)));
+        return versions(pipeline).current().equals(id(withStoredPlan(pipeline, script)));
     }
 
     /** Whether there is state of a pipeline, and of one that computed something else. */
@@ -205,7 +205,7 @@ public final class PipelineStates {
                 .orElse(SNAPSHOT_INTERVAL);
         StateFolder state = open(folder.resolve(id), pipeline);
         try {
-            KeptPlan.save(state.path(), script, addresses);
+            StoredPlan.save(state.path(), script, addresses);
         } catch (IOException e) {
             state.close();
             throw failure(state.path(), e);
@@ -250,10 +250,10 @@ public final class PipelineStates {
                 PlannedScript plan = runnable(pipeline, other);
                 delete(its);
                 if (plan != null) {
-                    KeptPlan.save(its, plan, addresses);
+                    StoredPlan.save(its, plan, addresses);
                 }
             }
-            KeptPlan.save(folder, script, addresses);
+            StoredPlan.save(folder, script, addresses);
         } catch (IOException e) {
             throw failure(folder, e);
         }

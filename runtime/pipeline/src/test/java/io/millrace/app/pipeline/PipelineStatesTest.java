@@ -38,7 +38,7 @@ class PipelineStatesTest {
         PipelineStates states = new PipelineStates(folder, "localhost:9093");
 
         assertThat(states.hasOther("votes", now)).isFalse();
-        assertThat(states.withKeptPlan("votes", now).planJson()).isEqualTo("plan of then at localhost:9093");
+        assertThat(states.withStoredPlan("votes", now).planJson()).isEqualTo("plan of then at localhost:9093");
     }
 
     @Test
@@ -154,7 +154,7 @@ class PipelineStatesTest {
 
         assertThat(states.choose("votes", script).wanted()).isEqualTo(script);
         open("localhost:9092", script);
-        assertThat(states.withKeptPlan("votes", replanned)).isEqualTo(script);
+        assertThat(states.withStoredPlan("votes", replanned)).isEqualTo(script);
     }
 
     private void open(String bootstrapServers, PlannedScript script) {

@@ -12,7 +12,7 @@ final class Failures {
     private Failures() {}
 
     /** Whether the same pipeline may run later: not with a mistake in its SQL, nor with data that it cannot take. */
-    static boolean isMendedByWaiting(RuntimeException failure) {
+    static boolean isRetriable(RuntimeException failure) {
         if (failure instanceof BrokerException broker) {
             return broker.reason() != BrokerException.Reason.TOPIC_REFUSED
                     && broker.reason() != BrokerException.Reason.BAD_OPTION;

@@ -89,7 +89,7 @@ final class NextVersion implements AutoCloseable {
         close();
         long time = System.currentTimeMillis();
         Long retryAt = null;
-        if (Failures.isMendedByWaiting(failure)) {
+        if (Failures.isRetriable(failure)) {
             long pause = backoff.nextMillis(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos));
             retryAt = time + pause;
             retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pause);

@@ -39,7 +39,7 @@ public final class Service implements PipelineControl, AutoCloseable {
     private static final long ORDER_SECONDS = 30;
 
     private final Notices notices;
-    private final Elsewhere elsewhere;
+    private final RemotePipelines elsewhere;
     private final Map<String, Supervisor> supervisors = new ConcurrentSkipListMap<>();
     private Map<String, List<PlannedTable>> shownElsewhere = Map.of();
     private volatile Supplier<List<ServedTable>> written = List::of;
@@ -47,11 +47,11 @@ public final class Service implements PipelineControl, AutoCloseable {
     private volatile boolean isClosed;
 
     public Service(Notices notices) {
-        this(notices, Elsewhere.NOTHING);
+        this(notices, RemotePipelines.NOTHING);
     }
 
     /** @param elsewhere pipelines of the folder that run on other machines; closed with this */
-    public Service(Notices notices, Elsewhere elsewhere) {
+    public Service(Notices notices, RemotePipelines elsewhere) {
         this.notices = notices;
         this.elsewhere = elsewhere;
     }
@@ -67,13 +67,13 @@ public final class Service implements PipelineControl, AutoCloseable {
      * @throws MillraceException if there is no such folder
      */
     public void start(Project project, PipelineRuntime runtime, ServedTables served) {
-        start(project.folder(), new ProjectWorkshop(runtime, project, served, notices));
+        start(project.folder(), new ProjectPipelineFactory(runtime, project, served, notices));
     }
 
     /** Gets ready for a project that another process runs. */
     public Standby standBy(Project project, PipelineRuntime runtime, ServedTables served) {
         return new Standby(
-                project, runtime, new ProjectWorkshop(runtime, project, served, notices), elsewhere, notices);
+                project, runtime, new ProjectPipelineFactory(runtime, project, served, notices), elsewhere, notices);
     }
 
     /** Starts with what a standby has, when the other process has ended. */
@@ -86,43 +86,43 @@ public final class Service implements PipelineControl, AutoCloseable {
         return written.get();
     }
 
-    private void start(Path folder, ProjectWorkshop workshop) {
-        written = workshop::written;
+    private void start(Path folder, ProjectPipelineFactory factory) {
+        written = factory::written;
         SqlFolder files = new SqlFolder(folder, file -> !elsewhere.has(nameOf(file)));
-        workshop.alertWith(alerts, elsewhere::has);
-        showElsewhere(workshop);
-        files.first().forEach(change -> take(change, workshop, ""));
-        Threads.startDaemon("sql-files", () -> follow(files, workshop));
+        factory.alertWith(alerts, elsewhere::has);
+        showElsewhere(factory);
+        files.first().forEach(change -> take(change, factory, ""));
+        Threads.startDaemon("sql-files", () -> follow(files, factory));
     }
 
-    private void follow(SqlFolder files, Workshop workshop) {
+    private void follow(SqlFolder files, PipelineFactory factory) {
         while (!isClosed) {
             try {
                 Thread.sleep(LOOK_MILLIS);
             } catch (InterruptedException e) {
                 return;
             }
-            showElsewhere(workshop);
+            showElsewhere(factory);
             for (SqlFolder.Change change : files.look()) {
                 String file = change.file().getFileName().toString();
                 boolean isKnown = supervisors.containsKey(nameOf(change.file()));
-                take(change, workshop, file + (isKnown ? " has changed: the new version runs." : " is new: it runs."));
+                take(change, factory, file + (isKnown ? " has changed: the new version runs." : " is new: it runs."));
             }
         }
     }
 
     /** Their tables are served here, and nobody else may write them. */
-    private void showElsewhere(Workshop workshop) {
+    private void showElsewhere(PipelineFactory factory) {
         Map<String, List<PlannedTable>> now = elsewhere.tables();
         if (now.equals(shownElsewhere)) {
             return;
         }
-        shownElsewhere.keySet().stream().filter(name -> !now.containsKey(name)).forEach(workshop::forget);
-        now.forEach(workshop::showElsewhere);
+        shownElsewhere.keySet().stream().filter(name -> !now.containsKey(name)).forEach(factory::forget);
+        now.forEach(factory::showElsewhere);
         shownElsewhere = now;
     }
 
-    private void take(SqlFolder.Change change, Workshop workshop, String notice) {
+    private void take(SqlFolder.Change change, PipelineFactory factory, String notice) {
         String name = nameOf(change.file());
         ByteBuffer content = change.content();
         if (!elsewhere.has(name)) {
@@ -132,15 +132,15 @@ public final class Service implements PipelineControl, AutoCloseable {
             Supervisor gone = supervisors.remove(name);
             if (gone != null) {
                 gone.close();
-                workshop.forget(name);
+                factory.forget(name);
                 if (elsewhere.has(name)) {
                     // Its state stays, for when it comes back.
                     shownElsewhere = Map.of();
-                    showElsewhere(workshop);
+                    showElsewhere(factory);
                     notices.say(name, name + " runs on a cluster from now on, and has ended here.");
                     return;
                 }
-                workshop.end(name);
+                factory.end(name);
                 notices.say(name, change.file().getFileName() + " is gone: " + name + " has ended.");
             }
             return;
@@ -149,8 +149,7 @@ public final class Service implements PipelineControl, AutoCloseable {
             if (isClosed) {
                 return;
             }
-            Supervisor supervisor =
-                    supervisors.computeIfAbsent(name, added -> new Supervisor(added, workshop, notices));
+            Supervisor supervisor = supervisors.computeIfAbsent(name, added -> new Supervisor(added, factory, notices));
             supervisor.save(() -> read(change.file(), content), notice);
         }
     }

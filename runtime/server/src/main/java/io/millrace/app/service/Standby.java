@@ -30,8 +30,8 @@ public final class Standby implements AutoCloseable {
 
     private final Project project;
     private final PipelineRuntime runtime;
-    private final ProjectWorkshop workshop;
-    private final Elsewhere elsewhere;
+    private final ProjectPipelineFactory factory;
+    private final RemotePipelines elsewhere;
     private final Notices notices;
     private final SqlFolder files;
     private final Map<String, Followed> pipelines = new TreeMap<>();
@@ -52,10 +52,15 @@ public final class Standby implements AutoCloseable {
         }
     }
 
-    Standby(Project project, PipelineRuntime runtime, ProjectWorkshop workshop, Elsewhere elsewhere, Notices notices) {
+    Standby(
+            Project project,
+            PipelineRuntime runtime,
+            ProjectPipelineFactory factory,
+            RemotePipelines elsewhere,
+            Notices notices) {
         this.project = project;
         this.runtime = runtime;
-        this.workshop = workshop;
+        this.factory = factory;
         this.elsewhere = elsewhere;
         this.notices = notices;
         this.files = new SqlFolder(project.folder(), file -> !elsewhere.has(Service.nameOf(file)));
@@ -87,7 +92,7 @@ public final class Standby implements AutoCloseable {
             }
         });
         try {
-            elsewhere.tables().forEach(workshop::showFollowed);
+            elsewhere.tables().forEach(factory::showFollowed);
         } catch (MillraceException e) {
             LOG.debug("What runs on clusters is just being changed.", e);
         }
@@ -97,13 +102,13 @@ public final class Standby implements AutoCloseable {
         String name = Service.nameOf(change.file());
         if (change.content() == null) {
             Optional.ofNullable(pipelines.remove(name)).ifPresent(Followed::end);
-            workshop.forget(name);
+            factory.forget(name);
             return;
         }
         Followed pipeline = pipelines.computeIfAbsent(name, added -> new Followed());
         pipeline.isPlanned = false;
         try {
-            workshop.planAhead(Service.read(change.file(), change.content()));
+            factory.planAhead(Service.read(change.file(), change.content()));
             pipeline.isPlanned = true;
         } catch (RuntimeException e) {
             tell(name, pipeline, name + " would not run in this process: " + e.getMessage());
@@ -123,7 +128,7 @@ public final class Standby implements AutoCloseable {
         pipeline.folder = folder;
         PlannedScript script = folder == null ? null : project.states().scriptOf(name, folder);
         if (script != null) {
-            workshop.showFollowed(name, script.tables());
+            factory.showFollowed(name, script.tables());
             if (Files.exists(folder.resolve(StateFolder.LINEAGE))) { // else it runs on Flink
                 pipeline.follower = runtime.follow(name, script, folder, project.workers());
             }
@@ -157,8 +162,8 @@ public final class Standby implements AutoCloseable {
                 .toList();
     }
 
-    /** The folder is this process's now: pipelines that the workshop starts go on with what was followed. */
-    synchronized ProjectWorkshop handOver() {
+    /** The folder is this process's now: pipelines that the factory starts go on with what was followed. */
+    synchronized ProjectPipelineFactory handOver() {
         isOver = true;
         for (Followed pipeline : pipelines.values()) {
             if (pipeline.folder != null && pipeline.follower != null) {
@@ -166,7 +171,7 @@ public final class Standby implements AutoCloseable {
             }
         }
         pipelines.clear();
-        return workshop;
+        return factory;
     }
 
     Path folder() {

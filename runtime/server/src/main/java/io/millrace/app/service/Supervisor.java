@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * starting → running → finished          all input was bounded and has ended
  *     ↑         ↓
- *     └──── waiting                      failed; tried again after a pause, or when its surroundings change
+ *     └──── waiting                      failed; tried again after a pause, or when its dependencies change
  *                     failed             only a new version of the file, or somebody's word, can help
  *                     stopped            somebody's word
  * </pre>
@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Supervisor implements AutoCloseable {
     private static final long LOOK_MILLIS = 250;
-    private static final long SURROUNDINGS_MILLIS = 1_000;
+    private static final long PROBE_INTERVAL_MILLIS = 1_000;
     private static final long CLOSE_MILLIS = 6_000;
 
     private final String name;
-    private final Workshop workshop;
+    private final PipelineFactory factory;
     private final Notices notices;
     private final RestartBackoff backoff = new RestartBackoff();
     private final BlockingQueue<Runnable> orders = new LinkedBlockingQueue<>();
@@ -70,7 +70,7 @@ final class Supervisor implements AutoCloseable {
     /** Whether topics were made for this script; one that vanishes later is somebody's to make anew. */
     private boolean isPrepared;
 
-    private @Nullable Surroundings surroundings;
+    private @Nullable DependencyProbe dependencies;
     private String lastNotice = "";
     private boolean hasFailed;
     private final AtomicLong restarts = new AtomicLong();
@@ -85,9 +85,9 @@ final class Supervisor implements AutoCloseable {
             @Nullable RunningPipeline run,
             @Nullable PipelineStatus last) {}
 
-    Supervisor(String name, Workshop workshop, Notices notices) {
+    Supervisor(String name, PipelineFactory factory, Notices notices) {
         this.name = name;
-        this.workshop = workshop;
+        this.factory = factory;
         this.notices = notices;
         this.next = new NextVersion(name, notices, following -> startInterruptibly(following, true));
         this.thread = Threads.daemon(name, this::supervise);
@@ -119,7 +119,7 @@ final class Supervisor implements AutoCloseable {
     CompletableFuture<Void> start() {
         return order(() -> {
             if (view.run() == null || view.state() == State.FINISHED) {
-                beginAnew();
+                resetAttempts();
                 launch(name + " was started.");
             }
         });
@@ -136,7 +136,7 @@ final class Supervisor implements AutoCloseable {
 
     CompletableFuture<Void> restart() {
         return order(() -> {
-            beginAnew();
+            resetAttempts();
             launch(name + " was started again.");
         });
     }
@@ -158,13 +158,13 @@ final class Supervisor implements AutoCloseable {
                             "Mend the file: the version that ran before it goes on until then.",
                             null);
                 }
-                workshop.rollBack(name, newest);
+                factory.rollBack(name, newest);
             } catch (MillraceException e) {
                 done.completeExceptionally(e);
                 return;
             }
-            beginAnew();
-            Workshop.Versions versions = workshop.versions(name, newest());
+            resetAttempts();
+            PipelineFactory.Versions versions = factory.versions(name, newest());
             String direction = versions.isUndone() ? "back to the version before" : "forward to what is in its file";
             follow(
                     versions,
@@ -180,10 +180,10 @@ final class Supervisor implements AutoCloseable {
         return order(() -> {
             next.want(null);
             closeRun();
-            beginAnew();
+            resetAttempts();
             PlannedScript current = script;
             if (current != null) {
-                workshop.clear(name, current);
+                factory.clear(name, current);
             }
             launch(name + " was reset: its served tables are filled anew.");
         });
@@ -238,7 +238,7 @@ final class Supervisor implements AutoCloseable {
         RunningPipeline run = view.run();
         if (isTakingOver && run != null && run.isShown()) {
             isTakingOver = false;
-            workshop.show(name, running());
+            factory.show(name, running());
             say(SupervisorText.takenOver(name, isBack));
         }
         if (run != null && view.state() == State.RUNNING) {
@@ -263,7 +263,7 @@ final class Supervisor implements AutoCloseable {
         startedNanos = System.nanoTime();
         view = new View(State.RUNNING, null, following, null);
         isTakingOver = true;
-        workshop.tookOver(name, running());
+        factory.tookOver(name, running());
         following.takeOver();
     }
 
@@ -286,10 +286,10 @@ final class Supervisor implements AutoCloseable {
         if (now - retryNanos >= 0) {
             return true;
         }
-        if (surroundings == null || now - lookedNanos < TimeUnit.MILLISECONDS.toNanos(SURROUNDINGS_MILLIS)) {
+        if (dependencies == null || now - lookedNanos < TimeUnit.MILLISECONDS.toNanos(PROBE_INTERVAL_MILLIS)) {
             return false;
         }
-        boolean changed = surroundings.haveChanged();
+        boolean changed = dependencies.hasChanged();
         lookedNanos = System.nanoTime();
         return changed;
     }
@@ -307,7 +307,7 @@ final class Supervisor implements AutoCloseable {
     private void take(Supplier<SqlFile> newest, String notice) {
         PlannedScript planned;
         try {
-            planned = workshop.plan(name, newest.get(), view.run() != null);
+            planned = factory.plan(name, newest.get(), view.run() != null);
         } catch (RuntimeException e) {
             isPipeline = true;
             refuse(e);
@@ -318,14 +318,14 @@ final class Supervisor implements AutoCloseable {
             script = null;
             next.want(null);
             closeRun();
-            workshop.forget(name);
+            factory.forget(name);
             say(name + ".sql has no INSERT INTO, so nothing of it runs.");
             view = new View(State.FINISHED, null, null, null);
             return;
         }
         boolean isSame = script != null && isSame(planned, script);
         script = planned;
-        beginAnew();
+        resetAttempts();
         if (view.state() == State.STOPPED) {
             say(notice + " It stays stopped.");
         } else if (isSame && (view.run() != null || view.state() == State.FINISHED)) {
@@ -333,13 +333,13 @@ final class Supervisor implements AutoCloseable {
             say(name + " goes on: the new version of its file does the same.");
         } else if (view.run() == null && running != null) {
             // Nothing runs that could go on until this one has caught up.
-            Workshop.Versions versions = workshop.versions(name, planned);
+            PipelineFactory.Versions versions = factory.versions(name, planned);
             next.want(null);
             running = versions.next() == null ? versions.main() : versions.next();
             start(notice);
         } else {
             follow(
-                    workshop.versions(name, planned),
+                    factory.versions(name, planned),
                     notice,
                     "A new version of " + name + " works through its input; the one that runs goes on until then.");
         }
@@ -351,7 +351,7 @@ final class Supervisor implements AutoCloseable {
      * @param notice said when it takes the place of what runs
      * @param onItsWay said when it has to catch up first
      */
-    private void follow(Workshop.Versions versions, String notice, String onItsWay) {
+    private void follow(PipelineFactory.Versions versions, String notice, String onItsWay) {
         if (view.run() == null || running == null || !isSame(versions.main(), running)) {
             launch(versions, notice);
             return;
@@ -389,7 +389,7 @@ final class Supervisor implements AutoCloseable {
     /** Ends what runs and starts what is to run for the file. */
     private void launch(String notice) {
         if (script != null) {
-            launch(workshop.versions(name, script), notice);
+            launch(factory.versions(name, script), notice);
             return;
         }
         next.want(null);
@@ -400,7 +400,7 @@ final class Supervisor implements AutoCloseable {
         }
     }
 
-    private void launch(Workshop.Versions versions, String notice) {
+    private void launch(PipelineFactory.Versions versions, String notice) {
         next.want(null);
         running = versions.main();
         isBack = versions.isUndone();
@@ -446,7 +446,7 @@ final class Supervisor implements AutoCloseable {
     }
 
     /** What comes now is not a further attempt. */
-    private void beginAnew() {
+    private void resetAttempts() {
         backoff.reset();
         isPrepared = false;
     }
@@ -457,10 +457,10 @@ final class Supervisor implements AutoCloseable {
         }
         try {
             if (isNext || !isPrepared) {
-                workshop.prepare(name, current);
+                factory.prepare(name, current);
                 isPrepared |= !isNext;
             }
-            return workshop.start(name, current, isNext);
+            return factory.start(name, current, isNext);
         } finally {
             synchronized (startLock) {
                 isInterruptible = false;
@@ -477,20 +477,20 @@ final class Supervisor implements AutoCloseable {
         if (failure instanceof ChangedInputException) {
             say(name + " begins anew: " + failure.getMessage());
             next.close(); // its state is forgotten, too
-            workshop.forgetState(name);
-            beginAnew();
+            factory.forgetState(name);
+            resetAttempts();
             launch("");
             return;
         }
         hasFailed |= hasRun;
-        boolean isTriedAgain = Failures.isMendedByWaiting(failure);
+        boolean isTriedAgain = Failures.isRetriable(failure);
         long now = System.currentTimeMillis();
         Long retryAt = null;
         if (isTriedAgain) {
             long pause = backoff.nextMillis(TimeUnit.NANOSECONDS.toMillis(ranNanos));
             retryAt = now + pause;
             retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pause);
-            surroundings = workshop.surroundings(running == null ? List.of() : running.tables());
+            dependencies = factory.probe(running == null ? List.of() : running.tables());
             lookedNanos = System.nanoTime();
         }
         Problem problem = Failures.problem(name, failure, now, retryAt);
@@ -512,9 +512,9 @@ final class Supervisor implements AutoCloseable {
     }
 
     private void closeRun() {
-        if (surroundings != null) {
-            surroundings.close();
-            surroundings = null;
+        if (dependencies != null) {
+            dependencies.close();
+            dependencies = null;
         }
         RunningPipeline run = view.run();
         if (run != null) {

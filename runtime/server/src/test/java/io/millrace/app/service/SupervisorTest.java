@@ -20,16 +20,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What becomes of one pipeline when its file, its input or its surroundings change. */
+/** What becomes of one pipeline when its file, its input or its dependencies change. */
 @Timeout(30)
 @Tag("slow")
 class SupervisorTest {
     private final MillraceException topicMissing =
             new MillraceException(ErrorCode.NOT_FOUND, "topic 'orders' does not exist", "Create it.", null);
 
-    private final FakeWorkshop workshop = new FakeWorkshop();
+    private final FakePipelineFactory factory = new FakePipelineFactory();
     private final List<String> said = new CopyOnWriteArrayList<>();
-    private final Supervisor supervisor = new Supervisor("shop", workshop, (name, text) -> said.add(text));
+    private final Supervisor supervisor = new Supervisor("shop", factory, (name, text) -> said.add(text));
 
     @AfterEach
     void close() {
@@ -50,9 +50,9 @@ class SupervisorTest {
         save("SELECT 1");
         await(State.RUNNING);
         save("SELECT 2");
-        Await.until("the second version runs", () -> workshop.log.contains("start shop: SELECT 2"));
+        Await.until("the second version runs", () -> factory.log.contains("start shop: SELECT 2"));
 
-        assertThat(workshop.log)
+        assertThat(factory.log)
                 .containsExactly(
                         "prepare shop", "start shop: SELECT 1", "close shop", "prepare shop", "start shop: SELECT 2");
     }
@@ -71,19 +71,19 @@ class SupervisorTest {
 
         save("SELECT 1 ");
         Await.until("the mistake is forgotten", () -> supervisor.status().problem() == null);
-        assertThat(workshop.log).doesNotContain("close shop");
+        assertThat(factory.log).doesNotContain("close shop");
     }
 
     @Test
     void aPipelineWhoseInputWasEditedBeginsAnew() throws Exception {
-        workshop.obstacle = new ChangedInputException("file has changed");
+        factory.obstacle = new ChangedInputException("file has changed");
         save("SELECT 1");
         await(State.RUNNING);
         assertThat(said).contains("shop begins anew: file has changed");
 
-        workshop.newest().failure = new ChangedInputException("file has changed again");
-        Await.until("it has begun once more", () -> workshop.log.size() == 9);
-        assertThat(workshop.log)
+        factory.newest().failure = new ChangedInputException("file has changed again");
+        Await.until("it has begun once more", () -> factory.log.size() == 9);
+        assertThat(factory.log)
                 .containsExactly(
                         "prepare shop",
                         "refuse shop",
@@ -103,7 +103,7 @@ class SupervisorTest {
         save("CREATE TABLE t (a INT)");
         Await.until("it is no pipeline", () -> !supervisor.isPipeline());
         await(State.FINISHED);
-        assertThat(workshop.log).endsWith("close shop", "forget shop");
+        assertThat(factory.log).endsWith("close shop", "forget shop");
         assertThat(said).endsWith("shop.sql has no INSERT INTO, so nothing of it runs.");
 
         save("SELECT 2");
@@ -122,8 +122,8 @@ class SupervisorTest {
     }
 
     @Test
-    void triesAgainWhenItsSurroundingsChange() throws Exception {
-        workshop.obstacle = topicMissing;
+    void triesAgainWhenItsDependenciesChange() throws Exception {
+        factory.obstacle = topicMissing;
         save("SELECT 1");
         PipelineStatus status = await(State.WAITING);
         assertThat(status.problem().message()).isEqualTo("topic 'orders' does not exist");
@@ -131,14 +131,14 @@ class SupervisorTest {
         Await.until("it was tried three times", () -> attempts() >= 3); // after one second, and after two more
         long before = System.nanoTime();
 
-        workshop.obstacle = null;
-        workshop.changeWorld();
+        factory.obstacle = null;
+        factory.changeWorld();
         await(State.RUNNING);
 
         assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - before))
                 .as("the next pause would be four seconds")
                 .isLessThan(3_500);
-        assertThat(workshop.log).as("topics are made once").containsOnlyOnce("prepare shop");
+        assertThat(factory.log).as("topics are made once").containsOnlyOnce("prepare shop");
         assertThat(said)
                 .containsExactly(
                         "error: shop: topic 'orders' does not exist\nhint: Create it.\nshop is tried again until it runs.",
@@ -157,14 +157,14 @@ class SupervisorTest {
     }
 
     private long attempts() {
-        return workshop.log.stream().filter("refuse shop"::equals).count();
+        return factory.log.stream().filter("refuse shop"::equals).count();
     }
 
     @Test
     void startsAgainAfterAFailure() throws Exception {
         save("SELECT 1");
         await(State.RUNNING);
-        workshop.newest().failure = new MillraceException(ErrorCode.UNAVAILABLE, "Kafka does not answer");
+        factory.newest().failure = new MillraceException(ErrorCode.UNAVAILABLE, "Kafka does not answer");
         await(State.WAITING);
         await(State.RUNNING);
         assertThat(supervisor.status().problem()).isNull();
@@ -178,7 +178,7 @@ class SupervisorTest {
     void aStartIsNotGivenUpForTheOrderThatAsksForIt() throws Exception {
         save("SELECT 1");
         await(State.RUNNING);
-        workshop.startMillis = 1;
+        factory.startMillis = 1;
         for (int i = 0; i < 300; i++) {
             supervisor.restart().get(5, TimeUnit.SECONDS);
             assertThat(supervisor.status().state()).isEqualTo(State.RUNNING);
@@ -187,7 +187,7 @@ class SupervisorTest {
 
     @Test
     void saysWhereItGoesOn() throws Exception {
-        workshop.resumed = new Resumed(48_213, System.currentTimeMillis(), 1_288_490_189, false);
+        factory.resumed = new Resumed(48_213, System.currentTimeMillis(), 1_288_490_189, false);
         save("SELECT 1");
         await(State.RUNNING);
         assertThat(said.get(said.size() - 1))
@@ -196,7 +196,7 @@ class SupervisorTest {
 
     @Test
     void saysWhatToDoWithoutItsState() throws Exception {
-        workshop.obstacle = new UnusableStateException("the pipeline's state is damaged", "Restore it.", null);
+        factory.obstacle = new UnusableStateException("the pipeline's state is damaged", "Restore it.", null);
         save("SELECT 1");
         assertThat(await(State.FAILED).problem().hint())
                 .startsWith("Restore it.\nmillrace start shop ")
@@ -207,7 +207,7 @@ class SupervisorTest {
     void endsWithItsInput() throws Exception {
         save("SELECT 1");
         await(State.RUNNING);
-        workshop.newest().hasEnded = true;
+        factory.newest().hasEnded = true;
         await(State.FINISHED);
         assertThat(said.get(said.size() - 1))
                 .isEqualTo("shop has read all its input: 7 rows in, 6 out, 1 dead letters.");
@@ -223,7 +223,7 @@ class SupervisorTest {
 
         supervisor.start().get(5, TimeUnit.SECONDS);
         assertThat(supervisor.status().state()).isEqualTo(State.RUNNING);
-        assertThat(workshop.log.get(workshop.log.size() - 1)).isEqualTo("start shop: SELECT 2");
+        assertThat(factory.log.get(factory.log.size() - 1)).isEqualTo("start shop: SELECT 2");
 
         supervisor.stop().get(5, TimeUnit.SECONDS);
         save("SELEC 3");
@@ -237,34 +237,34 @@ class SupervisorTest {
     void aResetRemovesWhatWasWritten() throws Exception {
         save("SELECT 1");
         supervisor.reset().get(5, TimeUnit.SECONDS);
-        assertThat(workshop.log)
+        assertThat(factory.log)
                 .containsSubsequence("start shop: SELECT 1", "close shop", "clear shop", "start shop: SELECT 1");
     }
 
     @Test
     void aNewVersionTakesOverWhenItHasCaughtUp() throws Exception {
-        workshop.isSideBySide = true;
+        factory.isSideBySide = true;
         save("SELECT 1");
         await(State.RUNNING);
-        FakeWorkshop.Run first = workshop.newest();
+        FakePipelineFactory.Run first = factory.newest();
         save("SELECT 2");
-        Await.until("the second version runs, too", () -> workshop.newest() != first);
+        Await.until("the second version runs, too", () -> factory.newest() != first);
         assertThat(supervisor.status().next()).isNotNull();
-        assertThat(workshop.log).doesNotContain("close shop");
+        assertThat(factory.log).doesNotContain("close shop");
 
-        workshop.newest().failure = new MillraceException(ErrorCode.DATA, "such a value does not fit");
+        factory.newest().failure = new MillraceException(ErrorCode.DATA, "such a value does not fit");
         Await.until("its problem is shown", () -> supervisor.status().next().problem() != null);
         assertThat(supervisor.status().state()).isEqualTo(State.RUNNING);
         assertThat(said.get(said.size() - 1))
                 .contains("such a value does not fit")
                 .contains("The version before goes on");
 
-        workshop.log.clear();
+        factory.log.clear();
         save("SELECT 3");
-        Await.until("the third version runs", () -> workshop.log.contains("start next shop: SELECT 3"));
-        workshop.newest().hasCaughtUp = true;
-        Await.until("it is shown", () -> workshop.log.contains("show shop: SELECT 3"));
-        assertThat(workshop.log)
+        Await.until("the third version runs", () -> factory.log.contains("start next shop: SELECT 3"));
+        factory.newest().hasCaughtUp = true;
+        Await.until("it is shown", () -> factory.log.contains("show shop: SELECT 3"));
+        assertThat(factory.log)
                 .containsExactly(
                         "prepare shop",
                         "start next shop: SELECT 3",
@@ -277,7 +277,7 @@ class SupervisorTest {
 
     @Test
     void goesBackAndForwardAgain() throws Exception {
-        workshop.isSideBySide = true;
+        factory.isSideBySide = true;
         save("SELECT 1");
         await(State.RUNNING);
         assertThatThrownBy(() -> supervisor.rollBack().get()).hasMessageContaining("There is no version before");
@@ -291,8 +291,8 @@ class SupervisorTest {
     }
 
     private void takeOver(String sql) throws Exception {
-        Await.until("it runs", () -> workshop.log.contains("start next shop: " + sql));
-        workshop.newest().hasCaughtUp = true;
-        Await.until("it is shown", () -> workshop.log.contains("show shop: " + sql));
+        Await.until("it runs", () -> factory.log.contains("start next shop: " + sql));
+        factory.newest().hasCaughtUp = true;
+        Await.until("it is shown", () -> factory.log.contains("show shop: " + sql));
     }
 }

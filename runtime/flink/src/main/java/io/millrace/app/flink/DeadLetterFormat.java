@@ -9,19 +9,19 @@ import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.DataType;
 
-/** A format whose decoders are {@link LetteredDecoder}s around those of another. */
-final class LetteredFormat implements DecodingFormat<DeserializationSchema<RowData>> {
+/** A format whose decoders are {@link DeadLetterDeserializer}s around those of another. */
+final class DeadLetterFormat implements DecodingFormat<DeserializationSchema<RowData>> {
     private final DecodingFormat<DeserializationSchema<RowData>> format;
     private final String run;
 
-    LetteredFormat(DecodingFormat<DeserializationSchema<RowData>> format, String run) {
+    DeadLetterFormat(DecodingFormat<DeserializationSchema<RowData>> format, String run) {
         this.format = format;
         this.run = run;
     }
 
     @Override
     public DeserializationSchema<RowData> createRuntimeDecoder(DynamicTableSource.Context context, DataType dataType) {
-        return new LetteredDecoder(format.createRuntimeDecoder(context, dataType), run);
+        return new DeadLetterDeserializer(format.createRuntimeDecoder(context, dataType), run);
     }
 
     @Override

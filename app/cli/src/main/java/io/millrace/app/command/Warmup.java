@@ -28,7 +28,7 @@ import java.util.Optional;
  * A small pipeline over a broker of its own, started, stopped and started again on what it has kept. Nothing is left of it, but Java
  * has then loaded and compiled what a start takes: the real one takes a fraction of the time.
  */
-final class Rehearsal {
+final class Warmup {
     private static final Duration START_LIMIT = Duration.ofSeconds(20);
     private static final int STARTS = 2;
 
@@ -40,7 +40,7 @@ final class Rehearsal {
             INSERT INTO heard SELECT n FROM numbers;
             """;
 
-    private Rehearsal() {}
+    private Warmup() {}
 
     static void run(int workers) throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory("millrace-rehearsal");

@@ -24,8 +24,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.KafkaException;
 
-/** The surroundings of a pipeline: which of its brokers answer, which of its topics and files there are. */
-final class Outside implements Surroundings {
+/** Checks which of a pipeline's brokers answer, and which of its topics and files exist. */
+final class BrokerAndFileProbe implements DependencyProbe {
     private static final int ANSWER_MILLIS = 1_500;
     private static final String PROPERTIES = "properties.";
     private static final String SERVERS = "bootstrap.servers";
@@ -35,7 +35,7 @@ final class Outside implements Surroundings {
     private List<Object> seen;
 
     /** @param other something else that counts, such as which pipeline writes a table; compared by its value */
-    Outside(List<PlannedTable> tables, Supplier<Object> other) {
+    BrokerAndFileProbe(List<PlannedTable> tables, Supplier<Object> other) {
         Map<Map<String, String>, List<PlannedTable>> byBroker = new LinkedHashMap<>();
         for (PlannedTable table : tables) {
             Map<String, String> properties =
@@ -101,7 +101,7 @@ final class Outside implements Surroundings {
     }
 
     @Override
-    public boolean haveChanged() {
+    public boolean hasChanged() {
         List<Object> now = look();
         boolean changed = !now.equals(seen);
         seen = now;

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Pipelines that do what a test says. The plan of a file is its text. */
-final class FakeWorkshop implements Workshop {
+final class FakePipelineFactory implements PipelineFactory {
     /** What was done, such as {@code start retail: SELECT 1}. */
     final List<String> log = new CopyOnWriteArrayList<>();
 
@@ -126,12 +126,12 @@ final class FakeWorkshop implements Workshop {
     }
 
     @Override
-    public Surroundings surroundings(List<PlannedTable> tables) {
-        return new Surroundings() {
+    public DependencyProbe probe(List<PlannedTable> tables) {
+        return new DependencyProbe() {
             private int seen = world.get();
 
             @Override
-            public boolean haveChanged() {
+            public boolean hasChanged() {
                 boolean changed = seen != world.get();
                 seen = world.get();
                 return changed;

@@ -19,11 +19,11 @@ import java.util.Optional;
  *
  * @param isWhole whether it can run without its SQL file; the first ones kept less
  */
-record KeptPlan(PlannedScript script, boolean isWhole) {
+record StoredPlan(PlannedScript script, boolean isWhole) {
     private static final ObjectMapper JSON = Json.mapper();
     private static final String FILE = "plan.json";
 
-    static Optional<KeptPlan> load(Path folder, Addresses addresses) throws IOException {
+    static Optional<StoredPlan> load(Path folder, Addresses addresses) throws IOException {
         Path file = folder.resolve(FILE);
         if (!Files.exists(file)) {
             return Optional.empty();
@@ -38,14 +38,14 @@ record KeptPlan(PlannedScript script, boolean isWhole) {
         }
     }
 
-    private static KeptPlan parse(String text) throws IOException {
+    private static StoredPlan parse(String text) throws IOException {
         ObjectNode json = JSON.readValue(text, ObjectNode.class);
         boolean isWhole = json.has("planJson");
         if (!isWhole) {
             json.set("planJson", json.remove("plan"));
             List.of("tables", "inserts", "files").forEach(json::putArray);
         }
-        return new KeptPlan(JSON.treeToValue(json, PlannedScript.class), isWhole);
+        return new StoredPlan(JSON.treeToValue(json, PlannedScript.class), isWhole);
     }
 
     static void save(Path folder, PlannedScript script, Addresses addresses) throws IOException {

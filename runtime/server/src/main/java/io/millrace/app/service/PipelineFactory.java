@@ -7,8 +7,8 @@ import io.millrace.planner.SqlFile;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where supervisors have pipelines made. Safe to use from all of them at once. */
-interface Workshop {
+/** Plans and starts pipelines for supervisors. Thread-safe. */
+interface PipelineFactory {
     /**
      * Plans a file.
      *
@@ -60,7 +60,7 @@ interface Workshop {
     void forgetState(String name);
 
     /** What a pipeline with these tables finds outside, for whoever waits for it to change. */
-    Surroundings surroundings(List<PlannedTable> tables);
+    DependencyProbe probe(List<PlannedTable> tables);
 
     /** Removes all rows of the served tables that the pipeline writes; it must not run. */
     void clear(String name, PlannedScript script);

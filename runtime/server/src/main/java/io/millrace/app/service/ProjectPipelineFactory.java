@@ -34,7 +34,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the pipelines of a project. */
-final class ProjectWorkshop implements Workshop {
+final class ProjectPipelineFactory implements PipelineFactory {
     private static final Duration ANSWER = Duration.ofSeconds(10);
     /** What is not known may be a misspelt INSERT. */
     private static final Set<StatementKind> STARTS_NOTHING = EnumSet.complementOf(EnumSet.of(
@@ -48,7 +48,7 @@ final class ProjectWorkshop implements Workshop {
     private final ShownTables shown;
     private volatile PipelineAlerts alerts = PipelineAlerts.none();
 
-    ProjectWorkshop(PipelineRuntime runtime, Project project, ServedTables served, Notices notices) {
+    ProjectPipelineFactory(PipelineRuntime runtime, Project project, ServedTables served, Notices notices) {
         this.runtime = runtime;
         this.project = project;
         this.served = served;
@@ -180,8 +180,8 @@ final class ProjectWorkshop implements Workshop {
     }
 
     @Override
-    public Surroundings surroundings(List<PlannedTable> tables) {
-        return new Outside(tables, owners::all);
+    public DependencyProbe probe(List<PlannedTable> tables) {
+        return new BrokerAndFileProbe(tables, owners::all);
     }
 
     @Override

@@ -9,14 +9,14 @@ import org.apache.flink.util.Collector;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes events as another decoder does, and makes dead letters of those that it cannot decode. */
-final class LetteredDecoder implements DeserializationSchema<RowData> {
+final class DeadLetterDeserializer implements DeserializationSchema<RowData> {
     private static final long serialVersionUID = 1L;
 
     private final DeserializationSchema<RowData> decoder;
     private final String run;
     private transient @Nullable Counter counter;
 
-    LetteredDecoder(DeserializationSchema<RowData> decoder, String run) {
+    DeadLetterDeserializer(DeserializationSchema<RowData> decoder, String run) {
         this.decoder = decoder;
         this.run = run;
     }
