@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * What a person reads for each kind of mistake. A case is a script that is wrong beside the text that is shown for it;
  * {@code -Dgolden.update=true} writes the texts anew.
  */
+@Tag("slow")
 class SqlErrorTest {
     private static final Path CASES = Path.of("src/test/resources/errors");
 

@@ -15,8 +15,10 @@ import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.DataType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class FunctionOutputTest {
     private static final Timestamp TIME = Timestamp.valueOf("2025-06-20 12:00:01");
 

@@ -23,11 +23,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** {@code millrace install}, with a Maven repository of this test's own. */
+@Tag("slow")
 class InstallCommandTest {
     private static final String CLIENT = "org/example/client/1.0/client-1.0.jar";
     private static final String NATIVE = "org/example/codec/2.1/codec-2.1-linux.jar";

@@ -32,10 +32,12 @@ import org.eclipse.jetty.servlet.ServletContextHandler;
 import org.eclipse.jetty.servlet.ServletHolder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tables of a REST catalog, as Polaris, Nessie and others are: the server is Iceberg's own. */
+@Tag("slow")
 class RestCatalogTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int ROWS = 4_000;

@@ -13,9 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is done when a server is overloaded, which a real one is not in a test. */
+@Tag("slow")
 class BulkDeliveryTest {
     private final RefusedRows refused = new RefusedRows();
     private FakeServer fake;

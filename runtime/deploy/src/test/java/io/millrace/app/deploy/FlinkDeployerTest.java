@@ -22,10 +22,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is refused before anything is sent, by a cluster that is made up; and what would be sent. */
+@Tag("slow")
 class FlinkDeployerTest {
     private static final String SQL = """
             CREATE TABLE sales (country STRING, amount INT) WITH ('connector' = 'kafka', 'topic' = 'sales',

@@ -39,6 +39,7 @@ import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dstate.sample=FOLDER} writes such a folder with the program as it is.
  */
+@Tag("slow")
 class StoredStateTest {
     private static final Path SAMPLES = Path.of("src", "test", "resources");
     private static final RowType ORDERS =

@@ -42,11 +42,13 @@ import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.logical.RowType;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Events whose schemas are in a registry: other people's, Flink's, and those of changes. */
 @Timeout(60)
+@Tag("slow")
 class AvroConfluentFormatTest {
     private static final RowType TYPE = (RowType) DataTypes.ROW(
                     DataTypes.FIELD("id", DataTypes.BIGINT().notNull()),

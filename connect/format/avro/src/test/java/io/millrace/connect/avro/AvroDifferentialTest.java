@@ -29,6 +29,7 @@ import org.apache.flink.formats.avro.typeutils.AvroSchemaConverter;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.logical.RowType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Random rows of random types through our classes and through Flink's: the same bytes, the same rows. More of them:
  * {@code -Davro.types=1000}.
  */
+@Tag("slow")
 class AvroDifferentialTest {
     private static final int TYPES = Integer.getInteger("avro.types", 25);
     private static final int ROWS = 8;

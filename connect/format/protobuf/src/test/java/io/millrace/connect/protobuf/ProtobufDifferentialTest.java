@@ -29,11 +29,13 @@ import org.apache.flink.table.api.DataTypes;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random messages of classes that come with Protobuf, through our classes and through Flink's: the same bytes, the same rows. */
+@Tag("slow")
 class ProtobufDifferentialTest {
     private static final int MESSAGES = 60;
     private static final DataType STRING = DataTypes.STRING();

@@ -29,6 +29,7 @@ import org.apache.flink.formats.json.JsonRowDataDeserializationSchema;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * that we read and Flink does not, or that we refuse and Flink makes others of. A change of the decoder deserves more of them:
  * {@code -Djson.types=200 -Djson.documents=200}.
  */
+@Tag("slow")
 class JsonDifferentialTest {
     private static final int TYPES = Integer.getInteger("json.types", 20);
     private static final int DOCUMENTS = Integer.getInteger("json.documents", 25);
