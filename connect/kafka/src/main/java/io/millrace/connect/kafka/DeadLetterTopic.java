@@ -3,6 +3,7 @@ package io.millrace.connect.kafka;
 import io.millrace.data.Limits;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.DeadLetters;
+import io.millrace.kafka.DeadLetterHeaders;
 import io.millrace.kafka.InternalTopics;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -121,18 +122,18 @@ public final class DeadLetterTopic implements DeadLetters {
 
     private List<Header> headers(DeadLetter letter) {
         List<Header> headers = new ArrayList<>();
-        add(headers, "topic", letter.origin());
+        add(headers, DeadLetterHeaders.TOPIC, letter.origin());
         if (letter.partition() != NOT_KNOWN) {
-            add(headers, "partition", Integer.toString(letter.partition()));
+            add(headers, DeadLetterHeaders.PARTITION, Integer.toString(letter.partition()));
         }
         if (letter.offset() != NOT_KNOWN) {
-            add(headers, "offset", Long.toString(letter.offset()));
+            add(headers, DeadLetterHeaders.OFFSET, Long.toString(letter.offset()));
         }
         if (letter.timestampMillis() != Long.MIN_VALUE) {
-            add(headers, "timestamp", Long.toString(letter.timestampMillis()));
+            add(headers, DeadLetterHeaders.TIMESTAMP, Long.toString(letter.timestampMillis()));
         }
-        add(headers, "reason", letter.reason());
-        add(headers, "pipeline", pipeline);
+        add(headers, DeadLetterHeaders.REASON, letter.reason());
+        add(headers, DeadLetterHeaders.PIPELINE, pipeline);
         return headers;
     }
 

@@ -2,6 +2,7 @@ package io.millrace.serve.browse;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.kafka.DeadLetterHeaders;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
@@ -24,16 +25,16 @@ public record Letter(ConsumerRecord<byte[], byte[]> record) {
 
     /** Where it came from, or was to go: a topic, a file or a table. */
     public String origin() {
-        return header("topic");
+        return header(DeadLetterHeaders.TOPIC);
     }
 
     /** Whether it is an event of a topic, and so has a place to go back to. */
     public boolean isOfTopic() {
-        return number("partition") >= 0 && number("offset") >= 0;
+        return number(DeadLetterHeaders.PARTITION) >= 0 && number(DeadLetterHeaders.OFFSET) >= 0;
     }
 
     boolean isCut() {
-        return CUT.matcher(header("reason")).find();
+        return CUT.matcher(header(DeadLetterHeaders.REASON)).find();
     }
 
     byte[] value() {
@@ -43,7 +44,12 @@ public record Letter(ConsumerRecord<byte[], byte[]> record) {
     /** The same for all letters about one event: several pipelines may have failed at it, or one twice. */
     String event() {
         return isOfTopic()
-                ? String.join("/", origin(), header("partition"), header("offset"), header("timestamp"))
+                ? String.join(
+                        "/",
+                        origin(),
+                        header(DeadLetterHeaders.PARTITION),
+                        header(DeadLetterHeaders.OFFSET),
+                        header(DeadLetterHeaders.TIMESTAMP))
                 : record.topic() + "/" + record.partition() + "/" + record.offset() + "/" + record.timestamp();
     }
 }

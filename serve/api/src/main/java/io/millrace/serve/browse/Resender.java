@@ -3,6 +3,7 @@ package io.millrace.serve.browse;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.kafka.DeadLetterHeaders;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.log.EventWriter;
@@ -110,7 +111,7 @@ public final class Resender {
                 continue;
             }
             byte[] value = edit.apply(letter.isCut() ? event.value() : letter.value());
-            Integer partition = to == null ? Integer.valueOf((int) letter.number("partition")) : null;
+            Integer partition = to == null ? Integer.valueOf((int) letter.number(DeadLetterHeaders.PARTITION)) : null;
             outcome.sent()
                     .add(write(
                             letter,
@@ -143,8 +144,8 @@ public final class Resender {
     }
 
     private Original original(Letter letter) {
-        int partition = (int) letter.number("partition");
-        long offset = letter.number("offset");
+        int partition = (int) letter.number(DeadLetterHeaders.PARTITION);
+        long offset = letter.number(DeadLetterHeaders.OFFSET);
         return readers.read(letter.origin(), reader -> {
             if (offset >= reader.ends().getOrDefault(partition, 0L)) {
                 return Original.ELSEWHERE;
@@ -155,8 +156,8 @@ public final class Resender {
                 return new Original(true, null);
             }
             ConsumerRecord<byte[], byte[]> event = found.get(0);
-            boolean isSame =
-                    event.timestamp() == letter.number("timestamp") || Arrays.equals(event.value(), letter.value());
+            boolean isSame = event.timestamp() == letter.number(DeadLetterHeaders.TIMESTAMP)
+                    || Arrays.equals(event.value(), letter.value());
             return isSame ? new Original(true, event) : Original.ELSEWHERE;
         });
     }

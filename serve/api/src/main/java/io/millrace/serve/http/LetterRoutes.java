@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.javalin.http.Context;
+import io.millrace.kafka.DeadLetterHeaders;
 import io.millrace.serve.browse.Browsing;
 import io.millrace.serve.browse.Cursor;
 import io.millrace.serve.browse.Letter;
@@ -56,7 +57,7 @@ final class LetterRoutes {
         String search = asked.text("search", "");
         return letter -> readable.test(letter.origin())
                 && asked.admits("topic", letter.origin())
-                && asked.admits("pipeline", letter.header("pipeline"))
+                && asked.admits("pipeline", letter.header(DeadLetterHeaders.PIPELINE))
                 && ShownEvent.of(letter.record(), Shown::of).contains(search);
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.serve.log;
 
+import io.millrace.kafka.DeadLetterHeaders;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.TopicFollower;
 import java.nio.ByteBuffer;
@@ -27,15 +28,15 @@ public final class DeadLetters implements TopicFollower.RecordSink {
     public void accept(ConsumerRecord<byte[], byte[]> record) {
         byte[] value = record.value() == null ? new byte[0] : record.value();
         Preview preview = Preview.of(value);
-        Long timestamp = number(record, "timestamp");
-        Long partition = number(record, "partition");
+        Long timestamp = number(record, DeadLetterHeaders.TIMESTAMP);
+        Long partition = number(record, DeadLetterHeaders.PARTITION);
         newest.add(new DeadLetter(
-                text(record, "topic"),
+                text(record, DeadLetterHeaders.TOPIC),
                 partition == null ? null : partition.intValue(),
-                number(record, "offset"),
+                number(record, DeadLetterHeaders.OFFSET),
                 timestamp == null ? record.timestamp() : timestamp,
-                text(record, "reason"),
-                text(record, "pipeline"),
+                text(record, DeadLetterHeaders.REASON),
+                text(record, DeadLetterHeaders.PIPELINE),
                 value.length,
                 preview.text(),
                 preview.encoding(),
