@@ -33,6 +33,7 @@ class PostgresServerTest {
 
     @Test
     void endsWithTheJvmThatStartedIt() throws Exception {
+        RequiredProgram.find("postgresql", "postgres"); // the other JVM cannot skip this test
         Process jvm = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
