@@ -17,6 +17,8 @@ import java.util.List;
  * @param strategy what holds of the input
  * @param outputRowNumber whether the rank is appended as a column
  * @param generateUpdateBefore whether the old row of an update is put out
+ * @param deletesFirst whether rows that {@linkplain #updatesByRank lose their rank} are all deleted before the new ones are inserted,
+ *     instead of being updated. No plan of Flink's says so
  */
 public record Rank(
         NodeHeader header,
@@ -27,8 +29,43 @@ public record Rank(
         RankRange range,
         RankStrategy strategy,
         boolean outputRowNumber,
-        boolean generateUpdateBefore)
+        boolean generateUpdateBefore,
+        boolean deletesFirst)
         implements PlanNode {
+    public Rank(
+            NodeHeader header,
+            Kind kind,
+            RankType rankType,
+            List<Integer> partition,
+            List<SortField> orderBy,
+            RankRange range,
+            RankStrategy strategy,
+            boolean outputRowNumber,
+            boolean generateUpdateBefore) {
+        this(header, kind, rankType, partition, orderBy, range, strategy, outputRowNumber, generateUpdateBefore, false);
+    }
+
+    public Rank withDeletesFirst() {
+        return new Rank(
+                header,
+                kind,
+                rankType,
+                partition,
+                orderBy,
+                range,
+                strategy,
+                outputRowNumber,
+                generateUpdateBefore,
+                true);
+    }
+
+    /** Whether changes say which row has each rank now, as opposed to which rows have entered and left. */
+    public boolean updatesByRank() {
+        return outputRowNumber
+                || (range instanceof RankRange.Constant constant && constant.start() > 1)
+                || (isTop1() && !(strategy instanceof RankStrategy.Retract));
+    }
+
     /** Whether only the best row of each key is kept. */
     public boolean isTop1() {
         return range instanceof RankRange.Constant constant && constant.start() == 1 && constant.end() == 1;

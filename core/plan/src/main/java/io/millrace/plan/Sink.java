@@ -23,4 +23,15 @@ public record Sink(
         @Nullable String upsertMaterializeStrategy,
         @Nullable List<Integer> inputUpsertKey,
         @Nullable String conflictBehavior)
-        implements PlanNode {}
+        implements PlanNode {
+    public Sink withInputChangelogMode(ChangelogMode mode) {
+        return new Sink(
+                header,
+                sink,
+                mode,
+                requireUpsertMaterialize,
+                upsertMaterializeStrategy,
+                inputUpsertKey,
+                conflictBehavior);
+    }
+}

@@ -62,6 +62,23 @@ final class RankChanges {
         }
     }
 
+    /**
+     * Rank by rank, without updates: all rows that lose their rank are deleted before any is inserted. This is a valid changelog for
+     * every unique key of the rows.
+     */
+    void addDeletesFirst(int[] before, int[] after) {
+        addDiffering(before, after, Batch.DELETE);
+        addDiffering(after, before, Batch.INSERT);
+    }
+
+    private void addDiffering(int[] rows, int[] others, byte kind) {
+        for (int i = (int) Math.min(rows.length, rankStart - 1); i < rows.length; i++) {
+            if (i >= others.length || rows[i] != others[i]) {
+                changes.add(rows[i], kind, i + 1L);
+            }
+        }
+    }
+
     private void retractOrigin(int[] before, int from, int origin) {
         for (int i = from + 1; i < before.length; i++) {
             if (before[i] == origin) {

@@ -93,7 +93,7 @@ public final class RankOperator implements Operator {
         this.allColumns = IntStream.range(0, types.size()).toArray();
         this.constantRankEnd = node.range() instanceof RankRange.Constant constant ? constant.end() : 0;
         this.rankEndColumn = node.range() instanceof RankRange.Variable variable ? variable.endIndex() : -1;
-        this.byRank = node.outputRowNumber() || rankStart(node) > 1 || (node.isTop1() && inputKind != Input.RETRACT);
+        this.byRank = node.updatesByRank();
         this.keys = new KeyTable(IntStream.of(partition).mapToObj(types::get).toList());
         this.partitions = new SortedPartitions(types, node.orderBy(), inputKind == Input.APPEND);
         this.ttl = new TimeToLive(StateTtl.millis(node));
@@ -337,7 +337,9 @@ public final class RankOperator implements Operator {
         for (int i = 0; i < touchedCount; i++) {
             int key = touched[i];
             int[] after = partitions.head(key, rankEndColumn < 0 ? constantRankEnd : rankEnds[key]);
-            if (byRank) {
+            if (byRank && node.deletesFirst()) {
+                changes.addDeletesFirst(viewsBefore[i], after);
+            } else if (byRank) {
                 changes.addByRank(viewsBefore[i], after, origins);
             } else {
                 changes.addAsSets(

@@ -93,7 +93,7 @@ final class ChangesOfNodes {
         if (insertOnly && (rank.kind() == Rank.Kind.LIMIT || rank.strategy() instanceof RankStrategy.AwaitTime)) {
             return Changes.INSERTS;
         }
-        return new Changes(true, !insertOnly || !rank.isTop1(), rank.generateUpdateBefore());
+        return new Changes(true, !insertOnly || !rank.isTop1() || rank.deletesFirst(), rank.generateUpdateBefore());
     }
 
     /** A group goes when its last row does, also by an update that leads to another group. */

@@ -67,7 +67,7 @@ public final class SoundPlan {
     private static Plan soundRows(Plan plan) {
         Plan sound = RanksOfAll.writtenOut(VersionedViews.leaveOut(plan));
         sound = InOverNothing.isFalse(AnswersForNull.kept(sound));
-        return ScalarSubqueries.leftToWhoAsks(GrandTotals.aside(sound));
+        return RankUpsertKeys.honored(ScalarSubqueries.leftToWhoAsks(GrandTotals.aside(sound)));
     }
 
     public Plan plan() {
@@ -151,7 +151,8 @@ public final class SoundPlan {
                 rank.range(),
                 strategy,
                 rank.outputRowNumber(),
-                updateBefore);
+                updateBefore,
+                rank.deletesFirst());
     }
 
     /** The first or last row by event time, of rows that may be taken back. */
@@ -196,14 +197,7 @@ public final class SoundPlan {
         if (input.isInsertOnly() || !isInsertOnly) {
             return node;
         }
-        Sink changed = new Sink(
-                node.header(),
-                node.sink(),
-                ChangelogMode.all(),
-                node.requireUpsertMaterialize(),
-                node.upsertMaterializeStrategy(),
-                node.inputUpsertKey(),
-                node.conflictBehavior());
+        Sink changed = node.withInputChangelogMode(ChangelogMode.all());
         if (!takesUpdates.test(changed) && plan.awaitTime(node.inputs().get(0).sourceId())) {
             return node;
         }

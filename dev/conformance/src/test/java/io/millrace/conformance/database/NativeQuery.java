@@ -52,8 +52,12 @@ final class NativeQuery {
 
     /** Throws {@link io.millrace.data.NotNativeException} for what the engine leaves to Flink. */
     NativeQuery(PlannedQuery query, Collection<InputTable> inputs) {
-        PlannedScript script = query.script();
-        columns = query.columns().size();
+        this(query.script(), query.columns().size(), inputs);
+    }
+
+    /** @param script has one INSERT, of so many columns */
+    NativeQuery(PlannedScript script, int columns, Collection<InputTable> inputs) {
+        this.columns = columns;
         tables = new Tables(inputs);
         graph = GraphCompiler.compile(
                 PlanReader.read(script.planJson()),
