@@ -39,6 +39,27 @@ public final class Planner {
         return planned;
     }
 
+    /**
+     * Checks the syntax of a script that has nothing to run. A typo can make a pipeline look like such a script.
+     *
+     * @throws SqlError where a definition or setting is malformed
+     */
+    public static void checkSyntax(Script script, PlannerOptions options) {
+        if (script.statements().isEmpty()) {
+            return;
+        }
+        if (options.cacheDirectory() == null) {
+            SyntaxCheck.run(script, options);
+            return;
+        }
+        PlanCache cache = new PlanCache(options.cacheDirectory());
+        String key = PlanCacheKey.of(script, List.of(), options) + "-syntax";
+        if (cache.load(key).isEmpty()) {
+            SyntaxCheck.run(script, options);
+            cache.store(key, new PlannedScript("", Map.of(), List.of(), List.of(), List.of(), Map.of(), List.of(), ""));
+        }
+    }
+
     /** What the script sets; statements that are wrong are refused when they are planned. */
     private static Map<String, String> settings(List<SqlStatement> statements) {
         Map<String, String> settings = new HashMap<>();

@@ -72,6 +72,11 @@ public final class PipelineRuntime implements AutoCloseable {
         return Planner.plan(script, plannerOptions);
     }
 
+    /** See {@link Planner#checkSyntax}. */
+    public void checkSyntax(Script script) {
+        Planner.checkSyntax(script, plannerOptions);
+    }
+
     public List<NodeCoverage> coverage(PlannedScript script) {
         return starter.coverage(script);
     }

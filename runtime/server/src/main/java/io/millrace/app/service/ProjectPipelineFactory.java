@@ -85,7 +85,11 @@ final class ProjectPipelineFactory implements PipelineFactory {
         Script script = Script.read(List.of(file), project.variables());
         boolean startsNothing =
                 script.statements().stream().allMatch(statement -> STARTS_NOTHING.contains(statement.kind()));
-        return startsNothing ? null : runtime.plan(script);
+        if (startsNothing) {
+            runtime.checkSyntax(script);
+            return null;
+        }
+        return runtime.plan(script);
     }
 
     /** Serves the tables of a pipeline that another process runs. */
