@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-base</artifactId>
+      <artifactId>millrace-kafka-client</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -1,5 +1,6 @@
 package io.millrace.access;
 
+import io.millrace.kafka.InternalTopics;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Where all doors of a process tell what was changed through them. One for the process, since Kafka makes its parts itself. */
 public final class Audit {
-    public static final String TOPIC = "millrace.audit";
+    public static final String TOPIC = InternalTopics.AUDIT;
 
     private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int REFUSALS_A_MINUTE = 1_000;
