@@ -80,7 +80,12 @@ public final class Patience {
      */
     public void noAnswer(Throwable cause) throws InterruptedException {
         report(cause);
-        TimeUnit.MILLISECONDS.sleep(BACKOFF.delay(++pauses).toMillis());
+        long pauseNanos = BACKOFF.delay(++pauses).toNanos();
+        if (limit != null) { // the last attempt is made at the limit, not a whole pause after it
+            long awayNanos = System.nanoTime() - awaySinceNanos;
+            pauseNanos = Math.min(pauseNanos, TimeUnit.NANOSECONDS.convert(limit) - awayNanos);
+        }
+        TimeUnit.NANOSECONDS.sleep(pauseNanos);
     }
 
     /** The same with another pause. */
