@@ -57,9 +57,12 @@ class JdbcSinkTest {
     @EnumSource(TestDatabase.class)
     void everyRowIsThereOnceThoughTheDatabaseGoesAwayAndThePipelineStartsAnew(TestDatabase database) throws Exception {
         database.execute("DROP TABLE IF EXISTS once; CREATE TABLE once (n int)");
-        SqlRun run = new SqlRun(NUMBERS + "CREATE TABLE once (n INT)" + database.with("once")
-                + "INSERT INTO once SELECT n FROM numbers;");
-        try (NativePipeline pipeline = run.start(folder)) {
+        String sql = NUMBERS + "CREATE TABLE once (n INT)" + database.with("once")
+                + "INSERT INTO once SELECT n FROM numbers;";
+        // However long the database takes to restart, rows are left for the second run.
+        SqlRun slow = new SqlRun(sql.replace("'rows-per-second' = '" + ROWS, "'rows-per-second' = '100"));
+        SqlRun run = new SqlRun(sql);
+        try (NativePipeline pipeline = slow.start(folder)) {
             Await.until("some rows are there", LIMIT, () -> count(database, "once") > 0);
             database.restart();
             long before = count(database, "once");
