@@ -18,10 +18,13 @@ import io.millrace.expression.RowText;
 import io.millrace.plan.WatermarkAssigner;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
+import io.millrace.plan.spec.Ability;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
@@ -34,16 +37,29 @@ import org.jspecify.annotations.Nullable;
  * itself. The output's watermark is the largest value of the watermark expression so far, once an epoch; the input's counts
  * for nothing, but for its end. As in Flink, watermarks start above zero, but anywhere when a source was to emit them, and
  * an instance without rows for the idle timeout no longer holds the watermark back.
+ *
+ * <p>A row whose event time is null or outside the range of SQL timestamps is rejected and does not advance the watermark. The
+ * exception is a delete in an upsert stream, which may carry nothing but its key.
  */
 public final class WatermarkAssignerOperator implements Operator {
     private static final int VERSION = 1;
     private static final long NOT_STARTED = Long.MIN_VALUE;
 
-    /** Column that must not be null, or -1: rows without a watermark are then passed over. */
-    private final int rowtimeIndex;
+    private static final long MIN_TIME_MILLIS =
+            Instant.parse("0000-01-01T00:00:00Z").toEpochMilli();
+    private static final long MAX_TIME_MILLIS =
+            Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
+
+    /** Columns that {@link #watermark} computes. */
+    private static final int WATERMARK = 0;
+
+    private static final int EVENT_TIME = 1;
+
+    /** Null if the plan does not name the event time: rows without a watermark then pass. */
+    private final @Nullable EventTime eventTime;
 
     private final ConstraintRows rows;
-    /** Computes the watermark of each row, before {@link #delayMillis} are taken off. */
+    /** Computes the watermark of each row, before {@link #delayMillis} are taken off, and its event time. */
     private final CompiledCalc watermark;
 
     private final long delayMillis;
@@ -62,42 +78,73 @@ public final class WatermarkAssignerOperator implements Operator {
     private boolean idle;
     private boolean rowsInEpoch;
 
+    /** @param isUpsert whether the input is an upsert stream */
+    private record EventTime(String column, Expression expression, boolean isUpsert) {}
+
     private WatermarkAssignerOperator(
-            CompiledCalc watermark, long delayMillis, int rowtimeIndex, ConstraintRows rows, long idleTimeoutMillis) {
+            CompiledCalc watermark,
+            long delayMillis,
+            @Nullable EventTime eventTime,
+            long floorMillis,
+            ConstraintRows rows,
+            long idleTimeoutMillis) {
         this.watermark = watermark;
         this.delayMillis = delayMillis;
-        this.rowtimeIndex = rowtimeIndex;
+        this.eventTime = eventTime;
         this.rows = rows;
         this.idleTimeoutMillis = idleTimeoutMillis;
-        this.floorMillis = rowtimeIndex < 0 ? Long.MIN_VALUE : 0;
+        this.floorMillis = floorMillis;
         this.maxWatermark = floorMillis;
     }
 
-    /** @param idleTimeoutMillis {@code table.exec.source.idle-timeout}; 0 or less: never idle */
+    /**
+     * @param isUpsert whether the input is an upsert stream
+     * @param idleTimeoutMillis {@code table.exec.source.idle-timeout}; 0 or less: never idle
+     */
     public static OperatorFactory factory(
-            WatermarkAssigner node, RowType inputType, long idleTimeoutMillis, ExpressionCompiler compiler) {
-        return factory(node.watermark(), node.rowtimeFieldIndex(), inputType, idleTimeoutMillis, compiler);
+            WatermarkAssigner node,
+            RowType inputType,
+            boolean isUpsert,
+            long idleTimeoutMillis,
+            ExpressionCompiler compiler) {
+        int index = node.rowtimeFieldIndex();
+        EventTime time = new EventTime(
+                inputType.getFieldNames().get(index), new InputReference(index, inputType.getTypeAt(index)), isUpsert);
+        return factory(node.watermark(), time, 0, inputType, idleTimeoutMillis, compiler);
     }
 
     /**
      * For a source that was given the watermark to emit itself.
      *
-     * @param rowtimeIndex the column of event time, in which a null is an error; -1 if rows without a watermark are to
-     *     count for nothing and watermarks may be below zero
+     * @param timeColumn the name of the table's event-time column, for messages
      */
     public static OperatorFactory factory(
+            Ability.WatermarkPushDown pushed,
+            String timeColumn,
+            RowType inputType,
+            boolean isUpsert,
+            long idleTimeoutMillis,
+            ExpressionCompiler compiler) {
+        Expression rowtime = pushed.rowtime();
+        EventTime time = rowtime == null ? null : new EventTime(timeColumn, rowtime, isUpsert);
+        return factory(pushed.watermark(), time, Long.MIN_VALUE, inputType, idleTimeoutMillis, compiler);
+    }
+
+    private static OperatorFactory factory(
             Expression watermark,
-            int rowtimeIndex,
+            @Nullable EventTime time,
+            long floorMillis,
             RowType inputType,
             long idleTimeoutMillis,
             ExpressionCompiler compiler) {
         long delayMillis = delayMillis(watermark);
         Expression undelayed =
                 delayMillis == 0 ? watermark : ((Call) watermark).operands().get(0);
-        Compiled<CompiledCalc> compiled = compiler.compileCalc(inputType, List.of(undelayed), null);
+        List<Expression> columns = time == null ? List.of(undelayed) : List.of(undelayed, time.expression());
+        Compiled<CompiledCalc> compiled = compiler.compileCalc(inputType, columns, null);
         RowText text = new RowText(inputType, compiler);
         return () -> new WatermarkAssignerOperator(
-                compiled.newInstance(), delayMillis, rowtimeIndex, new ConstraintRows(text), idleTimeoutMillis);
+                compiled.newInstance(), delayMillis, time, floorMillis, new ConstraintRows(text), idleTimeoutMillis);
     }
 
     /** The constant that most watermarks take off a time: it need not be taken off for each row, only off the largest. */
@@ -123,38 +170,53 @@ public final class WatermarkAssignerOperator implements Operator {
     @Override
     public void process(int input, Batch batch, Output output) {
         rowsInEpoch = true;
-        Batch watermarks = watermark.apply(batch, evaluation);
-        int computed = watermarks == null ? 0 : watermarks.size();
-        if (watermarks != null) {
-            long newest = max(watermarks.column(0));
-            if (newest != Long.MIN_VALUE) {
-                maxWatermark = Math.max(maxWatermark, newest - delayMillis);
-            }
+        Batch computed = watermark.apply(batch, evaluation);
+        if (computed == null) {
+            return; // every row was rejected when its expression failed
         }
-        Batch kept = computed == batch.size() && hasRowtime(batch)
-                ? rows.keepAll(batch)
-                : rows.keep(batch, new TimedRows(computed));
+        Batch kept;
+        if (computed.size() == batch.size() && (eventTime == null || areUsable(computed.column(EVENT_TIME)))) {
+            advanceTo(max(computed.column(WATERMARK)));
+            kept = rows.keepAll(batch);
+        } else {
+            kept = rows.keep(batch, new TimedRows(computed));
+        }
         if (kept.size() > 0) {
             output.emit(kept);
         }
     }
 
-    /** Asked of one row after the other: keeps those for which a watermark could be computed, and that have a time. */
+    /** @param undelayedMillis Long.MIN_VALUE for none */
+    private void advanceTo(long undelayedMillis) {
+        if (undelayedMillis != Long.MIN_VALUE) {
+            maxWatermark = Math.max(maxWatermark, undelayedMillis - delayMillis);
+        }
+    }
+
+    /** Visits the rows in order. Keeps those that have a computed watermark and a usable time; only they advance the watermark. */
     private final class TimedRows implements ConstraintRows.Check {
-        private final int computed;
+        private final Batch computed;
         private int next;
 
-        TimedRows(int computed) {
+        TimedRows(Batch computed) {
             this.computed = computed;
         }
 
         @Override
         public boolean keeps(Batch batch, int row) {
-            if (next == computed || watermark.inputRow(next) != row) {
+            if (next == computed.size() || watermark.inputRow(next) != row) {
                 return false; // it was rejected when that failed
             }
-            next++;
-            return rowtimeIndex < 0 || hasRowtime(batch, row);
+            int index = next++;
+            if (eventTime == null || isUsable(millis(computed.column(EVENT_TIME), index))) {
+                advanceTo(millis(computed.column(WATERMARK), index));
+                return true;
+            }
+            if (eventTime.isUpsert() && batch.rowKind(row) == Batch.DELETE) {
+                return true;
+            }
+            rows.reject(batch, row, unusable(computed.column(EVENT_TIME), index).with("column", eventTime.column()));
+            return false;
         }
     }
 
@@ -163,49 +225,49 @@ public final class WatermarkAssignerOperator implements Operator {
         return rows.inputRow(row);
     }
 
-    private boolean hasRowtime(Batch batch) {
-        boolean[] nulls = rowtimeIndex < 0 ? null : batch.column(rowtimeIndex).nulls();
-        for (int row = 0; nulls != null && row < batch.size(); row++) {
-            if (nulls[row]) {
+    private static boolean areUsable(Column times) {
+        for (int row = 0; row < times.size(); row++) {
+            if (!isUsable(millis(times, row))) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean hasRowtime(Batch batch, int row) {
-        if (!batch.column(rowtimeIndex).isNull(row)) {
-            return true;
+    private static boolean isUsable(long timeMillis) {
+        return timeMillis >= MIN_TIME_MILLIS && timeMillis <= MAX_TIME_MILLIS;
+    }
+
+    private static MillraceException unusable(Column times, int row) {
+        if (times.isNull(row)) {
+            return new MillraceException(
+                    ErrorCode.DATA,
+                    "RowTime field should not be null, please convert it to a non-null long value.",
+                    "Give the column a value with COALESCE. TO_TIMESTAMP_LTZ is also null for a number in the wrong unit.",
+                    null);
         }
-        MillraceException failure = new MillraceException(
+        return new MillraceException(
                 ErrorCode.DATA,
-                "RowTime field should not be null, please convert it to a non-null long value.",
-                "Filter such rows out before the watermark is derived, or give the column a value with COALESCE.",
+                "The event time is outside the years 0000 to 9999: " + Instant.ofEpochMilli(millis(times, row)),
+                "Check the unit of the time: microseconds that are read as milliseconds look like this.",
                 null);
-        String name = rows.type().getFieldNames().get(rowtimeIndex);
-        rows.reject(batch, row, failure.with("column", name));
-        return false;
+    }
+
+    /** Long.MIN_VALUE for null. */
+    private static long millis(Column column, int row) {
+        if (column instanceof LongColumn longs) {
+            return longs.isNull(row) ? Long.MIN_VALUE : longs.values()[row];
+        }
+        return ((ObjectColumn) column).get(row) instanceof TimestampData timestamp
+                ? timestamp.getMillisecond()
+                : Long.MIN_VALUE;
     }
 
     /** The largest value in milliseconds; Long.MIN_VALUE if there is none. */
     private static long max(Column column) {
-        boolean[] nulls = column.nulls();
-        int size = column.size();
         long max = Long.MIN_VALUE;
-        if (column instanceof LongColumn longs) {
-            long[] values = longs.values();
-            for (int row = 0; row < size; row++) {
-                if (nulls == null || !nulls[row]) {
-                    max = Math.max(max, values[row]);
-                }
-            }
-        } else {
-            ObjectColumn timestamps = (ObjectColumn) column;
-            for (int row = 0; row < size; row++) {
-                if (timestamps.get(row) instanceof TimestampData timestamp) {
-                    max = Math.max(max, timestamp.getMillisecond());
-                }
-            }
+        for (int row = 0; row < column.size(); row++) {
+            max = Math.max(max, millis(column, row));
         }
         return max;
     }

@@ -19,11 +19,14 @@ import io.millrace.plan.Calc;
 import io.millrace.plan.Expand;
 import io.millrace.plan.WatermarkAssigner;
 import io.millrace.plan.expression.Call;
+import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
+import io.millrace.plan.spec.Ability;
 import io.millrace.testkit.ManualClock;
 import io.millrace.testkit.OperatorHarness;
+import io.millrace.testkit.TestRow;
 import io.millrace.testkit.TestRows;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +37,7 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.types.logical.DayTimeIntervalType;
 import org.apache.flink.table.types.logical.DayTimeIntervalType.DayTimeResolution;
 import org.apache.flink.table.types.logical.RowType;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PassThroughOperatorsTest {
@@ -90,7 +94,7 @@ class PassThroughOperatorsTest {
     private static OperatorHarness assigner(long idleTimeoutMillis) {
         WatermarkAssigner node = new WatermarkAssigner(Nodes.header(TIMED), column(TIMED, 1), 1);
         return OperatorHarness.of(
-                WatermarkAssignerOperator.factory(node, TIMED, idleTimeoutMillis, COMPILER), TIMED, TIMED);
+                WatermarkAssignerOperator.factory(node, TIMED, false, idleTimeoutMillis, COMPILER), TIMED, TIMED);
     }
 
     @Test
@@ -112,7 +116,7 @@ class PassThroughOperatorsTest {
     @Test
     void instancesOfAnAssignerShareNoRows() {
         WatermarkAssigner node = new WatermarkAssigner(Nodes.header(TIMED), column(TIMED, 1), 1);
-        OperatorFactory factory = WatermarkAssignerOperator.factory(node, TIMED, 0, COMPILER);
+        OperatorFactory factory = WatermarkAssignerOperator.factory(node, TIMED, false, 0, COMPILER);
         Operator one = factory.create();
         Operator other = factory.create();
         RejectingContext context = new RejectingContext(new ArrayList<>());
@@ -155,12 +159,61 @@ class PassThroughOperatorsTest {
         }
     }
 
+    private static OperatorFactory inScan(@Nullable Expression rowtime, boolean isUpsert) {
+        Ability.WatermarkPushDown pushed = new Ability.WatermarkPushDown(column(TIMED, 1), rowtime, -1, null, null);
+        return WatermarkAssignerOperator.factory(pushed, "t", TIMED, isUpsert, 0, COMPILER);
+    }
+
     @Test
-    void aNullRowtimeIsAnErrorButNotInAScan() {
+    void rowsWithoutAUsableTimeAreRejectedAndDoNotAdvanceTheWatermark() {
+        WatermarkAssigner node = new WatermarkAssigner(Nodes.header(TIMED), column(TIMED, 1), 1);
+        for (OperatorFactory factory : List.of(
+                WatermarkAssignerOperator.factory(node, TIMED, false, 0, COMPILER), inScan(column(TIMED, 1), false))) {
+            Operator assigner = factory.create();
+            RejectingContext context = new RejectingContext(new ArrayList<>());
+            assigner.open(context);
+            List<TestRow> kept = new ArrayList<>();
+
+            assigner.process(
+                    0,
+                    TestRows.batch(
+                            TIMED,
+                            row("missing", null),
+                            row("good", 5L),
+                            row("microseconds", 1_714_557_600_000_000L),
+                            row("smallest", Long.MIN_VALUE),
+                            delete("missing", null)),
+                    batch -> kept.addAll(TestRows.rows(TIMED, batch)));
+
+            assertThat(kept).containsExactly(TestRows.normalize(TIMED, row("good", 5L)));
+            assertThat(assigner.outputWatermarkMillis(Long.MIN_VALUE)).isEqualTo(5);
+            assertThat(context.rejected).extracting(FailedRow::row).containsExactly(0, 2, 3, 4);
+            assertThat(context.rejected.get(1).reason()).startsWith("The event time is outside the years 0000 to 9999");
+            assertThat(context.rejected.get(1).text().get()).contains("microseconds");
+            assertThat(context.rejected.get(2).text().get()).contains("smallest");
+        }
+    }
+
+    @Test
+    void aDeleteInAnUpsertStreamNeedsNoTime() {
+        WatermarkAssigner node = new WatermarkAssigner(Nodes.header(TIMED), column(TIMED, 1), 1);
+        for (OperatorFactory factory : List.of(
+                WatermarkAssignerOperator.factory(node, TIMED, true, 0, COMPILER), inScan(column(TIMED, 1), true))) {
+            OperatorHarness.of(factory, TIMED, TIMED)
+                    .upsertKey(0)
+                    .rows(updateAfter("a", 5L), delete("a", null))
+                    .emits(updateAfter("a", 5L), delete("a", null))
+                    .emitsWatermark(5)
+                    .verify();
+        }
+    }
+
+    @Test
+    void aNullRowtimeIsAnErrorUnlessAnOldPlanDoesNotNameIt() {
         assertThatThrownBy(() -> assigner(0).rows(row("a", null)).emits().verify())
                 .isInstanceOf(MillraceException.class)
                 .hasMessage("RowTime field should not be null, please convert it to a non-null long value. (column=t)");
-        OperatorHarness.of(WatermarkAssignerOperator.factory(column(TIMED, 1), -1, TIMED, 0, COMPILER), TIMED, TIMED)
+        OperatorHarness.of(inScan(null, false), TIMED, TIMED)
                 .rows(row("a", null), row("a", 5L))
                 .emits(row("a", null), row("a", 5L))
                 .emitsWatermark(5)
@@ -174,7 +227,7 @@ class PassThroughOperatorsTest {
                 List.of(column(TIMED, 1), new Literal(4_000L, new DayTimeIntervalType(DayTimeResolution.SECOND))),
                 TIMED.getTypeAt(1));
         WatermarkAssigner node = new WatermarkAssigner(Nodes.header(TIMED), delayed, 1);
-        OperatorHarness.of(WatermarkAssignerOperator.factory(node, TIMED, 0, COMPILER), TIMED, TIMED)
+        OperatorHarness.of(WatermarkAssignerOperator.factory(node, TIMED, false, 0, COMPILER), TIMED, TIMED)
                 .rows(row("a", 4_000L))
                 .emitsWatermark(Long.MIN_VALUE)
                 .rows(row("b", 9_000L), row("b", 5_000L))
@@ -185,7 +238,7 @@ class PassThroughOperatorsTest {
 
     @Test
     void watermarksOfAScanMayBeBelowZero() {
-        OperatorHarness.of(WatermarkAssignerOperator.factory(column(TIMED, 1), -1, TIMED, 0, COMPILER), TIMED, TIMED)
+        OperatorHarness.of(inScan(column(TIMED, 1), false), TIMED, TIMED)
                 .rows(row("a", -5L))
                 .emits(row("a", -5L))
                 .emitsWatermark(-5)

@@ -117,6 +117,9 @@ final class ColumnUse {
         for (Ability ability : scan.source().abilities()) {
             if (ability instanceof Ability.WatermarkPushDown pushed) {
                 addReferences(pushed.watermark(), needed);
+                if (pushed.rowtime() != null) {
+                    addReferences(pushed.rowtime(), needed);
+                }
             }
         }
         return needed;

@@ -86,7 +86,9 @@ import io.millrace.plan.WindowRank;
 import io.millrace.plan.WindowTableFunction;
 import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.spec.Ability;
+import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.Columns;
+import io.millrace.plan.spec.WatermarkDeclaration;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -94,6 +96,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.Configuration;
@@ -101,6 +104,7 @@ import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.table.api.config.ExecutionConfigOptions;
 import org.apache.flink.table.api.config.TableConfigOptions;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
 /** The one table from plan nodes to operators. Read it top to bottom: what is not in it does not run natively. */
@@ -183,7 +187,9 @@ final class OperatorTable {
         } else if (node instanceof Expand expand) {
             return ExpandOperator.factory(expand, input(expand, 0), expressions);
         } else if (node instanceof WatermarkAssigner assigner) {
-            return WatermarkAssignerOperator.factory(assigner, input(assigner, 0), idleTimeoutMillis(), expressions);
+            boolean isUpsert = !sound.input(assigner, 0).updateBefore();
+            return WatermarkAssignerOperator.factory(
+                    assigner, input(assigner, 0), isUpsert, idleTimeoutMillis(), expressions);
         } else if (node instanceof DropUpdateBefore) {
             return DropUpdateBeforeOperator.factory();
         } else if (node instanceof ChangelogNormalize normalize) {
@@ -265,13 +271,23 @@ final class OperatorTable {
         }
         for (Ability ability : scan.source().abilities()) {
             if (ability instanceof Ability.WatermarkPushDown pushed) {
-                operators.add(NamedFactory.of(
-                        "WatermarkAssigner",
-                        WatermarkAssignerOperator.factory(
-                                pushed.watermark(), -1, scan.outputType(), idleTimeoutMillis(pushed), expressions)));
+                operators.add(NamedFactory.of("WatermarkAssigner", watermarkAssigner(scan, pushed)));
             }
         }
         return operators;
+    }
+
+    private OperatorFactory watermarkAssigner(TableSourceScan scan, Ability.WatermarkPushDown pushed) {
+        CatalogTable table = scan.source().table();
+        String timeColumn = Stream.ofNullable(table.definition())
+                .flatMap(definition -> definition.watermarks().stream())
+                .map(WatermarkDeclaration::rowtimeAttribute)
+                .findFirst()
+                .orElse("rowtime");
+        Set<RowKind> kinds = connectors.sourceRowKinds(Tables.definition(table));
+        boolean isUpsert = kinds.contains(RowKind.UPDATE_AFTER) && !kinds.contains(RowKind.UPDATE_BEFORE);
+        return WatermarkAssignerOperator.factory(
+                pushed, timeColumn, scan.outputType(), isUpsert, idleTimeoutMillis(pushed), expressions);
     }
 
     private long idleTimeoutMillis(Ability.WatermarkPushDown pushed) {
