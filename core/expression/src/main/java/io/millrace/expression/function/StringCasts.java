@@ -118,17 +118,18 @@ final class StringCasts {
             case DATE -> Conversion.failing(util + "toDate(" + string + ")");
             case TIME_WITHOUT_TIME_ZONE ->
                 Conversion.failing(util + "toTime(" + string + ", " + LogicalTypeChecks.getPrecision(target) + ")");
-            case TIMESTAMP_WITHOUT_TIME_ZONE ->
-                Conversion.object(
-                        util + "toTimestamp(" + string + ", " + LogicalTypeChecks.getPrecision(target) + ")", true);
-            case TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
-                Conversion.object(
-                        util + "toTimestamp(" + string + ", " + LogicalTypeChecks.getPrecision(target) + ", "
-                                + CastRules.zone(site) + ")",
-                        true);
+            case TIMESTAMP_WITHOUT_TIME_ZONE -> timestamp(site, "toTimestamp", operand, target);
+            case TIMESTAMP_WITH_LOCAL_TIME_ZONE -> timestamp(site, "toTimestampLtz", operand, target);
             case BINARY, VARBINARY -> binary(site, operand, target);
             default -> throw site.refuse("cast from " + operand.type() + " to " + target);
         };
+    }
+
+    private static Conversion timestamp(CallSite site, String method, Code operand, LogicalType target) {
+        return Conversion.object(
+                "TimestampCasts." + method + "(" + operand.value() + ", " + LogicalTypeChecks.getPrecision(target)
+                        + ", " + CastRules.zone(site) + ")",
+                true);
     }
 
     /** Bytes cut to the target's length; BINARY(n) filled up with zeros. */
