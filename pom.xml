@@ -604,6 +604,12 @@
         <artifactId>protobuf-java</artifactId>
         <version>4.32.1</version>
       </dependency>
+      <!-- Its generated code must not be newer than protobuf-java. -->
+      <dependency>
+        <groupId>com.google.api.grpc</groupId>
+        <artifactId>proto-google-common-protos</artifactId>
+        <version>2.63.1</version>
+      </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>

@@ -71,6 +71,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- For the .proto files in it and in protobuf-java. -->
+    <dependency>
+      <groupId>com.google.api.grpc</groupId>
+      <artifactId>proto-google-common-protos</artifactId>
+    </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>

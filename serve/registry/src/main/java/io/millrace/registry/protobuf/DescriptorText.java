@@ -235,10 +235,13 @@ final class DescriptorText {
     private String option(String kind, String name, Object value) {
         Type options = descriptors.getType("google.protobuf." + kind + "Options");
         Field field = options instanceof MessageType message
-                ? message.field(name) == null ? message.extensionField(name) : message.field(name)
+                ? message.getFieldsAndOneOfFields().stream()
+                        .filter(each -> each.getName().equals(name))
+                        .findFirst()
+                        .orElse(null)
                 : null;
-        return (name.contains(".") ? "(" + name + ")" : name) + " = "
-                + value(field == null ? null : field.getType(), value);
+        String written = field != null && field.isExtension() ? "(" + field.getQualifiedName() + ")" : name;
+        return written + " = " + value(field == null ? null : field.getType(), value);
     }
 
     private String value(@Nullable ProtoType type, Object value) {

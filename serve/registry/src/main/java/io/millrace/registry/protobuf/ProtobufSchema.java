@@ -1,6 +1,5 @@
 package io.millrace.registry.protobuf;
 
-import com.squareup.wire.schema.CoreLoader;
 import com.squareup.wire.schema.ErrorCollector;
 import com.squareup.wire.schema.Field;
 import com.squareup.wire.schema.Linker;
@@ -32,7 +31,6 @@ public final class ProtobufSchema implements ParsedSchema {
     /** What the file is called among those it imports; nobody can import it by this name. */
     private static final String FILE = "schema.proto";
 
-    private static final String DESCRIPTOR = "google/protobuf/descriptor.proto";
     private static final Pattern BASE_64 = Pattern.compile("[A-Za-z0-9+/\\s]+={0,2}\\s*");
     private static final Pattern COMMENT = Pattern.compile("(?m)^\\s*//.*\\n");
     private static final Pattern GAPS = Pattern.compile("\\n{3,}");
@@ -59,7 +57,9 @@ public final class ProtobufSchema implements ParsedSchema {
     private static ProtoFileElement element(String name, String text, Map<String, ProtoFile> known) {
         String source = text;
         if (BASE_64.matcher(text).matches()) {
-            Schema descriptors = link(CoreLoader.INSTANCE.load(DESCRIPTOR), known);
+            // It imports descriptor.proto, and declares the options that a descriptor may have besides Google's.
+            Schema descriptors =
+                    link(Objects.requireNonNull(BuiltInImports.load(BuiltInImports.CONFLUENT_META)), known);
             source = new DescriptorText(descriptors).of(decode(text));
         }
         try {
@@ -91,12 +91,12 @@ public final class ProtobufSchema implements ParsedSchema {
         Loader loader = new Loader() {
             @Override
             public ProtoFile load(String path) {
-                ProtoFile found = known.get(path);
-                if (found == null && !isStandard(path)) {
+                ProtoFile found = known.containsKey(path) ? known.get(path) : BuiltInImports.load(path);
+                if (found == null) {
                     throw new InvalidSchemaException("It imports '" + path
                             + "', and has no reference of this name. References are: " + known.keySet() + ".");
                 }
-                return found == null ? CoreLoader.INSTANCE.load(path) : found;
+                return found;
             }
 
             @Override
@@ -111,10 +111,6 @@ public final class ProtobufSchema implements ParsedSchema {
         } catch (SchemaException | IllegalStateException | IllegalArgumentException e) {
             throw new InvalidSchemaException("This Protobuf file is wrong: " + e.getMessage(), e);
         }
-    }
-
-    private static boolean isStandard(String path) {
-        return CoreLoader.class.getResource("/" + path) != null;
     }
 
     /** The field with this number, be it in a oneof or not; null if there is none. */

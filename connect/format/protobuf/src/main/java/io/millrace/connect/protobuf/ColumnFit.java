@@ -6,14 +6,17 @@ import com.google.protobuf.TimestampProto;
 import com.google.protobuf.WrappersProto;
 import io.millrace.connect.format.BinaryCursor;
 import io.millrace.connect.format.DecodeException;
+import io.millrace.connect.format.NumberText;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.temporal.ChronoField;
 import java.util.Locale;
+import java.util.Optional;
 import org.apache.flink.table.data.DecimalData;
 import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.DecimalType;
@@ -91,7 +94,9 @@ record ColumnFit(LogicalType read, @Nullable Conversion conversion) {
     private static boolean takes(FieldDescriptor field, LogicalType type) {
         LogicalTypeRoot root = type.getTypeRoot();
         return switch (field.getJavaType()) {
-            case INT, LONG -> type.is(LogicalTypeFamily.INTEGER_NUMERIC);
+            case INT, LONG ->
+                type.is(LogicalTypeFamily.EXACT_NUMERIC)
+                        || (isUnsigned(field) && type.is(LogicalTypeFamily.CHARACTER_STRING));
             case BOOLEAN -> root == LogicalTypeRoot.BOOLEAN;
             case FLOAT -> type.is(LogicalTypeFamily.APPROXIMATE_NUMERIC);
             case DOUBLE -> root == LogicalTypeRoot.DOUBLE;
@@ -105,18 +110,25 @@ record ColumnFit(LogicalType read, @Nullable Conversion conversion) {
                 field.getType() != FieldDescriptor.Type.GROUP
                         && (root == LogicalTypeRoot.ROW
                                 || isWrapper(field.getMessageType())
+                                || ScalarMessage.of(field.getMessageType())
+                                        .filter(known -> known.root() == root)
+                                        .isPresent()
                                 || (isTimestamp(field.getMessageType()) && isTimestamp(root)));
         };
     }
 
-    /** Whether a field can be written that has what the column holds, all of it. */
+    /** Whether a field can hold every value of the column. Unsigned fields are the exception: each value is checked when it is written. */
     static boolean isWritable(FieldDescriptor field, LogicalType type) {
         LogicalTypeRoot root = type.getTypeRoot();
         return switch (field.getType()) {
             case INT32, SINT32, SFIXED32 ->
                 type.is(LogicalTypeFamily.INTEGER_NUMERIC) && root != LogicalTypeRoot.BIGINT;
             case FLOAT -> root == LogicalTypeRoot.FLOAT;
-            case UINT32, FIXED32, UINT64, FIXED64, GROUP -> false;
+            case INT64, SINT64, SFIXED64 -> type.is(LogicalTypeFamily.INTEGER_NUMERIC);
+            case UINT32, FIXED32, UINT64, FIXED64 ->
+                type.is(LogicalTypeFamily.INTEGER_NUMERIC)
+                        || (type instanceof DecimalType decimal && decimal.getScale() == 0);
+            case GROUP -> false;
             case MESSAGE -> root == LogicalTypeRoot.ROW || (isTimestamp(field.getMessageType()) && isTimestamp(root));
             default -> takes(field, type);
         };
@@ -153,12 +165,15 @@ record ColumnFit(LogicalType read, @Nullable Conversion conversion) {
                         .equals(WrappersProto.getDescriptor().getPackage());
     }
 
+    static boolean isUnsigned(FieldDescriptor field) {
+        return switch (field.getType()) {
+            case UINT32, FIXED32, UINT64, FIXED64 -> true;
+            default -> false;
+        };
+    }
+
     private static ColumnFit ofNumber(FieldDescriptor field, LogicalType type) {
-        boolean isUnsigned =
-                switch (field.getType()) {
-                    case UINT32, FIXED32, UINT64, FIXED64 -> true;
-                    default -> false;
-                };
+        boolean isUnsigned = isUnsigned(field);
         boolean isShort = field.getJavaType() == FieldDescriptor.JavaType.INT;
         LogicalTypeRoot root = type.getTypeRoot();
         if (!isUnsigned && (root == LogicalTypeRoot.BIGINT || (isShort && root == LogicalTypeRoot.INTEGER))) {
@@ -166,6 +181,12 @@ record ColumnFit(LogicalType read, @Nullable Conversion conversion) {
         }
         return new ColumnFit(new BigIntType(), value -> {
             long number = isUnsigned && isShort ? Integer.toUnsignedLong((int) (long) value) : (long) value;
+            if (!type.is(LogicalTypeFamily.INTEGER_NUMERIC)) {
+                String digits = isUnsigned ? Long.toUnsignedString(number) : Long.toString(number);
+                return root == LogicalTypeRoot.DECIMAL
+                        ? decimal(new BigDecimal(digits), type)
+                        : StringData.fromString(digits);
+            }
             Object narrow =
                     switch (root) {
                         case TINYINT -> (byte) number;
@@ -182,7 +203,10 @@ record ColumnFit(LogicalType read, @Nullable Conversion conversion) {
     }
 
     private static ColumnFit ofMessage(Descriptor message, LogicalType type) {
-        if (isTimestamp(message)) {
+        Optional<ScalarMessage> scalar = ScalarMessage.of(message);
+        if (scalar.isPresent()) {
+            return scalar.get().fit(type);
+        } else if (isTimestamp(message)) {
             int unit = (int) Math.pow(10, NANO_DIGITS - LogicalTypeChecks.getPrecision(type));
             return new ColumnFit(TIMESTAMP, value -> {
                 RowData row = (RowData) value;
@@ -195,34 +219,29 @@ record ColumnFit(LogicalType read, @Nullable Conversion conversion) {
                 return TimestampData.fromEpochMillis(seconds * 1_000 + kept / NANOS_PER_MILLI, kept % NANOS_PER_MILLI);
             });
         }
-        ColumnFit inner = of(message.findFieldByNumber(1), type);
-        RowType row = RowType.of(new LogicalType[] {inner.read()}, new String[] {"value"});
-        RowData.FieldGetter getter = RowData.createFieldGetter(inner.read(), 0);
-        return new ColumnFit(row, value -> {
-            Object found = getter.getFieldOrNull((RowData) value);
-            return found == null || inner.conversion() == null
-                    ? found
-                    : inner.conversion().convert(found);
-        });
+        RowType wrapper = RowType.of(new LogicalType[] {type.copy(true)}, new String[] {"value"});
+        RowData.FieldGetter getter = RowData.createFieldGetter(wrapper.getTypeAt(0), 0);
+        return new ColumnFit(wrapper, value -> getter.getFieldOrNull((RowData) value));
     }
 
-    private static Object fromText(String text, LogicalType type) throws DecodeException {
-        Object value = null;
+    static Object fromText(String text, LogicalType type) throws DecodeException {
         try {
-            value = switch (type.getTypeRoot()) {
+            return switch (type.getTypeRoot()) {
                 case DATE -> (int) LocalDate.parse(text).toEpochDay();
                 case TIME_WITHOUT_TIME_ZONE -> LocalTime.parse(text).get(ChronoField.MILLI_OF_DAY);
-                default ->
-                    DecimalData.fromBigDecimal(
-                            new BigDecimal(text), ((DecimalType) type).getPrecision(), ((DecimalType) type).getScale());
+                default -> decimal(new BigDecimal(text), type);
             };
         } catch (DateTimeException | NumberFormatException e) {
-            // said below
-        }
-        if (value == null) {
             throw new DecodeException("no " + type.asSummaryString() + ": '" + text + "'");
         }
-        return value;
+    }
+
+    static DecimalData decimal(BigDecimal value, LogicalType type) throws DecodeException {
+        try {
+            return NumberText.decimal(value, ((DecimalType) type).getPrecision(), ((DecimalType) type).getScale());
+        } catch (ArithmeticException e) {
+            throw new DecodeException("no " + type.asSummaryString() + ": '" + value + "'");
+        }
     }
 
     /** Values of the column's type, from those that are read. */

@@ -104,7 +104,7 @@ final class FieldWriter {
             case STRING -> value.toString().isEmpty();
             case BYTES -> ((byte[]) value).length == 0;
             case MESSAGE, GROUP -> false;
-            default -> ((Number) value).longValue() == 0;
+            default -> ((Number) conversion.apply(value)).longValue() == 0;
         };
     }
 

@@ -25,6 +25,7 @@ final class MessageWriter {
     private final List<Field> fields = new ArrayList<>();
     private final RowData.FieldGetter[] getters;
     private final String nullLiteral;
+    private final boolean checksUnsigned;
 
     /** Writes a value that is not null. */
     @FunctionalInterface
@@ -36,6 +37,16 @@ final class MessageWriter {
 
     /** @param nullLiteral the text for null in arrays and maps, which have none in Protobuf */
     MessageWriter(Descriptor message, RowType type, String nullLiteral) {
+        this(message, type, nullLiteral, false);
+    }
+
+    /** For a schema from a registry. Its unsigned fields take the column's value, whereas Flink's format gives them the bits. */
+    static MessageWriter ofRegistered(Descriptor message, RowType type) {
+        return new MessageWriter(message, type, "", true);
+    }
+
+    private MessageWriter(Descriptor message, RowType type, String nullLiteral, boolean checksUnsigned) {
+        this.checksUnsigned = checksUnsigned;
         this.nullLiteral = nullLiteral;
         this.getters = new RowData.FieldGetter[type.getFieldCount()];
         for (int i = 0; i < getters.length; i++) {
@@ -81,9 +92,14 @@ final class MessageWriter {
     private FieldWriter single(FieldDescriptor field, LogicalType type) {
         MessageWriter message = field.getType() == FieldDescriptor.Type.MESSAGE
                 ? new MessageWriter(
-                        field.getMessageType(), type instanceof RowType row ? row : ColumnFit.TIMESTAMP, nullLiteral)
+                        field.getMessageType(),
+                        type instanceof RowType row ? row : ColumnFit.TIMESTAMP,
+                        nullLiteral,
+                        checksUnsigned)
                 : null;
-        return new FieldWriter(field, message, WrittenValues.of(type), nullLiteral);
+        UnaryOperator<Object> conversion =
+                checksUnsigned && ColumnFit.isUnsigned(field) ? WrittenValues.unsigned(field) : WrittenValues.of(type);
+        return new FieldWriter(field, message, conversion, nullLiteral);
     }
 
     private ValueWriter array(FieldDescriptor field, LogicalType elementType) {

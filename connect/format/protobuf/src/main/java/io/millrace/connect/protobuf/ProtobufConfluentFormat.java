@@ -56,7 +56,7 @@ public final class ProtobufConfluentFormat implements Format {
             MessageWriter known = writer;
             if (known == null) {
                 id = message.get().id();
-                known = new MessageWriter(message.get().message(), type, "");
+                known = MessageWriter.ofRegistered(message.get().message(), type);
                 writer = known;
             }
             SchemaHeader.write(id, into);

@@ -15,6 +15,23 @@ import com.google.protobuf.StructProto;
 import com.google.protobuf.TimestampProto;
 import com.google.protobuf.TypeProto;
 import com.google.protobuf.WrappersProto;
+import com.google.type.CalendarPeriodProto;
+import com.google.type.ColorProto;
+import com.google.type.DateProto;
+import com.google.type.DateTimeProto;
+import com.google.type.DayOfWeekProto;
+import com.google.type.DecimalProto;
+import com.google.type.ExprProto;
+import com.google.type.FractionProto;
+import com.google.type.IntervalProto;
+import com.google.type.LatLngProto;
+import com.google.type.LocalizedTextProto;
+import com.google.type.MoneyProto;
+import com.google.type.MonthProto;
+import com.google.type.PhoneNumberProto;
+import com.google.type.PostalAddressProto;
+import com.google.type.QuaternionProto;
+import com.google.type.TimeOfDayProto;
 import io.millrace.connect.format.DecodeException;
 import io.millrace.connect.registry.RegisteredSchema;
 import java.util.Base64;
@@ -37,7 +54,26 @@ final class RegisteredFile {
             StructProto.getDescriptor(),
             TimestampProto.getDescriptor(),
             TypeProto.getDescriptor(),
-            WrappersProto.getDescriptor());
+            WrappersProto.getDescriptor(),
+            CalendarPeriodProto.getDescriptor(),
+            ColorProto.getDescriptor(),
+            DateProto.getDescriptor(),
+            DateTimeProto.getDescriptor(),
+            DayOfWeekProto.getDescriptor(),
+            DecimalProto.getDescriptor(),
+            ExprProto.getDescriptor(),
+            FractionProto.getDescriptor(),
+            IntervalProto.getDescriptor(),
+            LatLngProto.getDescriptor(),
+            LocalizedTextProto.getDescriptor(),
+            MoneyProto.getDescriptor(),
+            MonthProto.getDescriptor(),
+            PhoneNumberProto.getDescriptor(),
+            PostalAddressProto.getDescriptor(),
+            QuaternionProto.getDescriptor(),
+            TimeOfDayProto.getDescriptor(),
+            ConfluentTypes.DECIMAL,
+            ConfluentTypes.VARIANT);
 
     private RegisteredFile() {}
 

@@ -16,6 +16,8 @@ import java.util.Set;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.BooleanType;
+import org.apache.flink.table.types.logical.DateType;
+import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.DoubleType;
 import org.apache.flink.table.types.logical.FloatType;
 import org.apache.flink.table.types.logical.IntType;
@@ -23,12 +25,17 @@ import org.apache.flink.table.types.logical.LocalZonedTimestampType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.MapType;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.TimeType;
 import org.apache.flink.table.types.logical.VarBinaryType;
 import org.apache.flink.table.types.logical.VarCharType;
 
 /** The table that reads events of a schema in Protobuf: a column for each field of its first message. */
 public final class TableOfProtobufSchema implements TableOfSchema {
     private static final int MILLIS = 3;
+    private static final int UINT64_DIGITS = 20;
+
+    /** For decimals whose schema has no scale. */
+    private static final int DEFAULT_SCALE = 18;
 
     @Override
     public String schemaType() {
@@ -81,14 +88,33 @@ public final class TableOfProtobufSchema implements TableOfSchema {
     private static Optional<LogicalType> single(FieldDescriptor field, Set<Descriptor> outer) {
         return switch (field.getType()) {
             case INT32, SINT32, SFIXED32 -> Optional.of(new IntType());
-            case UINT32, FIXED32, INT64, SINT64, SFIXED64, UINT64, FIXED64 -> Optional.of(new BigIntType());
+            case UINT32, FIXED32, INT64, SINT64, SFIXED64 -> Optional.of(new BigIntType());
+            case UINT64, FIXED64 -> Optional.of(new DecimalType(UINT64_DIGITS, 0));
             case BOOL -> Optional.of(new BooleanType());
             case FLOAT -> Optional.of(new FloatType());
             case DOUBLE -> Optional.of(new DoubleType());
             case STRING, ENUM -> Optional.of(new VarCharType(VarCharType.MAX_LENGTH));
             case BYTES -> Optional.of(new VarBinaryType(VarBinaryType.MAX_LENGTH));
             case GROUP -> Optional.empty();
-            case MESSAGE -> message(field.getMessageType(), outer);
+            case MESSAGE ->
+                ScalarMessage.of(field.getMessageType())
+                        .map(known -> scalar(known, field))
+                        .or(() -> message(field.getMessageType(), outer));
+        };
+    }
+
+    private static LogicalType scalar(ScalarMessage message, FieldDescriptor field) {
+        return switch (message) {
+            case DATE -> new DateType();
+            case TIME_OF_DAY -> new TimeType(MILLIS);
+            case GOOGLE_DECIMAL, CONFLUENT_DECIMAL -> {
+                int precision = ConfluentTypes.intParameter(field, "precision").orElse(DecimalType.MAX_PRECISION);
+                int scale = ConfluentTypes.intParameter(field, "scale").orElse(DEFAULT_SCALE);
+                int digits = Math.min(precision, DecimalType.MAX_PRECISION);
+                yield digits > 0 && scale >= 0 && scale <= digits
+                        ? new DecimalType(digits, scale)
+                        : new DecimalType(DecimalType.MAX_PRECISION, DEFAULT_SCALE);
+            }
         };
     }
 

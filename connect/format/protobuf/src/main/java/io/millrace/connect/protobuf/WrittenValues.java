@@ -1,5 +1,9 @@
 package io.millrace.connect.protobuf;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import java.math.BigInteger;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
@@ -29,6 +33,22 @@ final class WrittenValues {
             case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
                 value -> timestamp((TimestampData) value);
             default -> UnaryOperator.identity();
+        };
+    }
+
+    /** Converts an integer or a DECIMAL without a fraction to the bits of an unsigned field, and rejects values outside its range. */
+    static UnaryOperator<Object> unsigned(FieldDescriptor field) {
+        int bits = field.getJavaType() == FieldDescriptor.JavaType.INT ? Integer.SIZE : Long.SIZE;
+        return value -> {
+            BigInteger number = value instanceof DecimalData decimal
+                    ? decimal.toBigDecimal().toBigInteger()
+                    : BigInteger.valueOf(((Number) value).longValue());
+            if (number.signum() < 0 || number.bitLength() > bits) {
+                throw new MillraceException(
+                        ErrorCode.DATA,
+                        "'" + field.getName() + "' is an unsigned " + bits + "-bit field and cannot hold " + number);
+            }
+            return number.longValue();
         };
     }
 
