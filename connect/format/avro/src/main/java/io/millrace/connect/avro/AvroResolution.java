@@ -20,6 +20,7 @@ import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.IntType;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.MapType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.VarCharType;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds how to read what one schema has written into columns of a table, by Avro's rules of schema resolution. More than
  * these are read where nothing else could be meant: an {@code enum} as text, a {@code fixed} as bytes, and times and decimals in
- * the units of the schema that wrote them.
+ * the units of the schema that wrote them. Debezium's types and the branches of a union of scalars are a {@link ConvertedField}.
  *
  * <p>A reader's schema is one that the table gives itself, for its defaults and aliases; without one the columns say all.
  */
@@ -116,19 +117,23 @@ final class AvroResolution {
         return switch (writer.getType()) {
             case UNION -> union(writer, expected, type, neededFields);
             case NULL -> new NullField(type);
-            default -> value(writer, expected, type, neededFields);
+            default -> value(writer, expected, type, neededFields, false);
         };
     }
 
     private static AvroField union(
             Schema writer, @Nullable Schema reader, LogicalType type, @Nullable BitSet neededFields) {
+        boolean isMixed = AvroSchemas.withoutNull(writer).getType() == Schema.Type.UNION;
         return new UnionField(writer.getTypes().stream()
-                .map(branch -> of(branch, reader, type, neededFields))
+                .map(branch -> branch.getType() == Schema.Type.NULL
+                        ? new NullField(type)
+                        : value(branch, reader, type, neededFields, isMixed))
                 .toArray(AvroField[]::new));
     }
 
+    /** @param isMixed whether the value is one of several non-null branches of a union */
     private static AvroField value(
-            Schema writer, @Nullable Schema reader, LogicalType type, @Nullable BitSet neededFields) {
+            Schema writer, @Nullable Schema reader, LogicalType type, @Nullable BitSet neededFields, boolean isMixed) {
         AvroField field =
                 switch (type.getTypeRoot()) {
                     case BOOLEAN -> writer.getType() == Schema.Type.BOOLEAN ? new BooleanField() : null;
@@ -147,7 +152,7 @@ final class AvroResolution {
                                 ? new FloatingField(writer.getType(), type)
                                 : null;
                     case CHAR, VARCHAR -> text(writer, reader);
-                    case BINARY, VARBINARY -> isBytes(writer) ? new BinaryField(length(writer)) : null;
+                    case BINARY, VARBINARY -> isBytes(writer) ? new BinaryField(BinaryField.length(writer)) : null;
                     case DECIMAL -> decimal(writer, (DecimalType) type);
                     case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
                         isWhole(writer) ? new TimestampField(type, AvroSchemas.perMilli(writer)) : null;
@@ -157,10 +162,22 @@ final class AvroResolution {
                     case ROW -> row(writer, reader, (RowType) type, neededFields);
                     default -> throw new NotNativeException("type " + type + " in format 'avro'");
                 };
+        if (field == null && (isMixed || isConverted(writer, type))) {
+            field = ConvertedField.of(writer, type);
+        }
         return field != null
                 ? field
                 : new WrongField(DecodeException.ofValue("is written as " + AvroSchemas.name(writer) + ", which is no "
                         + type.copy(true).asSummaryString()));
+    }
+
+    /** Decimals become any scalar. Strings become dates, times and decimals, and doubles decimals: Debezium writes them so. */
+    private static boolean isConverted(Schema writer, LogicalType type) {
+        return switch (writer.getType()) {
+            case STRING -> type.is(LogicalTypeFamily.DATETIME) || type instanceof DecimalType;
+            case DOUBLE -> type instanceof DecimalType;
+            default -> AvroSchemas.isDecimal(writer) || AvroSchemas.isVariableScaleDecimal(writer);
+        };
     }
 
     private static boolean isWhole(Schema writer) {
@@ -174,10 +191,6 @@ final class AvroResolution {
         };
     }
 
-    private static int length(Schema writer) {
-        return writer.getType() == Schema.Type.FIXED ? writer.getFixedSize() : BinaryField.WITH_LENGTH;
-    }
-
     /** A {@code long} is a time only if it says so. */
     private static @Nullable AvroField time(Schema writer, LogicalType type) {
         long perMilli = AvroSchemas.perMilli(writer);
@@ -187,7 +200,7 @@ final class AvroResolution {
 
     private static @Nullable AvroField text(Schema writer, @Nullable Schema reader) {
         return switch (writer.getType()) {
-            case STRING, BYTES -> new TextField();
+            case STRING, BYTES -> AvroSchemas.isDecimal(writer) ? null : new TextField();
             case ENUM -> new EnumField(writer, reader != null && reader.getType() == Schema.Type.ENUM ? reader : null);
             default -> null;
         };
@@ -195,7 +208,9 @@ final class AvroResolution {
 
     private static @Nullable AvroField decimal(Schema writer, DecimalType type) {
         boolean isDecimal = writer.getType() == Schema.Type.BYTES || writer.getType() == Schema.Type.FIXED;
-        return isDecimal ? new DecimalField(type, AvroSchemas.scale(writer, type.getScale()), length(writer)) : null;
+        return isDecimal
+                ? new DecimalField(type, AvroSchemas.scale(writer, type.getScale()), BinaryField.length(writer))
+                : null;
     }
 
     private static @Nullable AvroField array(Schema writer, @Nullable Schema reader, ArrayType type) {

@@ -37,7 +37,64 @@ final class AvroSchemas {
             Map.entry("io.debezium.time.NanoTimestamp", 1_000_000L),
             Map.entry("io.debezium.time.NanoTime", 1_000_000L));
 
+    private static final String CONNECT_DECIMAL = "org.apache.kafka.connect.data.Decimal";
+    private static final String VARIABLE_SCALE_DECIMAL = "io.debezium.data.VariableScaleDecimal";
+
+    /** The kind of date or time that a number or string represents. */
+    enum Temporal {
+        NONE,
+        DATE,
+        TIME,
+        LOCAL_TIMESTAMP,
+        INSTANT
+    }
+
     private AvroSchemas() {}
+
+    static Temporal temporal(Schema schema) {
+        return switch (unit(schema)) {
+            case "date", "io.debezium.time.Date", "io.debezium.time.IsoDate", "org.apache.kafka.connect.data.Date" ->
+                Temporal.DATE;
+            case "time-millis",
+                    "time-micros",
+                    "io.debezium.time.Time",
+                    "io.debezium.time.MicroTime",
+                    "io.debezium.time.NanoTime",
+                    "io.debezium.time.IsoTime",
+                    "io.debezium.time.ZonedTime",
+                    "org.apache.kafka.connect.data.Time" -> Temporal.TIME;
+            case "local-timestamp-millis",
+                    "local-timestamp-micros",
+                    "local-timestamp-nanos",
+                    "io.debezium.time.Timestamp",
+                    "io.debezium.time.MicroTimestamp",
+                    "io.debezium.time.NanoTimestamp",
+                    "io.debezium.time.IsoTimestamp" -> Temporal.LOCAL_TIMESTAMP;
+            case "timestamp-millis",
+                    "timestamp-micros",
+                    "timestamp-nanos",
+                    "io.debezium.time.ZonedTimestamp",
+                    "org.apache.kafka.connect.data.Timestamp" -> Temporal.INSTANT;
+            default -> Temporal.NONE;
+        };
+    }
+
+    /** Whether it is Avro's or Kafka Connect's decimal, which have their scale in the schema. */
+    static boolean isDecimal(Schema schema) {
+        return schema.getLogicalType() instanceof LogicalTypes.Decimal
+                || unit(schema).equals(CONNECT_DECIMAL);
+    }
+
+    /** Whether it is Debezium's record for a NUMERIC without precision, which has the scale in each value. */
+    static boolean isVariableScaleDecimal(Schema schema) {
+        return schema.getType() == Schema.Type.RECORD
+                && (schema.getFullName().equals(VARIABLE_SCALE_DECIMAL)
+                        || unit(schema).equals(VARIABLE_SCALE_DECIMAL))
+                && schema.getFields().stream()
+                        .map(field -> field.schema().getType())
+                        .toList()
+                        .equals(List.of(Schema.Type.INT, Schema.Type.BYTES));
+    }
 
     /** How many of the units that a number counts are in a millisecond. */
     static long perMilli(Schema schema) {
@@ -71,7 +128,14 @@ final class AvroSchemas {
 
     /** The scale of a decimal; {@code otherwise} if the schema has none. */
     static int scale(Schema schema, int otherwise) {
-        return schema.getLogicalType() instanceof LogicalTypes.Decimal decimal ? decimal.getScale() : otherwise;
+        if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal) {
+            return decimal.getScale();
+        }
+        return schema.getObjectProp("connect.parameters") instanceof Map<?, ?> parameters
+                        && parameters.get("scale") instanceof String scale
+                        && scale.matches("-?[0-9]{1,4}")
+                ? Integer.parseInt(scale)
+                : otherwise;
     }
 
     /** What people call a schema: {@code string}, {@code long (timestamp-millis)}, {@code record Address}. */

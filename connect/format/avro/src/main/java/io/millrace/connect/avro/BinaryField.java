@@ -5,6 +5,7 @@ import io.millrace.connect.format.DecodeException;
 import io.millrace.data.BytesColumnBuilder;
 import io.millrace.data.ColumnBuilder;
 import java.util.Arrays;
+import org.apache.avro.Schema;
 
 /** BINARY and VARBINARY, from {@code bytes}, {@code string} and {@code fixed}. */
 final class BinaryField extends AvroField {
@@ -16,6 +17,11 @@ final class BinaryField extends AvroField {
     /** @param length of a {@code fixed}, or {@link #WITH_LENGTH} */
     BinaryField(int length) {
         this.length = length;
+    }
+
+    /** The size of a {@code fixed}, otherwise {@link #WITH_LENGTH}. */
+    static int length(Schema writer) {
+        return writer.getType() == Schema.Type.FIXED ? writer.getFixedSize() : WITH_LENGTH;
     }
 
     /** Steps over a value; returns where its bytes begin. They end where the cursor is. */

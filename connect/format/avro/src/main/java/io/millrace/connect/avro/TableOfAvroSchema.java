@@ -19,7 +19,9 @@ import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.DoubleType;
 import org.apache.flink.table.types.logical.FloatType;
 import org.apache.flink.table.types.logical.IntType;
+import org.apache.flink.table.types.logical.LocalZonedTimestampType;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.MapType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.TimeType;
@@ -33,6 +35,9 @@ import org.apache.flink.table.types.logical.VarCharType;
  */
 public final class TableOfAvroSchema implements TableOfSchema {
     private static final int MILLIS = 3;
+
+    /** For decimals whose schema has no scale. */
+    private static final int DEFAULT_SCALE = 18;
 
     @Override
     public String schemaType() {
@@ -65,18 +70,23 @@ public final class TableOfAvroSchema implements TableOfSchema {
         Schema schema = AvroSchemas.withoutNull(nullable);
         return switch (schema.getType()) {
             case BOOLEAN -> Optional.of(new BooleanType());
-            case INT -> Optional.of(ofInt(schema));
-            case LONG -> Optional.of(ofLong(schema));
+            case INT -> Optional.of(temporalOr(schema, new IntType()));
+            case LONG -> Optional.of(temporalOr(schema, new BigIntType()));
             case FLOAT -> Optional.of(new FloatType());
             case DOUBLE -> Optional.of(new DoubleType());
-            case STRING, ENUM -> Optional.of(new VarCharType(VarCharType.MAX_LENGTH));
+            case STRING -> Optional.of(temporalOr(schema, VarCharType.STRING_TYPE));
+            case ENUM -> Optional.of(VarCharType.STRING_TYPE);
             case BYTES, FIXED -> Optional.of(ofBytes(schema));
             case ARRAY -> type(schema.getElementType(), outer).map(ArrayType::new);
             case MAP ->
                 type(schema.getValueType(), outer)
                         .map(value -> new MapType(new VarCharType(VarCharType.MAX_LENGTH), value));
-            case RECORD -> row(schema, outer);
-            case NULL, UNION -> Optional.empty();
+            case RECORD ->
+                AvroSchemas.isVariableScaleDecimal(schema)
+                        ? Optional.of(new DecimalType(DecimalType.MAX_PRECISION, DEFAULT_SCALE))
+                        : row(schema, outer);
+            case UNION -> union(schema, outer);
+            case NULL -> Optional.empty();
         };
     }
 
@@ -92,25 +102,49 @@ public final class TableOfAvroSchema implements TableOfSchema {
         return fields.isEmpty() ? Optional.empty() : Optional.of(new RowType(fields));
     }
 
-    private static LogicalType ofInt(Schema schema) {
-        if (schema.getLogicalType() instanceof LogicalTypes.Date) {
-            return new DateType();
+    /** A union of plain numbers is BIGINT or DOUBLE; any other union of scalars is STRING. */
+    private static Optional<LogicalType> union(Schema union, Set<Schema> outer) {
+        List<Schema> branches = union.getTypes().stream()
+                .filter(branch -> branch.getType() != Schema.Type.NULL)
+                .toList();
+        if (branches.isEmpty()
+                || !branches.stream()
+                        .allMatch(branch -> branch.getType() == Schema.Type.ENUM || ScalarText.of(branch) != null)) {
+            return Optional.empty();
         }
-        return schema.getLogicalType() instanceof LogicalTypes.TimeMillis ? new TimeType(MILLIS) : new IntType();
+        List<LogicalType> types = branches.stream()
+                .flatMap(branch -> type(branch, outer).stream())
+                .toList();
+        if (types.stream().allMatch(type -> type.is(LogicalTypeFamily.INTEGER_NUMERIC))) {
+            return Optional.of(new BigIntType());
+        }
+        boolean areNumbers = types.stream()
+                .allMatch(
+                        type -> type.isAnyOf(LogicalTypeFamily.INTEGER_NUMERIC, LogicalTypeFamily.APPROXIMATE_NUMERIC));
+        return Optional.of(areNumbers ? new DoubleType() : VarCharType.STRING_TYPE);
     }
 
-    private static LogicalType ofLong(Schema schema) {
-        String unit = AvroSchemas.unit(schema);
-        if (unit.contains("imestamp")) { // of Avro and of Debezium
-            return new TimestampType(MILLIS);
-        }
-        return AvroSchemas.perMilli(schema) > 1 ? new TimeType(MILLIS) : new BigIntType();
+    /** An instant that is written as a number is a TIMESTAMP, as in Flink's format. */
+    private static LogicalType temporalOr(Schema schema, LogicalType plain) {
+        return switch (AvroSchemas.temporal(schema)) {
+            case DATE -> new DateType();
+            case TIME -> new TimeType(MILLIS);
+            case LOCAL_TIMESTAMP -> new TimestampType(MILLIS);
+            case INSTANT ->
+                schema.getType() == Schema.Type.STRING
+                        ? new LocalZonedTimestampType(MILLIS)
+                        : new TimestampType(MILLIS);
+            case NONE -> plain;
+        };
     }
 
     private static LogicalType ofBytes(Schema schema) {
-        return schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
-                        && decimal.getPrecision() <= DecimalType.MAX_PRECISION
-                ? new DecimalType(decimal.getPrecision(), decimal.getScale())
+        int precision = schema.getLogicalType() instanceof LogicalTypes.Decimal decimal
+                ? Math.min(decimal.getPrecision(), DecimalType.MAX_PRECISION)
+                : DecimalType.MAX_PRECISION;
+        int scale = Math.max(0, AvroSchemas.scale(schema, 0));
+        return AvroSchemas.isDecimal(schema) && scale <= precision
+                ? new DecimalType(precision, scale)
                 : new VarBinaryType(VarBinaryType.MAX_LENGTH);
     }
 }

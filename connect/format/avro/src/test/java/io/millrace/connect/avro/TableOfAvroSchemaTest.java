@@ -18,7 +18,7 @@ class TableOfAvroSchemaTest {
               {"name": "day", "type": {"type": "int", "logicalType": "date"}},
               {"name": "tags", "type": {"type": "map", "values": {"type": "array", "items": "int"}}},
               {"name": "before", "type": ["null", "Sale"]},
-              {"name": "any", "type": ["string", "int"]},
+              {"name": "any", "type": ["string", {"type": "array", "items": "int"}]},
               {"name": "buyer", "type": {"type": "record", "name": "Person", "fields": [
                 {"name": "name", "type": "string"}, {"name": "friend", "type": ["null", "Person"]}]}}]}""";
 
