@@ -1,6 +1,7 @@
 package io.millrace.planner;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
@@ -16,13 +17,20 @@ final class StatementText {
     static String of(TableEnvironmentInternal environment, SqlStatement statement) {
         List<SqlToken> tokens = statement.tokens();
         int from = startOfQuery(statement);
-        if (from < 0 || !hasSubqueryAndGroups(tokens)) {
+        boolean hasQualify = tokens.stream().anyMatch(token -> token.isWord("QUALIFY"));
+        if (from < 0 || !(hasQualify || hasSubqueryAndGroups(tokens))) {
             return statement.text();
         }
         int end = endOfQuery(tokens);
         String before = text(statement, statement.start(), tokens.get(from).start());
         String query = readable(statement, from, end);
         String behind = text(statement, end, statement.end());
+        Optional<String> qualified = hasQualify ? withQualifyRewritten(environment, query) : Optional.empty();
+        if (qualified.isPresent()) {
+            return before + SubqueriesOfGroups.askedOfATable(qualified.get()) + behind;
+        } else if (!hasSubqueryAndGroups(tokens)) {
+            return statement.text();
+        }
         String written;
         try {
             written = writtenOut(environment, query);
@@ -35,6 +43,13 @@ final class StatementText {
         }
         check(environment, asked, statement);
         return before + asked + behind;
+    }
+
+    /** Empty if no clause needs it, or if the query is invalid: planning the original text then reports the error at its position. */
+    private static Optional<String> withQualifyRewritten(TableEnvironmentInternal environment, String query) {
+        return ValidatedQuery.text(environment, query)
+                .flatMap(validated ->
+                        Optional.of(QualifyClauses.rewrite(validated)).filter(text -> !text.equals(validated)));
     }
 
     private static String text(SqlStatement statement, int from, int to) {
