@@ -114,6 +114,12 @@ class VersionsTest {
         return new ObjectMapper().readTree(text);
     }
 
+    private void rollBack() {
+        CommandRun back = CommandRun.of(
+                "rollback", "counts", "--folder", folder.resolve("shop").toString());
+        assertThat(back.exitCode()).as(back.err()).isZero();
+    }
+
     private void awaitTotals(Map<String, Integer> expected) throws Exception {
         Await.until("the table is " + expected, LIMIT, () -> totals().equals(expected));
     }
@@ -137,9 +143,7 @@ class VersionsTest {
         vote("a", "c", "b");
         try (CommandProcess up = up("version written")) {
             awaitTotals(Map.of("a", 30, "c", 10));
-            CommandRun back = CommandRun.of(
-                    "rollback", "counts", "--folder", folder.resolve("shop").toString());
-            assertThat(back.exitCode()).as(back.err()).isZero();
+            rollBack();
             assertThat(up.await(LIMIT)).as("killed during the rollback").isEqualTo(137);
         }
         assertThat(totals()).isEqualTo(Map.of("a", 30, "c", 10));
@@ -148,8 +152,7 @@ class VersionsTest {
             vote("b");
             awaitTotals(Map.of("a", 3, "b", 4, "c", 1));
             assertThat(up.err()).contains("'millrace rollback counts' goes forward again");
-            CommandRun.of(
-                    "rollback", "counts", "--folder", folder.resolve("shop").toString());
+            rollBack();
             awaitTotals(Map.of("a", 30, "c", 10));
         }
         try (Topics topics = Topics.of(broker)) {
@@ -173,8 +176,7 @@ class VersionsTest {
             awaitTotals(Map.of("a", 1, "b", 2));
             save("counts", files.replace("FROM votes", "FROM votes WHERE song <> 'b'"));
             awaitTotals(Map.of("a", 1));
-            CommandRun.of(
-                    "rollback", "counts", "--folder", folder.resolve("shop").toString());
+            rollBack();
             awaitTotals(Map.of("a", 1, "b", 2));
             assertThat(up.process().isAlive()).isTrue();
         }

@@ -231,7 +231,8 @@ final class Supervisor implements AutoCloseable {
 
     /** Nothing was ordered: how does the pipeline do? */
     private void look() throws InterruptedException {
-        RunningPipeline following = view.state() == State.STOPPED ? null : next.look();
+        // One switch at a time: a version that takes over deletes the shadow topics of all others.
+        RunningPipeline following = view.state() == State.STOPPED || runsUnseen() ? null : next.look();
         if (following != null) {
             handOver(following);
         }
@@ -252,6 +253,12 @@ final class Supervisor implements AutoCloseable {
         } else if (view.state() == State.WAITING && isWorthTrying()) {
             retry();
         }
+    }
+
+    /** Whether the running version has yet to take over its served tables. */
+    private boolean runsUnseen() {
+        RunningPipeline run = view.run();
+        return run != null && !run.isShown();
     }
 
     /** Ends the version that runs for one that has caught up with it. */
@@ -354,6 +361,12 @@ final class Supervisor implements AutoCloseable {
     private void follow(PipelineFactory.Versions versions, String notice, String onItsWay) {
         if (view.run() == null || running == null || !isSame(versions.main(), running)) {
             launch(versions, notice);
+            return;
+        }
+        PlannedScript wanted = versions.next();
+        if (wanted != null && runsUnseen() && !isTakingOver) {
+            // No reader sees the running version, so there is no reason to wait until it has caught up.
+            launch(new PipelineFactory.Versions(wanted, null, versions.isUndone()), notice);
             return;
         }
         next.want(versions.next());

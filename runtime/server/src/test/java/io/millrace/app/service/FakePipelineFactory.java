@@ -31,6 +31,8 @@ final class FakePipelineFactory implements PipelineFactory {
 
     /** Whether a new version can run beside the one before. */
     volatile boolean isSideBySide;
+    /** Whether a version that starts alone finds rows of another in its tables, and has to take them over first. */
+    volatile boolean startsUnseen;
 
     private final List<PlannedScript> took = new CopyOnWriteArrayList<>();
     private volatile boolean isUndone;
@@ -114,7 +116,7 @@ final class FakePipelineFactory implements PipelineFactory {
         if (!isNext) {
             took.add(script);
         }
-        Run run = new Run(name, !isNext);
+        Run run = new Run(name, !isNext && !startsUnseen);
         newest = run;
         return run;
     }
@@ -164,9 +166,10 @@ final class FakePipelineFactory implements PipelineFactory {
     final class Run implements RunningPipeline {
         private final String name;
         volatile @Nullable MillraceException failure;
+        final AtomicInteger polls = new AtomicInteger();
         volatile boolean hasEnded;
         volatile boolean hasCaughtUp;
-        private volatile boolean isShown;
+        volatile boolean isShown;
 
         private Run(String name, boolean isShown) {
             this.name = name;
@@ -219,6 +222,7 @@ final class FakePipelineFactory implements PipelineFactory {
 
         @Override
         public boolean await(long timeoutMillis) throws InterruptedException {
+            polls.incrementAndGet();
             MillraceException known = failure;
             if (known != null) {
                 throw known;

@@ -290,6 +290,41 @@ class SupervisorTest {
         assertThat(said.get(said.size() - 1)).startsWith("shop is back at the version before.");
     }
 
+    @Test
+    void theNextVersionWaitsWhileTheRunningOneTakesOver() throws Exception {
+        factory.isSideBySide = true;
+        save("SELECT 1");
+        await(State.RUNNING);
+        save("SELECT 2");
+        takeOver("SELECT 2");
+        factory.newest().hasEnded = true;
+        await(State.FINISHED);
+        factory.log.clear();
+        factory.startsUnseen = true;
+
+        supervisor.rollBack().get();
+        FakePipelineFactory.Run rerun = factory.newest();
+        int polls = rerun.polls.get();
+        Await.until("the supervisor has had its turns", () -> rerun.polls.get() > polls + 2);
+        assertThat(factory.log).contains("start shop: SELECT 2").doesNotContain("start next shop: SELECT 1");
+
+        rerun.isShown = true;
+        takeOver("SELECT 1");
+    }
+
+    @Test
+    void aVersionThatNoReaderSeesYetIsReplacedAtOnce() throws Exception {
+        factory.isSideBySide = true;
+        factory.startsUnseen = true;
+        save("SELECT 1");
+        await(State.RUNNING);
+
+        save("SELECT 2");
+
+        Await.until("it runs", () -> factory.log.contains("start shop: SELECT 2"));
+        assertThat(factory.log).containsSubsequence("start shop: SELECT 1", "close shop", "start shop: SELECT 2");
+    }
+
     private void takeOver(String sql) throws Exception {
         Await.until("it runs", () -> factory.log.contains("start next shop: " + sql));
         factory.newest().hasCaughtUp = true;
