@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,19 @@ class LauncherTest {
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);
         assertThat(file.toFile().setExecutable(true)).isTrue();
+    }
+
+    @Test
+    void theLauncherAndTheManualNameModulesThatExist() throws Exception {
+        String pom = Files.readString(ROOT.resolve("pom.xml"));
+        for (String file : List.of("millrace", "HACKING.md", "CONFORMANCE.md", "docs/benchmarks.md")) {
+            assertThat(Pattern.compile(" -pl (\\S+)")
+                            .matcher(Files.readString(ROOT.resolve(file)))
+                            .results())
+                    .as(file)
+                    .isNotEmpty()
+                    .allSatisfy(module -> assertThat(pom).contains("<module>" + module.group(1) + "</module>"));
+        }
     }
 
     @Test

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
  */
 final class ConformanceReport {
     static final String UPDATE_COMMAND =
-            "./mvnw -pl conformance -am test -Dtest=ConformanceTest -Dsurefire.failIfNoSpecifiedTests=false"
+            "./mvnw -pl dev/conformance -am test -Dtest=ConformanceTest -Dsurefire.failIfNoSpecifiedTests=false"
                     + " -Dconformance.update=true";
 
     /** A program or test and its outcome in each run, of which divergences carry their numbers. */
