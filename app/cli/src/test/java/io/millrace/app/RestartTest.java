@@ -102,7 +102,8 @@ class RestartTest {
         Files.writeString(folder.resolve(".millrace/broker/pipelines/publish/current"), "");
 
         try (RunningFolder up = new RunningFolder(folder, 1)) {
-            assertThat(up.text("/api/pipelines")).contains("\"failed\"", "current is missing or damaged");
+            RunningFolder.until("it has failed", () -> up.text("/api/pipelines").contains("\"failed\""));
+            assertThat(up.text("/api/pipelines")).contains("current is missing or damaged");
             CommandRun reset = CommandRun.of("reset", "publish", "--folder", folder.toString());
             assertThat(reset.exitCode()).as(reset.err()).isZero();
             RunningFolder.until("it has run", () -> up.text("/api/pipelines").contains("\"finished\""));
@@ -116,8 +117,8 @@ class RestartTest {
     }
 
     private static void awaitFinished(RunningFolder up) throws Exception {
-        RunningFolder.until("no pipeline runs", () -> up.get("/api/pipelines").findValuesAsText("state").stream()
-                .noneMatch("running"::equals));
+        RunningFolder.until("all pipelines have ended", () -> List.of("finished", "failed")
+                .containsAll(up.get("/api/pipelines").findValuesAsText("state")));
         assertThat(up.get("/api/pipelines").findValuesAsText("state"))
                 .as(up.text("/api/pipelines"))
                 .containsOnly("finished");
