@@ -50,10 +50,8 @@ public final class WatermarkAssignerOperator implements Operator {
     private static final long MAX_TIME_MILLIS =
             Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
 
-    /** Columns that {@link #watermark} computes. */
+    /** The first column that {@link #watermark} computes; the last is the event time, and often they are the same. */
     private static final int WATERMARK = 0;
-
-    private static final int EVENT_TIME = 1;
 
     /** Null if the plan does not name the event time: rows without a watermark then pass. */
     private final @Nullable EventTime eventTime;
@@ -140,7 +138,9 @@ public final class WatermarkAssignerOperator implements Operator {
         long delayMillis = delayMillis(watermark);
         Expression undelayed =
                 delayMillis == 0 ? watermark : ((Call) watermark).operands().get(0);
-        List<Expression> columns = time == null ? List.of(undelayed) : List.of(undelayed, time.expression());
+        List<Expression> columns = time == null || time.expression().equals(undelayed)
+                ? List.of(undelayed)
+                : List.of(undelayed, time.expression());
         Compiled<CompiledCalc> compiled = compiler.compileCalc(inputType, columns, null);
         RowText text = new RowText(inputType, compiler);
         return () -> new WatermarkAssignerOperator(
@@ -175,7 +175,7 @@ public final class WatermarkAssignerOperator implements Operator {
             return; // every row was rejected when its expression failed
         }
         Batch kept;
-        if (computed.size() == batch.size() && (eventTime == null || areUsable(computed.column(EVENT_TIME)))) {
+        if (computed.size() == batch.size() && (eventTime == null || areUsable(eventTimes(computed)))) {
             advanceTo(max(computed.column(WATERMARK)));
             kept = rows.keepAll(batch);
         } else {
@@ -208,14 +208,14 @@ public final class WatermarkAssignerOperator implements Operator {
                 return false; // it was rejected when that failed
             }
             int index = next++;
-            if (eventTime == null || isUsable(millis(computed.column(EVENT_TIME), index))) {
+            if (eventTime == null || isUsable(millis(eventTimes(computed), index))) {
                 advanceTo(millis(computed.column(WATERMARK), index));
                 return true;
             }
             if (eventTime.isUpsert() && batch.rowKind(row) == Batch.DELETE) {
                 return true;
             }
-            rows.reject(batch, row, unusable(computed.column(EVENT_TIME), index).with("column", eventTime.column()));
+            rows.reject(batch, row, unusable(eventTimes(computed), index).with("column", eventTime.column()));
             return false;
         }
     }
@@ -223,6 +223,10 @@ public final class WatermarkAssignerOperator implements Operator {
     @Override
     public int inputRow(int row) {
         return rows.inputRow(row);
+    }
+
+    private static Column eventTimes(Batch computed) {
+        return computed.column(computed.columnCount() - 1);
     }
 
     private static boolean areUsable(Column times) {
