@@ -91,6 +91,14 @@ public interface Connector {
         return false;
     }
 
+    /**
+     * A well-formed value for an option, if it has a form of its own; null otherwise. {@code millrace check} and {@code millrace
+     * test} plan with it where the option is a variable or a secret that is not set. Nothing connects to it.
+     */
+    default @Nullable String placeholder(String option) {
+        return null;
+    }
+
     /** What a source can tell about its events, for columns that are declared with {@code METADATA}. */
     default Map<String, LogicalType> readableMetadata(TableDefinition table) {
         return Map.of();

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,7 +45,26 @@ public final class Secrets {
     /** References by what they stand for; the longest first, since one may be a part of another. */
     private static volatile Map<String, String> known = Map.of();
 
+    /** See {@link #withPlaceholders}. */
+    private static final ThreadLocal<Map<String, String>> PLACEHOLDERS = ThreadLocal.withInitial(Map::of);
+
     private Secrets() {}
+
+    /**
+     * Runs an action that connects to nothing. Meanwhile, on this thread, some references resolve to placeholders, and their
+     * secrets are not read.
+     *
+     * @param placeholders values by reference, such as {@code ${env:PASSWORD}}
+     */
+    public static <T> T withPlaceholders(Map<String, String> placeholders, Supplier<T> action) {
+        Map<String, String> before = PLACEHOLDERS.get();
+        PLACEHOLDERS.set(placeholders);
+        try {
+            return action.get();
+        } finally {
+            PLACEHOLDERS.set(before);
+        }
+    }
 
     /**
      * The text with what it names.
@@ -63,8 +83,11 @@ public final class Secrets {
         Matcher reference = REFERENCE.matcher(text);
         StringBuilder resolved = new StringBuilder();
         while (reference.find()) {
-            String value = value(reference.group(), reference.group(1), reference.group(2));
-            remember(value, reference.group());
+            String value = PLACEHOLDERS.get().get(reference.group());
+            if (value == null) {
+                value = value(reference.group(), reference.group(1), reference.group(2));
+                remember(value, reference.group());
+            }
             reference.appendReplacement(resolved, Matcher.quoteReplacement(written.apply(value)));
         }
         return reference.appendTail(resolved).toString();

@@ -22,13 +22,17 @@ public final class SqlError extends MillraceException {
         this.sourceLine = SecretOptions.hideInSql(SourceText.line(file, position));
     }
 
-    static SqlError at(SqlFile file, SqlPosition position, String reason, @Nullable String hint) {
+    public static SqlError at(SqlFile file, SqlPosition position, String reason, @Nullable String hint) {
         return new SqlError(ErrorCode.SQL, file, position, reason, hint == null ? null : hint.strip(), null);
     }
 
     /** An error in a statement, at a stretch of its text given by offsets into the statement's source text. */
-    static SqlError in(SqlStatement statement, SqlToken place, String reason, @Nullable String hint) {
+    public static SqlError in(SqlStatement statement, SqlToken place, String reason, @Nullable String hint) {
         return at(statement.file(), statement.position(place), reason, hint);
+    }
+
+    public SqlPosition position() {
+        return position;
     }
 
     /**

@@ -8,10 +8,10 @@ import java.util.List;
  * single quotes, identifiers in backquotes, both with a doubled quote inside, comments {@code --} and
  * {@code /* *}{@code /}. It knows no grammar.
  */
-final class SqlLexer {
+public final class SqlLexer {
 
     /** Text that has no end: a string, an identifier or a comment that is not closed. */
-    static final class UnclosedException extends Exception {
+    public static final class UnclosedException extends Exception {
         private final int start;
 
         UnclosedException(String what, int start) {
@@ -32,7 +32,7 @@ final class SqlLexer {
         this.text = text;
     }
 
-    static List<SqlToken> tokens(String text) throws UnclosedException {
+    public static List<SqlToken> tokens(String text) throws UnclosedException {
         SqlLexer lexer = new SqlLexer(text);
         lexer.run();
         return lexer.tokens;

@@ -77,11 +77,11 @@ public final class SqlStatement {
                 members.stream().map(member -> member.with(words, newSource)).toList());
     }
 
-    SqlFile file() {
+    public SqlFile file() {
         return source.file();
     }
 
-    List<SqlToken> tokens() {
+    public List<SqlToken> tokens() {
         return tokens;
     }
 
@@ -93,7 +93,7 @@ public final class SqlStatement {
         return tokens.get(tokens.size() - 1).end();
     }
 
-    SqlPosition position(SqlToken token) {
+    public SqlPosition position(SqlToken token) {
         return source.position(token.start(), token.end());
     }
 

@@ -7,9 +7,9 @@ package io.millrace.planner;
  * @param text as written, quotes included
  * @param start offset of its first character
  */
-record SqlToken(Kind kind, String text, int start) {
+public record SqlToken(Kind kind, String text, int start) {
 
-    enum Kind {
+    public enum Kind {
         /** A keyword, a plain identifier or a number. */
         WORD,
         /** An identifier in backquotes. */
@@ -20,24 +20,24 @@ record SqlToken(Kind kind, String text, int start) {
         SYMBOL
     }
 
-    int end() {
+    public int end() {
         return start + text.length();
     }
 
-    boolean isWord(String word) {
+    public boolean isWord(String word) {
         return kind == Kind.WORD && text.equalsIgnoreCase(word);
     }
 
-    boolean isSymbol(String symbol) {
+    public boolean isSymbol(String symbol) {
         return kind == Kind.SYMBOL && text.equals(symbol);
     }
 
-    boolean isIdentifier() {
+    public boolean isIdentifier() {
         return kind == Kind.QUOTED_IDENTIFIER || (kind == Kind.WORD && !Character.isDigit(text.charAt(0)));
     }
 
     /** The value: quotes taken off, doubled quotes made single. */
-    String value() {
+    public String value() {
         return switch (kind) {
             case STRING -> unquote('\'');
             case QUOTED_IDENTIFIER -> unquote('`');

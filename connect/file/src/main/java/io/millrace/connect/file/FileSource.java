@@ -1,10 +1,10 @@
 package io.millrace.connect.file;
 
+import io.millrace.connect.format.DecodingSource;
 import io.millrace.connect.format.FileFormat;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
-import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SplitOutput;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * as in Flink. With {@code source.monitor-interval} the directory is looked at again and again, and files that have come
  * are read; what is added to a file that has been read is not.
  */
-final class FileSource implements Source {
+final class FileSource implements DecodingSource {
     private static final int MAX_READERS = 4;
 
     /**
@@ -64,6 +64,11 @@ final class FileSource implements Source {
     FileSource(Settings settings) {
         this.settings = settings;
         this.events = new EventsAgain(settings);
+    }
+
+    @Override
+    public List<SourceBatch> decode(List<Event> lines) {
+        return GivenLines.decode(lines, settings);
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.Set;
 import org.apache.flink.table.connector.source.lookup.LookupOptions;
 import org.apache.flink.table.connector.source.lookup.cache.LookupCache;
 import org.apache.flink.types.RowKind;
+import org.jspecify.annotations.Nullable;
 
 /** {@code 'connector' = 'jdbc'}: tables of PostgreSQL, MariaDB and MySQL. Those of other databases run on Flink. */
 public final class JdbcConnector implements Connector {
@@ -45,6 +46,11 @@ public final class JdbcConnector implements Connector {
     @Override
     public boolean isIdempotent(TableDefinition table) {
         return !table.primaryKey().isEmpty();
+    }
+
+    @Override
+    public @Nullable String placeholder(String option) {
+        return option.equals("url") ? "jdbc:postgresql://placeholder.invalid/placeholder" : null;
     }
 
     @Override

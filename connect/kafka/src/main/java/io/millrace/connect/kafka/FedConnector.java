@@ -153,7 +153,8 @@ public abstract class FedConnector implements KafkaBackedConnector {
                 request.needed(),
                 request.neededFields(),
                 request.limit());
-        Source source = connector.createSource(ofTopic, topics -> topics.create(topic), metadata(request, options));
+        KafkaSource source =
+                connector.createSource(ofTopic, topics -> topics.create(topic), metadata(request, options));
         Map<String, String> client = new HashMap<>(clients);
         client.put("bootstrap.servers", bootstrapServers);
         ClientProperties properties = ClientProperties.of(client, "millrace-feed-" + table.name());

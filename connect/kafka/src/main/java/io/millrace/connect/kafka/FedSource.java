@@ -1,7 +1,7 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.connect.format.DecodingSource;
 import io.millrace.dataflow.DeadLetter;
-import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SplitOutput;
@@ -15,13 +15,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the topic of a feed, and keeps the feed running meanwhile. */
-final class FedSource implements Source {
-    private final Source topic;
+final class FedSource implements DecodingSource {
+    private final DecodingSource topic;
     private final Supplier<RunningFeed> feeds;
     private @Nullable RunningFeed feed;
 
     /** @param feeds takes the feed */
-    FedSource(Source topic, Supplier<RunningFeed> feeds) {
+    FedSource(DecodingSource topic, Supplier<RunningFeed> feeds) {
         this.topic = topic;
         this.feeds = feeds;
     }
@@ -35,6 +35,11 @@ final class FedSource implements Source {
         }
         readers.add(new Watch(taken));
         return readers;
+    }
+
+    @Override
+    public List<SourceBatch> decode(List<Event> events) {
+        return topic.decode(events);
     }
 
     /** The feed is the other process's to run. */

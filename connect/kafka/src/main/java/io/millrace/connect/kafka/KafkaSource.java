@@ -1,9 +1,9 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.connect.format.DecodingSource;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
-import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SourceRequest;
@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The topics of a table, one split a partition, named {@code topic-partition}; positions are offsets. */
-final class KafkaSource implements Source {
+final class KafkaSource implements DecodingSource {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaSource.class);
 
     private final SourceRequest request;
@@ -75,6 +75,11 @@ final class KafkaSource implements Source {
         this.scan = scan;
         this.decoders = decoders;
         this.traces = EventTraces.of(request.table().name());
+    }
+
+    @Override
+    public List<SourceBatch> decode(List<Event> events) {
+        return GivenEvents.decode(events, request, decoders.get());
     }
 
     @Override

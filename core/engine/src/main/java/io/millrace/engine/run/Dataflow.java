@@ -2,8 +2,10 @@ package io.millrace.engine.run;
 
 import io.millrace.data.Batch;
 import io.millrace.data.Limits;
+import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.EpochClock;
 import io.millrace.dataflow.Operator;
+import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.Watermarks;
@@ -160,6 +162,11 @@ public final class Dataflow implements AutoCloseable {
         splitInstance(source, split).endInput();
     }
 
+    /** With the next epoch, after its rows, the watermark of a split moves to this time, unless it is past it. */
+    public void advanceWatermark(int source, String split, long watermarkMillis) {
+        splitInstance(source, split).advanceWatermark(watermarkMillis);
+    }
+
     /** No split will be added to a source. */
     public void finishSource(int source) {
         endedSources.add(source);
@@ -283,6 +290,19 @@ public final class Dataflow implements AutoCloseable {
             rejected.addAll(instance.takeRejected());
         }
         return rejected;
+    }
+
+    /** The same as dead letters, for a caller that runs epochs itself and gave the last one these inputs. */
+    public List<DeadLetter> takeDeadLetters(List<Input> inputs) {
+        List<RejectedRow> rejected = takeRejected();
+        if (rejected.isEmpty()) {
+            return List.of();
+        }
+        List<SourceFeeds.TakenBatch> batches = inputs.stream()
+                .map(input ->
+                        new SourceFeeds.TakenBatch(input.source(), SourceBatch.of(input.split(), 0, 0, input.rows())))
+                .toList();
+        return new RejectedRows(graph).letters(rejected, batches);
     }
 
     /** Epochs may be run again: what the outside answers is kept from now on. */

@@ -352,6 +352,12 @@ final class Instance implements OperatorContext, Output {
         return moves;
     }
 
+    /** For the instance of a split: its source knows how far event time has come. */
+    void advanceWatermark(long millis) {
+        watermarkMillis = Math.max(watermarkMillis, millis);
+        outputWatermarkMillis = watermarkMillis;
+    }
+
     /** For the instance of a split: nothing more comes from it. */
     void endInput() {
         watermarkMillis = Watermarks.END_OF_INPUT;
