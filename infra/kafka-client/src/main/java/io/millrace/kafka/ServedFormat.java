@@ -34,6 +34,14 @@ public final class ServedFormat {
 
     private ServedFormat() {}
 
+    /**
+     * Whether a column is hidden: its name starts with {@code $}. It is in the topic's keys and values and may be part of the primary
+     * key, but readers of the table never see it.
+     */
+    public static boolean isHidden(String column) {
+        return column.startsWith("$");
+    }
+
     /** The topic of a table that does not name one: {@code millrace.served.revenue}. */
     public static String topic(String tableName) {
         return InternalTopics.SERVED_PREFIX + tableName;

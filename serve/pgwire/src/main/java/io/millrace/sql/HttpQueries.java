@@ -40,22 +40,25 @@ final class HttpQueries implements SqlQueries {
     }
 
     @Override
-    public Answer answer(String sql, int limit) {
+    public Answer answer(String sql, int limit, boolean includeAcknowledged) {
         try {
             return CompletableFuture.supplyAsync(
-                            () -> run(sql, limit), task -> WireServer.start("millrace-sql-http", task))
+                            () -> run(sql, limit, includeAcknowledged),
+                            task -> WireServer.start("millrace-sql-http", task))
                     .join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof SqlFailure failure ? refusal(failure, sql) : e;
         }
     }
 
-    private Answer run(String sql, int limit) {
+    private Answer run(String sql, int limit, boolean includeAcknowledged) {
         List<List<Token>> statements = Lexer.statements(sql);
         if (statements.size() != 1) {
             throw new SqlFailure(SqlState.SYNTAX, "a request has one statement, not " + statements.size());
         }
-        Settings settings = Settings.of("millrace").with("statement_timeout", TIMEOUT);
+        Settings settings = Settings.of("millrace")
+                .with("statement_timeout", TIMEOUT)
+                .with(Settings.READ_YOUR_WRITES, includeAcknowledged ? "on" : "off");
         try (Session session = new Session(tables, database, settings, 0, new Cancellation(() -> {}))) {
             Prepared statement = session.prepare(statements.get(0), List.of());
             if (!statement.givesRows() || statements.get(0).get(0).is("subscribe")) {
@@ -65,12 +68,12 @@ final class HttpQueries implements SqlQueries {
                         "Connect to the PostgreSQL port for this statement.");
             }
             try (Rows rows = session.run(statement, List.of())) {
-                return collect(rows, limit);
+                return collect(rows, limit, session.takeWarnings());
             }
         }
     }
 
-    private static Answer collect(Rows rows, int limit) {
+    private static Answer collect(Rows rows, int limit, List<String> warnings) {
         List<ResultColumn> columns = rows.columns();
         List<JsonNode> all = new ArrayList<>();
         long characters = 0;
@@ -90,7 +93,8 @@ final class HttpQueries implements SqlQueries {
                         .map(column -> new Column(column.name(), column.type().sqlName()))
                         .toList(),
                 all,
-                row != null);
+                row != null,
+                warnings);
     }
 
     private static RuntimeException refusal(SqlFailure failure, String sql) {

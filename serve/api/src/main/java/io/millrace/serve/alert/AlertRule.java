@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** How the rows of a table become alerts: its options {@code alert.*}. */
 public final class AlertRule {
@@ -49,7 +50,15 @@ public final class AlertRule {
                     "with a primary key, an alert ends when its row goes away",
                     "Leave the option out.");
         }
-        this.key = known("alert.key", list("alert.key", table.appendOnly() ? columns : table.primaryKey()));
+        this.key = known(
+                "alert.key",
+                list(
+                        "alert.key",
+                        table.appendOnly()
+                                ? columns
+                                : table.primaryKey().stream()
+                                        .filter(columns::contains)
+                                        .toList()));
         this.groupBy = known("alert.group-by", list("alert.group-by", List.of()));
         Optional<String> titleColumn =
                 columns.stream().filter(TITLE_COLUMN.asMatchPredicate()).findFirst();
@@ -122,12 +131,20 @@ public final class AlertRule {
 
     /** A problem that gets another severity or group is another problem: people have to hear of it. */
     Problem problem(byte[] json) {
+        return problem(json, null);
+    }
+
+    /** @param opaqueKey tells rows apart where the table's key is hidden and the option {@code alert.key} does not replace it */
+    Problem problem(byte[] json, @Nullable String opaqueKey) {
         JsonNode row = ExactJson.tree(json);
         String level = cut(severity.fill(row), 40);
         Map<String, String> labels = values(key, row);
         Map<String, String> group = values(groupBy, row);
         labels.putAll(group);
-        String fingerprint = Problem.hash(List.of(level, new TreeMap<>(labels)));
+        String fingerprint = Problem.hash(
+                opaqueKey == null || options.containsKey("alert.key")
+                        ? List.of(level, new TreeMap<>(labels))
+                        : List.of(level, new TreeMap<>(labels), opaqueKey));
         labels.replaceAll((name, value) -> cut(value, LINE_CHARACTERS));
         group.replaceAll((name, value) -> cut(value, LINE_CHARACTERS));
         String heading = cut(title.fill(row), LINE_CHARACTERS);

@@ -89,7 +89,7 @@ final class TableWatch {
         for (StoredRow row : rows.stream()
                 .sorted(Comparator.comparingLong(StoredRow::sequence))
                 .toList()) {
-            Problem problem = rule.problem(row.json());
+            Problem problem = rule.problem(row.json(), row.opaqueKey());
             boolean isNew = !book.isOpen(problem) && !problems.containsKey(problem.fingerprint());
             if (isNew && room <= 0) {
                 problem = tooMany();

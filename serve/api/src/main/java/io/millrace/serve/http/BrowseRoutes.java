@@ -1,6 +1,7 @@
 package io.millrace.serve.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.http.Context;
 import io.millrace.data.MillraceException;
 import io.millrace.serve.browse.Browsing;
@@ -140,9 +141,17 @@ final class BrowseRoutes {
                                                 record.timestamp(),
                                                 record.partition(),
                                                 record.offset(),
-                                                ExactJson.tree(record.value())))
+                                                visibleRow(table, record.value())))
                                         : Optional.empty()));
         JsonResponses.answer(context, found);
+    }
+
+    private static JsonNode visibleRow(TableDescriptor table, byte @Nullable [] value) {
+        JsonNode row = ExactJson.tree(value);
+        if (row instanceof ObjectNode object) {
+            table.hiddenColumns().forEach(column -> object.remove(column.name()));
+        }
+        return row;
     }
 
     private static boolean hasKey(ConsumerRecord<byte[], byte[]> record, RowFields fields, List<String> key) {

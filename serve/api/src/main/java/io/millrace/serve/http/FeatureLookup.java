@@ -28,12 +28,13 @@ final class FeatureLookup {
         this.table = table;
         this.wanted = wanted;
         TableDescriptor described = table.descriptor();
-        if (described.appendOnly()) {
+        if (described.visibleKey().isEmpty()) {
             throw new ApiException(
                     404,
                     "no_primary_key",
                     "Table '" + name() + "' has no primary key: its rows cannot be looked up.",
-                    "Declare it with PRIMARY KEY (…) NOT ENFORCED.");
+                    "Filter instead with GET /api/tables/" + name()
+                            + "?COLUMN=…, or declare it with PRIMARY KEY (…) NOT ENFORCED.");
         }
         this.keyFields = wanted.key().isEmpty() ? described.primaryKey() : wanted.key();
         if (keyFields.size() != described.primaryKey().size()) {

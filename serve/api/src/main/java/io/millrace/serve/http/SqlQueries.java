@@ -1,5 +1,6 @@
 package io.millrace.serve.http;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
@@ -9,15 +10,27 @@ public interface SqlQueries {
     /** @param type as PostgreSQL calls it */
     record Column(String name, String type) {}
 
-    /** @param truncated whether the query has more rows than these */
-    record Answer(List<Column> columns, List<JsonNode> rows, boolean truncated) {}
+    /**
+     * @param truncated whether the query has more rows than these
+     * @param warnings what the client has to know about the rows
+     */
+    record Answer(
+            List<Column> columns,
+            List<JsonNode> rows,
+            boolean truncated,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}
 
     /**
      * Runs one statement, and waits for its rows.
      *
+     * @param includeAcknowledged whether it has to see every write that was acknowledged before it
      * @throws ApiException made by {@link #failure}
      */
-    Answer answer(String sql, int limit);
+    Answer answer(String sql, int limit, boolean includeAcknowledged);
+
+    default Answer answer(String sql, int limit) {
+        return answer(sql, limit, false);
+    }
 
     static ApiException failure(int status, String code, String message, String hint) {
         return new ApiException(status, code, message, hint);

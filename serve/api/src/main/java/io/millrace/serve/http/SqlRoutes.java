@@ -55,7 +55,9 @@ final class SqlRoutes {
                     "Try again, or use the PostgreSQL port.");
         }
         try {
-            JsonResponses.answer(context, known.answer(body.path("sql").asText(), limit.asInt(DEFAULT_ROWS)));
+            JsonResponses.answer(
+                    context,
+                    known.answer(body.path("sql").asText(), limit.asInt(DEFAULT_ROWS), TableRoutes.waits(context)));
         } finally {
             running.release();
         }

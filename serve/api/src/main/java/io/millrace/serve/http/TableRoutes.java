@@ -1,25 +1,31 @@
 package io.millrace.serve.http;
 
 import io.javalin.http.Context;
+import io.millrace.data.MillraceException;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineView;
 import io.millrace.serve.pipeline.StatusSampler;
 import io.millrace.serve.pipeline.TableKeeper;
 import io.millrace.serve.table.JsonBytes;
 import io.millrace.serve.table.QueryResult;
+import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableQuery;
 import io.millrace.serve.table.TableState;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The served tables over HTTP. */
@@ -27,6 +33,7 @@ final class TableRoutes {
 
     private static final Duration LOADING_PATIENCE = Duration.ofSeconds(5);
     private static final long NEVER_SENT = -1;
+    private static final String WAIT = "wait";
 
     private final ServedTables tables;
     private final StatusSampler sampler;
@@ -87,7 +94,7 @@ final class TableRoutes {
                     state.word(),
                     message(state, sample),
                     described.columns(),
-                    described.primaryKey(),
+                    described.visibleKey(),
                     described.alert(),
                     TableQuery.all(described, 1).orders().stream()
                             .map(order -> order.term())
@@ -162,12 +169,39 @@ final class TableRoutes {
 
     private void rows(Context context) {
         ServedTable table = open(context);
-        TableQuery query = TableQuery.parse(table.descriptor(), context.queryParamMap(), TableQuery.DEFAULT_LIMIT);
-        JsonResponses.answer(context, rows(table, query));
+        Map<String, List<String>> parameters = new LinkedHashMap<>(context.queryParamMap());
+        // A table's own column of that name keeps its filter.
+        boolean waits = table.descriptor().column(WAIT) == null && parameters.remove(WAIT) != null && waits(context);
+        TableQuery query = TableQuery.parse(table.descriptor(), parameters, TableQuery.DEFAULT_LIMIT);
+        ReadPoint point = read(context, table, waits);
+        JsonResponses.answer(context, rows(point.of(table), query, point.warnings()));
+    }
+
+    /** Whether a request asks to include everything that was acknowledged before it. */
+    static boolean waits(Context context) {
+        String value = context.queryParam(WAIT);
+        if (value != null && !value.equals("true") && !value.equals("false")) {
+            throw new ApiException(
+                    400,
+                    "malformed_parameter",
+                    "wait takes true or false, not '" + value + "'.",
+                    "Write ?wait=true to include everything that was acknowledged before this request.");
+        }
+        return "true".equals(value);
+    }
+
+    private ReadPoint read(Context context, ServedTable table, boolean waits) {
+        try {
+            return tables.read(List.of(table), waits);
+        } catch (MillraceException e) {
+            context.header("Retry-After", "1");
+            throw new ApiException(
+                    503, "read_unavailable", e.getMessage(), Objects.requireNonNullElse(e.hint(), "Try again."));
+        }
     }
 
     /** The answer to a query, also as the live stream sends it. */
-    static byte[] rows(ServedTable table, TableQuery query) {
+    static byte[] rows(TableMoment table, TableQuery query, List<String> warnings) {
         TableState.Word state = table.state().word();
         QueryResult result = table.query(query);
         JsonBytes json =
@@ -178,6 +212,14 @@ final class TableRoutes {
         }
         json.ascii("],\"state\":").quoted(state.word());
         json.ascii(",\"rows\":").rows(result.rows());
+        if (table.descriptor().hasHiddenKey()) {
+            json.ascii(",\"keys\":")
+                    .raw(JsonResponses.bytes(
+                            result.rows().stream().map(StoredRow::opaqueKey).toList()));
+        }
+        if (!warnings.isEmpty()) {
+            json.ascii(",\"warnings\":").raw(JsonResponses.bytes(warnings));
+        }
         json.ascii(",\"matched\":").number(result.matched());
         json.ascii(",\"total\":").number(result.total());
         return json.ascii(",\"sequence\":").number(result.sequence()).ascii("}").toByteArray();
@@ -187,7 +229,11 @@ final class TableRoutes {
         ServedTable table = open(context);
         TableDescriptor described = table.descriptor();
         List<String> parts = key(described, context.req().getRequestURI());
-        StoredRow row = table.get(parts);
+        ReadPoint point = read(context, table, waits(context));
+        // The body is the row itself, so it has no room for warnings.
+        point.warnings()
+                .forEach(warning -> context.res().addHeader("Millrace-Warning", warning.replaceAll("[^ -~]", "?")));
+        StoredRow row = point.of(table).get(parts);
         if (row == null) {
             throw new ApiException(
                     404,
@@ -200,7 +246,7 @@ final class TableRoutes {
 
     /** The key with which a path ends. */
     static List<String> key(TableDescriptor described, String path) {
-        if (described.appendOnly()) {
+        if (described.visibleKey().isEmpty()) {
             throw new ApiException(
                     404,
                     "no_primary_key",

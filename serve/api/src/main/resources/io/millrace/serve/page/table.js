@@ -144,8 +144,8 @@ function refreshGrid(grid, table, answer) {
   const leading = answer.order.length > 1 ? grid.columns.findIndex((column) => column.name === answer.order[0].replace(/^-/, "")) : -1;
   let above = null;
   let after = null;
-  for (const row of answer.rows) {
-    let key = table.primaryKey.length ? JSON.stringify(table.primaryKey.map((name) => row[name])) : JSON.stringify(row);
+  for (const [index, row] of answer.rows.entries()) {
+    let key = answer.keys?.[index] ?? JSON.stringify(table.primaryKey.length ? table.primaryKey.map((name) => row[name]) : row);
     const twin = twins.get(key) ?? 0;
     twins.set(key, twin + 1);
     if (twin) key += `#${twin}`;
@@ -165,7 +165,7 @@ function refreshGrid(grid, table, answer) {
 }
 
 function historyLink(table, row) {
-  if (!table.primaryKey.length) return null;
+  if (!table.primaryKey.length || table.primaryKey.some((name) => row[name] === null)) return null;
   const key = table.primaryKey.map((name) => encodeURIComponent(keyText(row, name))).join(",");
   return element("a", { class: "row-link", href: address({ view: "history", table: table.name, key }), title: "History of this row" });
 }

@@ -116,13 +116,13 @@ final class Catalog {
                         id,
                         table.name(),
                         names.size(),
-                        table.primaryKey().stream()
+                        table.visibleKey().stream()
                                 .map(key -> names.indexOf(key) + 1)
                                 .toList())));
         List<String> columns = new ArrayList<>();
         for (TableColumn column : table.columns()) {
             SqlType type = SqlType.ofFlink(column.type());
-            int keyPosition = table.primaryKey().indexOf(column.name()) + 1;
+            int keyPosition = table.visibleKey().indexOf(column.name()) + 1;
             columns.add(row(
                     id,
                     columns.size() + 1,

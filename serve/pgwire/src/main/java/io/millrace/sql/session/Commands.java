@@ -121,7 +121,8 @@ final class Commands {
         } else if (tokens.take("transaction", "isolation", "level")) {
             return Settings.ISOLATION;
         }
-        return tokens.take("names") ? "client_encoding" : tokens.name();
+        String name = tokens.take("names") ? "client_encoding" : tokens.name();
+        return tokens.take(".") ? name + "." + tokens.name() : name;
     }
 
     private Prepared reset() {
@@ -143,7 +144,7 @@ final class Commands {
             return shown(
                     () -> session.tables()
                             .descriptors()
-                            .map(table -> List.of(table.name(), String.join(", ", table.primaryKey()))),
+                            .map(table -> List.of(table.name(), String.join(", ", table.visibleKey()))),
                     "name",
                     "primary_key");
         }

@@ -1,5 +1,6 @@
 package io.millrace.sql.session;
 
+import io.millrace.serve.table.ReadPoint;
 import io.millrace.sql.duck.Arguments;
 import io.millrace.sql.table.KeyLookup;
 import io.millrace.sql.table.Rows;
@@ -41,7 +42,8 @@ final class PreparedQuery implements Prepared {
         if (lookup != null && lookup.isStale()) {
             lookup = KeyLookup.of(tokens, session.tables());
         }
-        return session.transaction().keepsMoment() ? null : lookup; // the index has the present only
+        // The transaction may read an earlier table of that name, with other columns.
+        return session.transaction().keepsMoment() ? null : lookup;
     }
 
     @Override
@@ -68,11 +70,12 @@ final class PreparedQuery implements Prepared {
     @Override
     public Rows run(List<@Nullable Object> arguments) {
         KeyLookup byKey = lookup();
+        ReadPoint point = session.read(tokens);
         Rows found = byKey == null
                 ? null
-                : byKey.run(types, arguments, session.settings().zone());
+                : byKey.run(point, types, arguments, session.settings().zone());
         return found != null
                 ? found
-                : session.database().run(Arguments.bind(tokens, types, arguments), session.context(tokens));
+                : session.database().run(Arguments.bind(tokens, types, arguments), session.context(point));
     }
 }

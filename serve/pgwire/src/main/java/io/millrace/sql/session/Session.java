@@ -1,6 +1,8 @@
 package io.millrace.sql.session;
 
+import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
 import io.millrace.sql.table.Cancellation;
@@ -12,8 +14,10 @@ import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.SqlType;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +67,7 @@ public final class Session implements AutoCloseable {
     private final Cursors cursors = new Cursors(this);
     private final NamedStatements statements = new NamedStatements(this);
     private final Transaction transaction;
+    private final Set<String> warnings = new LinkedHashSet<>();
 
     public Session(
             ServedTables tables, DuckDatabase database, Settings settings, int processId, Cancellation cancellation) {
@@ -128,6 +133,7 @@ public final class Session implements AutoCloseable {
         }
         requireArguments(statement, arguments.size());
         startClock();
+        warnings.clear();
         return statement.run(arguments);
     }
 
@@ -154,13 +160,38 @@ public final class Session implements AutoCloseable {
         cancellation.allow(settings().timeoutMillis());
     }
 
+    /** Chooses what a query reads. Called once each time that it runs. */
+    ReadPoint read(List<Token> query) {
+        ReadPoint point = transaction.keepsMoment()
+                ? pointOfTransaction(query)
+                : tables.read(query, false, settings().readsYourWrites());
+        warnings.addAll(point.warnings());
+        return point;
+    }
+
+    private ReadPoint pointOfTransaction(List<Token> query) {
+        return transaction.point(() -> tables.read(query, true, settings().readsYourWrites()));
+    }
+
+    /** For a query that runs at this point. */
+    QueryContext context(ReadPoint point) {
+        return context(transaction.keepsMoment() ? point.moments() : tables.withOthers(point));
+    }
+
+    /** For a query that is only described. */
     QueryContext context(List<Token> query) {
-        return new QueryContext(
-                transaction.moment(() -> tables.moment(query)),
-                settings().all(),
-                settings().zone(),
-                processId,
-                cancellation);
+        return context(transaction.keepsMoment() ? pointOfTransaction(query).moments() : tables.present(query));
+    }
+
+    private QueryContext context(Map<String, TableMoment> moments) {
+        return new QueryContext(moments, settings().all(), settings().zone(), processId, cancellation);
+    }
+
+    /** The warnings of the queries that have run since the last call. */
+    public List<String> takeWarnings() {
+        List<String> taken = List.copyOf(warnings);
+        warnings.clear();
+        return taken;
     }
 
     public Settings settings() {

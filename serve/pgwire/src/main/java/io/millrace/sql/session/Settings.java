@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What {@code SET} changes and {@code SHOW} shows. None of it is passed on to DuckDB but the time zone. Immutable. */
 public final class Settings {
+    public static final String READ_YOUR_WRITES = "millrace.read_your_writes";
+
     static final String ISOLATION = "transaction_isolation";
     static final String DEFAULT_ISOLATION = "default_transaction_isolation";
     static final List<String> ISOLATIONS =
@@ -39,6 +41,11 @@ public final class Settings {
         know("idle_in_transaction_session_timeout", "0", matching(TIME.pattern()));
         know(ISOLATION, ISOLATIONS.get(0), matching(String.join("|", ISOLATIONS)));
         know(DEFAULT_ISOLATION, ISOLATIONS.get(0), matching(String.join("|", ISOLATIONS)));
+        know(
+                READ_YOUR_WRITES,
+                "off",
+                value ->
+                        value.matches("(?i)on|true|yes|1") ? "on" : value.matches("(?i)off|false|no|0") ? "off" : null);
         // Drivers set these. Every value that is accepted means the same here.
         know("search_path", "\"$user\", public", matching(".*public.*"));
         know("extra_float_digits", "1", matching("[123]"));
@@ -132,6 +139,11 @@ public final class Settings {
 
     Map<String, String> all() {
         return Collections.unmodifiableMap(values);
+    }
+
+    /** Whether statements include every write that was acknowledged before them. */
+    boolean readsYourWrites() {
+        return get(READ_YOUR_WRITES).equals("on");
     }
 
     public ZoneId zone() {

@@ -1,11 +1,10 @@
 package io.millrace.sql.session;
 
-import io.millrace.serve.table.TableMoment;
+import io.millrace.serve.table.ReadPoint;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,7 @@ public final class Transaction {
     private Settings lasting;
 
     private boolean hasFailed;
-    private @Nullable Map<String, TableMoment> moment;
+    private @Nullable ReadPoint point;
 
     /** @param name null for the beginning of the transaction */
     private record Savepoint(@Nullable String name, Settings settings, Settings lasting) {}
@@ -73,12 +72,10 @@ public final class Transaction {
         return isOpen() && !settings.get(Settings.ISOLATION).startsWith("read");
     }
 
-    Map<String, TableMoment> moment(Supplier<Map<String, TableMoment>> now) {
-        if (!keepsMoment()) {
-            return now.get();
-        }
-        moment = Objects.requireNonNullElseGet(moment, now);
-        return moment;
+    /** What all statements of a transaction that {@linkplain #keepsMoment keeps its moment} read. */
+    ReadPoint point(Supplier<ReadPoint> first) {
+        point = Objects.requireNonNullElseGet(point, first);
+        return point;
     }
 
     void begin() {
@@ -97,7 +94,7 @@ public final class Transaction {
         settings = lasting;
         savepoints.clear();
         hasFailed = false;
-        moment = null;
+        point = null;
         onEnd.run();
         return isCommitted;
     }

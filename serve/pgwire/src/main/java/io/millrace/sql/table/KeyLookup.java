@@ -1,6 +1,9 @@
 package io.millrace.sql.table;
 
+import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.StoredRow;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
@@ -35,7 +38,7 @@ public final class KeyLookup {
 
     private KeyLookup(SqlTable table) {
         this.table = table;
-        this.key = table.served().descriptor().primaryKey();
+        this.key = table.served().descriptor().visibleKey();
         this.alias = table.served().descriptor().name();
         this.keyValues = new Token[key.size()];
         this.keyTypes = new SqlType[key.size()];
@@ -139,7 +142,7 @@ public final class KeyLookup {
     }
 
     /** The row or none; null if the index cannot tell, and the table has to be searched. */
-    public @Nullable Rows run(List<SqlType> types, List<@Nullable Object> arguments, ZoneId zone) {
+    public @Nullable Rows run(ReadPoint point, List<SqlType> types, List<@Nullable Object> arguments, ZoneId zone) {
         List<String> texts = new ArrayList<>();
         boolean hasOneSpelling = true;
         for (int part = 0; part < keyValues.length; part++) {
@@ -154,8 +157,13 @@ public final class KeyLookup {
             texts.add(JsonValues.text(value));
             hasOneSpelling &= type.isText() || type.isWholeNumber() || type == BaseType.DATE || type == BaseType.BOOL;
         }
-        table.requireReadable();
-        StoredRow row = table.served().get(texts);
+        TableDescriptor descriptor = table.served().descriptor();
+        TableMoment moment = point.moments().get(descriptor.name());
+        if (moment == null || !moment.descriptor().equals(descriptor)) {
+            return null;
+        }
+        SqlTable.requireReadable(descriptor.name(), moment.state(), moment.isSettled());
+        StoredRow row = moment.get(texts);
         if (row == null) {
             return hasOneSpelling ? Rows.of(columns, List.of()) : null;
         }

@@ -1,6 +1,8 @@
 package io.millrace.sql.table;
 
+import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
+import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
@@ -55,11 +57,37 @@ public final class SqlTables {
                 offset);
     }
 
-    /** All tables at one moment, once those that a statement names are loaded. */
-    public Map<String, TableMoment> moment(List<Token> statement) {
+    /**
+     * The moments of the tables that a statement names, once they are loaded.
+     *
+     * @param withAll whether to read the other tables at the same point, for later statements of a transaction
+     */
+    public ReadPoint read(List<Token> statement, boolean withAll, boolean includeAcknowledged) {
+        List<ServedTable> named = named(statement);
         boolean asksForEpoch = statement.stream().anyMatch(token -> token.is("millrace_epoch"));
-        SqlTable.awaitLoaded(asksForEpoch ? served.all() : named(statement));
+        SqlTable.awaitLoaded(asksForEpoch ? served.all() : named);
+        return read(withAll ? served.all() : named, includeAcknowledged);
+    }
+
+    private ReadPoint read(List<ServedTable> wanted, boolean includeAcknowledged) {
+        try {
+            return served.read(wanted, includeAcknowledged);
+        } catch (MillraceException e) {
+            throw new SqlFailure(SqlState.SQL_UNAVAILABLE, e.getMessage(), e.hint());
+        }
+    }
+
+    /** All tables as they are now, once those that a statement names are loaded. It serves to describe the statement. */
+    public Map<String, TableMoment> present(List<Token> statement) {
+        SqlTable.awaitLoaded(named(statement));
         return served.moment(served.all());
+    }
+
+    /** The moments of a point, and the other tables as they are now: the catalog lists them too. */
+    public Map<String, TableMoment> withOthers(ReadPoint point) {
+        Map<String, TableMoment> all = served.moment(served.all());
+        all.putAll(point.moments());
+        return all;
     }
 
     private List<ServedTable> named(List<Token> statement) {

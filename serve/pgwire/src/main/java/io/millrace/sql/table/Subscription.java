@@ -10,6 +10,7 @@ import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.TextValues;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -19,7 +20,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code SUBSCRIBE [TO] table [WITH (SNAPSHOT = false)]}: the rows that are there, then every change, without an end. */
@@ -41,8 +41,16 @@ public final class Subscription implements Rows {
     private long checkedNanos = System.nanoTime();
     private volatile boolean isTooSlow;
 
-    /** @param json the row, or the key of one that was deleted */
-    private record Change(@Nullable Long epoch, String operation, byte[] json) {}
+    /** @param json the row, or the key of one that was deleted unless the key is hidden */
+    private record Change(
+            @Nullable Long epoch,
+            String operation,
+            byte[] json,
+            @Nullable String opaqueKey) {
+        static Change of(@Nullable Long epoch, String operation, StoredRow row) {
+            return new Change(epoch, operation, row.json(), row.opaqueKey());
+        }
+    }
 
     /** What a client has asked for. */
     public record Request(SqlTable table, boolean hasSnapshot) {
@@ -72,12 +80,14 @@ public final class Subscription implements Rows {
         }
 
         public List<ResultColumn> columns() {
-            return Stream.concat(
-                            Stream.of(
-                                    new ResultColumn("_epoch", BaseType.INT8.single()),
-                                    new ResultColumn("_op", BaseType.TEXT.single())),
-                            table.columns().stream())
-                    .toList();
+            List<ResultColumn> columns = new ArrayList<>();
+            columns.add(new ResultColumn("_epoch", BaseType.INT8.single()));
+            columns.add(new ResultColumn("_op", BaseType.TEXT.single()));
+            if (table.served().descriptor().hasHiddenKey()) {
+                columns.add(new ResultColumn("_key", BaseType.TEXT.single()));
+            }
+            columns.addAll(table.columns());
+            return columns;
         }
     }
 
@@ -95,12 +105,14 @@ public final class Subscription implements Rows {
     }
 
     private void changed(TableChange change) {
-        byte[] json = Objects.requireNonNullElse(change.row(), change.key());
+        StoredRow affected = change.affected();
+        byte[] json = affected != null ? affected.json() : Objects.requireNonNullElse(change.row(), change.key());
         if (isTooSlow || waitingBytes.addAndGet((long) json.length + CHANGE_OVERHEAD_BYTES) > MAX_WAITING_BYTES) {
             isTooSlow = true;
             waiting.clear();
         } else {
-            waiting.add(new Change(served.epoch(), change.operation().word(), json));
+            waiting.add(new Change(
+                    served.epoch(), change.operation().word(), json, affected == null ? null : affected.opaqueKey()));
         }
     }
 
@@ -117,13 +129,13 @@ public final class Subscription implements Rows {
     @Override
     public @Nullable Object[] next() {
         check();
-        Change change = snapshot.hasNext()
-                ? new Change(snapshotEpoch, "snapshot", snapshot.next().json())
-                : awaitChange();
-        Object[] row = new Object[allColumns.length + 2];
+        Change change = snapshot.hasNext() ? Change.of(snapshotEpoch, "snapshot", snapshot.next()) : awaitChange();
+        int first = change.opaqueKey() == null ? 2 : 3;
+        Object[] row = new Object[first + allColumns.length];
         row[0] = change.epoch();
         row[1] = change.operation();
-        System.arraycopy(request.table().values(change.json(), allColumns), 0, row, 2, allColumns.length);
+        row[2] = change.opaqueKey();
+        System.arraycopy(request.table().values(change.json(), allColumns), 0, row, first, allColumns.length);
         return row;
     }
 

@@ -63,6 +63,7 @@ final class Portal implements AutoCloseable {
     /** @param limit after so many rows it pauses, and sooner where a subscription has no more yet; 0 for all */
     void send(int limit) throws IOException {
         Rows rows = rows();
+        sendWarnings();
         if (named.statement() instanceof CopyOut copy) {
             copy(copy, rows);
             return;
@@ -78,8 +79,15 @@ final class Portal implements AutoCloseable {
                 return;
             }
         }
+        sendWarnings(); // a cursor starts its query when the first row is fetched
         String tag = rows.tag(count);
         (tag.isEmpty() ? wire.begin('I') : wire.begin('C').string(tag)).end();
+    }
+
+    private void sendWarnings() throws IOException {
+        for (String warning : session.takeWarnings()) {
+            wire.warning(warning);
+        }
     }
 
     private @Nullable Object @Nullable [] next(Rows rows) throws IOException {

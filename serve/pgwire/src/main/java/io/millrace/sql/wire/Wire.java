@@ -149,6 +149,17 @@ final class Wire {
         int8(0).end();
     }
 
+    /** A NoticeResponse. */
+    void warning(String message) throws IOException {
+        begin('N')
+                .string("SWARNING")
+                .string("VWARNING")
+                .string("C01000")
+                .string("M" + message)
+                .int8(0)
+                .end();
+    }
+
     void flush() throws IOException {
         socket.getOutputStream().write(out.array(), 0, out.position());
         out = out.capacity() > 8 * BUFFER_BYTES ? ByteBuffer.allocate(BUFFER_BYTES) : out.clear();

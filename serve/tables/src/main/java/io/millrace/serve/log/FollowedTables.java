@@ -5,6 +5,7 @@ import io.millrace.kafka.ServedFormat;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableRecord;
 import io.millrace.serve.table.TableTopics;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +96,13 @@ public final class FollowedTables implements TableTopics {
     @Override
     public CompletableFuture<Void> current(Collection<String> topics) {
         return epochs.current(topics);
+    }
+
+    @Override
+    public CompletableFuture<TableMoment> momentAt(ServedTable table, Map<Integer, Long> endOffsets) {
+        String topic = table.descriptor().topic();
+        return epochs.momentAt(
+                table, endOffsets, (partition, end) -> follower.reached(new TopicPartition(topic, partition), end));
     }
 
     @Override

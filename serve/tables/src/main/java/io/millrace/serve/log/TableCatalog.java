@@ -48,7 +48,7 @@ public final class TableCatalog {
     public static ProducerRecord<String, String> entry(TableDescriptor table) {
         ObjectNode value = Json.mapper().createObjectNode().put("topic", table.topic());
         ArrayNode columns = value.putArray("columns");
-        table.columns()
+        table.storedColumns()
                 .forEach(
                         column -> columns.addObject().put("name", column.name()).put("type", column.type()));
         table.primaryKey().forEach(value.putArray("primaryKey")::add);

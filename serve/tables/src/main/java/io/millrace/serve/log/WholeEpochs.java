@@ -1,10 +1,14 @@
 package io.millrace.serve.log;
 
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import io.millrace.kafka.ServedFormat.TopicCount;
 import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableRecord;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
@@ -17,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Counting fails where the log has compacted rows away. So a table that is being loaded takes its rows as they come, and a
  * transaction that stays incomplete is let through once its topics have been read to their ends.
+ *
+ * <p>A request for the table at certain offsets is a barrier: records beyond it wait until those below it have been applied.
  */
 final class WholeEpochs {
     private final Function<Collection<String>, CompletableFuture<Void>> readToEnd;
@@ -36,12 +43,23 @@ final class WholeEpochs {
     private final Map<String, EpochHeader> newestByTopic = new HashMap<>();
     private boolean isWatching;
 
+    /** How many barriers all tables have together. */
+    private int barriers;
+
     private static final class Followed {
         final ServedTable table;
         final Map<Integer, Deque<Held>> partitions = new HashMap<>();
 
         /** By writer, the epoch up to which rows are not held back. */
         final Map<String, Long> passed = new HashMap<>();
+
+        /** By partition, the offset below which all records have been handed over. */
+        final Map<Integer, Long> read = new HashMap<>();
+
+        /** By partition, the offset after the last record that was applied. */
+        final Map<Integer, Long> applied = new HashMap<>();
+
+        final List<Barrier> barriers = new ArrayList<>();
 
         boolean isLoading = true;
 
@@ -51,6 +69,33 @@ final class WholeEpochs {
 
         boolean hasPassed(String writer, long epoch) {
             return epoch <= passed.getOrDefault(writer, -1L);
+        }
+
+        boolean isBlocked(int partition, long offset) {
+            for (Barrier barrier : barriers) {
+                if (offset >= barrier.end(partition)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        boolean hasReached(Barrier barrier) {
+            return barrier.ends().entrySet().stream().allMatch(end -> {
+                Deque<Held> held = partitions.get(end.getKey());
+                return read.getOrDefault(end.getKey(), 0L) >= end.getValue()
+                        && (held == null || held.isEmpty() || held.getFirst().offset() >= end.getValue());
+            });
+        }
+
+        boolean hasExceeded(Barrier barrier) {
+            return applied.entrySet().stream().anyMatch(next -> next.getValue() > barrier.end(next.getKey()));
+        }
+    }
+
+    private record Barrier(Map<Integer, Long> ends, CompletableFuture<TableMoment> moment) {
+        long end(int partition) {
+            return ends.getOrDefault(partition, 0L);
         }
     }
 
@@ -88,8 +133,15 @@ final class WholeEpochs {
     }
 
     synchronized void remove(ServedTable table) {
-        byTopic.remove(table.descriptor().topic());
+        Followed removed = byTopic.remove(table.descriptor().topic());
+        if (removed != null) {
+            List<Barrier> open = List.copyOf(removed.barriers);
+            removed.barriers.clear();
+            barriers -= open.size();
+            open.forEach(barrier -> barrier.moment().completeExceptionally(unavailable(table, "is no longer served")));
+        }
         List.copyOf(openByWriter.keySet()).forEach(writer -> applyComplete(writer, -1));
+        resume();
     }
 
     @SuppressWarnings("ReferenceEquality") // a table that was removed and registered again is another one
@@ -115,6 +167,108 @@ final class WholeEpochs {
         }
     }
 
+    /**
+     * See {@link ServedTable#momentAt}.
+     *
+     * @param readUpTo for a partition and an offset: done when all records below the offset have been handed over
+     */
+    synchronized CompletableFuture<TableMoment> momentAt(
+            ServedTable table, Map<Integer, Long> ends, BiFunction<Integer, Long, CompletableFuture<Void>> readUpTo) {
+        Followed followed = followed(table);
+        if (followed == null) {
+            return CompletableFuture.failedFuture(unavailable(table, "is no longer served"));
+        }
+        Barrier barrier = new Barrier(ends, new CompletableFuture<>());
+        followed.barriers.add(barrier);
+        barriers++;
+        passBarriers(followed);
+        List<CompletableFuture<Void>> reads = new ArrayList<>();
+        ends.forEach((partition, end) -> {
+            // Control records take offsets, so only the consumer knows when it is past the last row.
+            if (!barrier.moment().isDone() && followed.read.getOrDefault(partition, 0L) < end) {
+                CompletableFuture<Void> read = readUpTo.apply(partition, end);
+                reads.add(read);
+                var unused = read.whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        noteRead(followed, partition, end);
+                    } else {
+                        barrier.moment().completeExceptionally(unavailable(table, "is no longer followed"));
+                    }
+                });
+            }
+        });
+        var unused = barrier.moment().whenComplete((moment, failure) -> {
+            reads.forEach(read -> read.cancel(false));
+            release(followed, barrier);
+        });
+        return barrier.moment();
+    }
+
+    private synchronized void noteRead(Followed followed, int partition, long end) {
+        followed.read.merge(partition, end, Math::max);
+        resume();
+    }
+
+    private synchronized void release(Followed followed, Barrier barrier) {
+        if (followed.barriers.remove(barrier)) {
+            barriers--;
+            applyUnblocked();
+            resume();
+        }
+    }
+
+    /** Answers the barriers that have been reached, and applies what waited behind them. */
+    private void resume() {
+        for (boolean hasPassed = true; hasPassed; ) {
+            hasPassed = false;
+            for (Followed followed : List.copyOf(byTopic.values())) {
+                hasPassed |= passBarriers(followed);
+            }
+            if (hasPassed) {
+                applyUnblocked();
+            }
+        }
+    }
+
+    private void applyUnblocked() {
+        for (Followed followed : byTopic.values()) {
+            followed.partitions.keySet().forEach(partition -> applyUpTo(followed, partition, -1));
+        }
+        List.copyOf(openByWriter.keySet()).forEach(writer -> applyComplete(writer, -1));
+    }
+
+    /** Whether any barrier was answered. */
+    private boolean passBarriers(Followed followed) {
+        if (followed.barriers.isEmpty()) {
+            return false;
+        }
+        boolean hasExceeded = followed.barriers.stream().anyMatch(followed::hasExceeded);
+        List<Barrier> due = followed.barriers.stream()
+                .filter(hasExceeded ? followed::hasExceeded : followed::hasReached)
+                .toList();
+        if (due.isEmpty()) {
+            return false;
+        }
+        followed.barriers.removeAll(due);
+        barriers -= due.size();
+        TableMoment moment = followed.table.moment();
+        for (Barrier barrier : due) {
+            if (hasExceeded) {
+                barrier.moment()
+                        .completeExceptionally(
+                                unavailable(followed.table, "is already past the offsets " + barrier.ends()));
+            } else {
+                barrier.moment().complete(moment);
+            }
+        }
+        return true;
+    }
+
+    private static MillraceException unavailable(ServedTable table, String reason) {
+        return new MillraceException(
+                ErrorCode.UNAVAILABLE, "Table '" + table.descriptor().name() + "' " + reason + ".", "Try again.", null);
+    }
+
     /** Done when readers see all that is in these topics now. */
     CompletableFuture<Void> current(Collection<String> topics) {
         return readToEnd
@@ -134,11 +288,20 @@ final class WholeEpochs {
         if (followed == null) {
             return;
         }
+        followed.read.put(record.partition(), record.offset() + 1);
+        hold(followed, record, mark);
+        if (barriers > 0) {
+            resume();
+        }
+    }
+
+    private void hold(Followed followed, TableRecord record, @Nullable EpochHeader mark) {
+        ServedTable table = followed.table;
         Deque<Held> held = followed.partitions.computeIfAbsent(record.partition(), partition -> new ArrayDeque<>());
         if (mark == null || followed.isLoading || followed.hasPassed(mark.writer(), mark.epoch())) {
             notePassed(followed, mark);
             held.add(new Held(record.offset(), table.prepare(record), null));
-            applyUpTo(held, -1);
+            applyUpTo(followed, record.partition(), -1);
             return;
         }
         Transaction transaction = openByWriter
@@ -181,9 +344,14 @@ final class WholeEpochs {
     synchronized void drop(ServedTable table, int partition, long firstOffset) {
         Followed followed = followed(table);
         if (followed != null && followed.partitions.containsKey(partition)) {
-            applyUpTo(followed.partitions.get(partition), firstOffset - 1);
+            applyUpTo(followed, partition, firstOffset - 1);
+            if (firstOffset == Long.MAX_VALUE) {
+                followed.read.remove(partition);
+                followed.applied.remove(partition);
+            }
         }
         table.drop(partition, firstOffset);
+        resume();
     }
 
     /** @param readEpoch up to which the writer's transactions are known to have been read, whatever is missing */
@@ -192,7 +360,7 @@ final class WholeEpochs {
                 open != null;
                 open = openByWriter.get(writer)) {
             Transaction first = open.firstEntry().getValue();
-            if (first.mark.epoch() > readEpoch && !isComplete(first)) {
+            if ((first.mark.epoch() > readEpoch && !isComplete(first)) || isBlocked(first)) {
                 return;
             }
             open.pollFirstEntry();
@@ -202,6 +370,13 @@ final class WholeEpochs {
             first.parts.keySet().iterator().next().table.atOnce(() -> apply(first));
             first.applied.complete(null);
         }
+    }
+
+    private boolean isBlocked(Transaction transaction) {
+        return barriers > 0
+                && transaction.parts.entrySet().stream()
+                        .anyMatch(part -> part.getValue().lastOffsets.entrySet().stream()
+                                .anyMatch(last -> part.getKey().isBlocked(last.getKey(), last.getValue())));
     }
 
     private boolean isComplete(Transaction transaction) {
@@ -231,13 +406,20 @@ final class WholeEpochs {
             followed.table.setEpoch(mark.epoch());
         }
         transaction.parts.forEach((followed, part) ->
-                part.lastOffsets.forEach((partition, last) -> applyUpTo(followed.partitions.get(partition), last)));
+                part.lastOffsets.forEach((partition, last) -> applyUpTo(followed, partition, last)));
     }
 
-    private static void applyUpTo(Deque<Held> held, long offset) {
-        while (!held.isEmpty()
-                && (held.getFirst().offset() <= offset || held.getFirst().transaction() == null)) {
+    /** Applies the records up to an offset, and those behind them that wait for nothing else. */
+    private static void applyUpTo(Followed followed, int partition, long offset) {
+        Deque<Held> held = followed.partitions.get(partition);
+        while (held != null && !held.isEmpty()) {
+            Held first = held.getFirst();
+            if (first.offset() > offset
+                    && (first.transaction() != null || followed.isBlocked(partition, first.offset()))) {
+                return;
+            }
             held.removeFirst().change().run();
+            followed.applied.put(partition, first.offset() + 1);
         }
     }
 
@@ -262,6 +444,7 @@ final class WholeEpochs {
 
     private synchronized void watchAgain() {
         isWatching = false;
+        resume();
         watch();
     }
 }

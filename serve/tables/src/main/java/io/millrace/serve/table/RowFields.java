@@ -3,6 +3,7 @@ package io.millrace.serve.table;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.millrace.base.Json;
+import io.millrace.kafka.ServedFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -69,6 +70,28 @@ public final class RowFields {
                 row[i] = ' ';
             }
         }
+    }
+
+    /** A JSON object without its {@linkplain ServedFormat#isHidden hidden} fields. The other fields keep their bytes. */
+    public static byte[] withoutHidden(byte[] row) throws IOException {
+        JsonBytes visible = new JsonBytes().ascii("{");
+        try (JsonParser parser = Json.factory().createParser(row)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new IOException("not a JSON object");
+            }
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                String name = parser.currentName();
+                parser.nextToken();
+                int start = (int) parser.currentTokenLocation().getByteOffset();
+                parser.finishToken();
+                parser.skipChildren();
+                if (!ServedFormat.isHidden(name)) {
+                    visible.ascii(visible.size() == 1 ? "" : ",").quoted(name).ascii(":");
+                    visible.write(row, start, (int) parser.currentLocation().getByteOffset() - start);
+                }
+            }
+        }
+        return visible.ascii("}").toByteArray();
     }
 
     private void readObject(

@@ -2,7 +2,10 @@ package io.millrace.serve.table;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +29,12 @@ final class RowKey {
         return new RowKey(joined.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void add(StringBuilder joined, String part) {
-        joined.append(part.length()).append(':').append(part);
+    private static void add(StringBuilder joined, @Nullable String part) {
+        if (part == null) {
+            joined.append('-');
+        } else {
+            joined.append(part.length()).append(':').append(part);
+        }
     }
 
     /** Reads the JSON key of a record. */
@@ -39,12 +46,21 @@ final class RowKey {
         StringBuilder joined = new StringBuilder();
         for (int i = 0; i < texts.length; i++) {
             String text = texts[i];
-            if (text == null) {
+            if (text == null && keyFields.slices(recordKey)[i] == null) {
                 throw new IOException("the record's key has no value for key column " + names.get(i));
             }
             add(joined, text);
         }
         return new RowKey(joined.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Identifies the row without showing its key. */
+    String opaque() {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes), 0, 16);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("Every JDK has SHA-256.", e);
+        }
     }
 
     int length() {

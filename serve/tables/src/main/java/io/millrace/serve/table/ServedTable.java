@@ -1,5 +1,6 @@
 package io.millrace.serve.table;
 
+import io.millrace.data.MillraceException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ public final class ServedTable {
     private final long registeredMillis = System.currentTimeMillis();
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
+    private final TableTopics topics;
     private final Object lock;
     private final RowStore rows;
     private final List<TableChange.Listener> listeners = new ArrayList<>();
@@ -39,7 +41,8 @@ public final class ServedTable {
     private volatile boolean hasEnded;
     private volatile @Nullable Long epoch;
 
-    ServedTable(TableDescriptor descriptor, Object lock) {
+    ServedTable(TableDescriptor descriptor, Object lock, TableTopics topics) {
+        this.topics = topics;
         this.lock = lock;
         this.descriptor = descriptor;
         this.keyFields = new RowFields(descriptor.primaryKey());
@@ -103,12 +106,15 @@ public final class ServedTable {
             }
             if (value != null) {
                 RowFields.checkObject(value);
+                value = descriptor.hiddenColumns().isEmpty() ? value : RowFields.withoutHidden(value);
             }
         } catch (IOException e) {
             return () -> reject(e);
         }
         RowKey checked = rowKey;
-        return () -> applyChecked(record, checked);
+        byte[] visible = value;
+        String opaqueKey = rowKey != null && descriptor.hasHiddenKey() ? rowKey.opaque() : null;
+        return () -> applyChecked(record, checked, visible, opaqueKey);
     }
 
     /** Changes this table and others so that no reader sees a part of it. */
@@ -118,16 +124,22 @@ public final class ServedTable {
         }
     }
 
-    private void applyChecked(TableRecord record, @Nullable RowKey rowKey) {
-        byte[] key = record.key();
-        byte[] value = record.value();
+    private void applyChecked(
+            TableRecord record, @Nullable RowKey rowKey, byte @Nullable [] value, @Nullable String opaqueKey) {
+        byte[] key = opaqueKey == null ? record.key() : opaqueKeyJson(opaqueKey);
         synchronized (lock) {
             if (stopped != null) {
                 return;
             }
             StoredRow row = value == null
                     ? null
-                    : new StoredRow(value, record.timestampMillis(), record.partition(), record.offset(), sequence + 1);
+                    : new StoredRow(
+                            value,
+                            record.timestampMillis(),
+                            record.partition(),
+                            record.offset(),
+                            sequence + 1,
+                            opaqueKey);
             if (refill == null && record.changeSize() > 0 && loaded.isDone()) {
                 refill = Refill.ofVersion(record.changeSize(), System.currentTimeMillis());
             }
@@ -143,16 +155,26 @@ public final class ServedTable {
     }
 
     private void write(@Nullable RowKey rowKey, byte @Nullable [] key, @Nullable StoredRow row, long timestampMillis) {
+        StoredRow affected = rowKey == null || !descriptor.hasHiddenKey() ? null : row != null ? row : rows.get(rowKey);
         TableChange.Operation operation = rows.put(rowKey, row);
         if (operation != null) {
-            tell(operation, descriptor.appendOnly() ? null : key, row == null ? null : row.json(), timestampMillis);
+            tell(
+                    operation,
+                    descriptor.appendOnly() ? null : key,
+                    row == null ? null : row.json(),
+                    timestampMillis,
+                    affected);
         }
     }
 
     private void tell(
-            TableChange.Operation operation, byte @Nullable [] key, byte @Nullable [] row, long timestampMillis) {
+            TableChange.Operation operation,
+            byte @Nullable [] key,
+            byte @Nullable [] row,
+            long timestampMillis,
+            @Nullable StoredRow affected) {
         sequence++;
-        TableChange change = new TableChange(sequence, operation, key, row, timestampMillis);
+        TableChange change = new TableChange(sequence, operation, key, row, timestampMillis, affected);
         recent.add(change);
         for (TableChange.Listener listener : listeners) {
             listener.changed(change);
@@ -180,7 +202,8 @@ public final class ServedTable {
                 return;
             }
             long now = System.currentTimeMillis();
-            dropped.forEach(row -> tell(TableChange.Operation.DELETE, keyOf(row), null, now));
+            dropped.forEach(row ->
+                    tell(TableChange.Operation.DELETE, keyOf(row), null, now, descriptor.hasHiddenKey() ? row : null));
         }
     }
 
@@ -213,10 +236,22 @@ public final class ServedTable {
         epoch = newEpoch;
     }
 
-    TableMoment moment() {
+    /** The table as it is now. No row is copied. */
+    public TableMoment moment() {
         synchronized (lock) {
-            return new TableMoment(descriptor, rows.copy(), epoch, state(), settled.isDone());
+            return new TableMoment(this, rows.copy(), sequence, epoch, state(), settled.isDone());
         }
+    }
+
+    /**
+     * The table exactly as it is when all records below these offsets have been applied, and no others. Later records wait until
+     * then. The future fails with a {@link MillraceException} if a later record was applied already, or if the table is removed.
+     * Cancel it to stop waiting. It may complete on the follower's thread, so dependent actions must not block or take locks.
+     *
+     * @param endOffsets by partition, at the end of a transaction; they may lie past control records. An absent partition counts as 0.
+     */
+    public CompletableFuture<TableMoment> momentAt(Map<Integer, Long> endOffsets) {
+        return topics.momentAt(this, Map.copyOf(endOffsets));
     }
 
     /** Waits for what the follower does; whether it was done in time. */
@@ -318,13 +353,7 @@ public final class ServedTable {
 
     /** Rows by filter and order, see {@link TableQuery}. */
     public QueryResult query(TableQuery query) {
-        List<StoredRow> copy;
-        long at;
-        synchronized (lock) {
-            copy = rows.copy();
-            at = sequence;
-        }
-        return new TopRows(query).select(copy, at);
+        return moment().query(query);
     }
 
     /** Adds a listener and returns the rows before its first change. */
@@ -365,8 +394,15 @@ public final class ServedTable {
         }
     }
 
-    /** The key columns of a row as a JSON object, in the order of the primary key. */
+    private static byte[] opaqueKeyJson(String opaqueKey) {
+        return new JsonBytes().ascii("{\"_key\":").quoted(opaqueKey).ascii("}").toByteArray();
+    }
+
+    /** The key of a row as {@link TableChange#key} has it. */
     public byte[] keyOf(StoredRow row) {
+        if (row.opaqueKey() != null) {
+            return opaqueKeyJson(row.opaqueKey());
+        }
         try {
             byte @Nullable [][] slices = keyFields.slices(row.json());
             JsonBytes json = new JsonBytes();

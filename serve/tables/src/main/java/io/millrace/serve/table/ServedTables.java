@@ -1,5 +1,7 @@
 package io.millrace.serve.table;
 
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,13 +19,43 @@ import java.util.concurrent.ConcurrentSkipListMap;
 public final class ServedTables {
 
     private static final Duration ENDS_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration CURRENT_TIMEOUT = Duration.ofSeconds(10);
 
     private final ConcurrentSkipListMap<String, ServedTable> tables = new ConcurrentSkipListMap<>();
     private final TableTopics topics;
     private final Object rowsLock = new Object();
 
+    private volatile ReadPoints readPoints = this::present;
+
     public ServedTables(TableTopics topics) {
         this.topics = topics;
+    }
+
+    /** Replaces what chooses the moments that statements and requests read. */
+    public void setReadPoints(ReadPoints newReadPoints) {
+        readPoints = newReadPoints;
+    }
+
+    /** The moments at which one statement reads these tables; see {@link ReadPoints#read}. */
+    public ReadPoint read(List<ServedTable> wanted, boolean includeAcknowledged) {
+        return wanted.isEmpty() ? new ReadPoint(Map.of(), List.of()) : readPoints.read(wanted, includeAcknowledged);
+    }
+
+    /** The default {@link ReadPoints}: the tables as they are now, on request with everything that is committed to their topics. */
+    public ReadPoint present(List<ServedTable> wanted, boolean includeAcknowledged) {
+        if (includeAcknowledged) {
+            List<String> names =
+                    wanted.stream().map(table -> table.descriptor().topic()).toList();
+            if (!ServedTable.await(topics.current(names), CURRENT_TIMEOUT)) {
+                throw new MillraceException(
+                        ErrorCode.UNAVAILABLE,
+                        "The tables did not catch up with " + String.join(", ", names) + " within "
+                                + CURRENT_TIMEOUT.toSeconds() + " seconds.",
+                        "Try again, or read without waiting. GET /health reports whether the broker is reachable.",
+                        null);
+            }
+        }
+        return new ReadPoint(moment(wanted), List.of());
     }
 
     /**
@@ -43,7 +75,7 @@ public final class ServedTables {
                         + ". Give the new table its own name and topic.");
             }
         }
-        ServedTable table = new ServedTable(descriptor, rowsLock);
+        ServedTable table = new ServedTable(descriptor, rowsLock, topics);
         tables.put(descriptor.name(), table);
         topics.follow(table);
         return table;

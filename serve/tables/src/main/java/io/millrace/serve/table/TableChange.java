@@ -6,12 +6,18 @@ import org.jspecify.annotations.Nullable;
  * One change of a served table.
  *
  * @param sequence rises by one with each change of the table, also over restarts of the process
- * @param key the key columns as a JSON object; null in an append-only table
+ * @param key the key columns as a JSON object, or {@code {"_key": …}} if the key is hidden; null in an append-only table
  * @param row the row after the change; null after a delete
+ * @param affected if the key is hidden, the row that was written or deleted; null in other tables
  */
 @SuppressWarnings("ArrayRecordComponent") // bytes on their way to a socket; nobody compares two changes
 public record TableChange(
-        long sequence, Operation operation, byte @Nullable [] key, byte @Nullable [] row, long timestampMillis) {
+        long sequence,
+        Operation operation,
+        byte @Nullable [] key,
+        byte @Nullable [] row,
+        long timestampMillis,
+        @Nullable StoredRow affected) {
 
     /** What happened to the row. */
     public enum Operation {

@@ -1,8 +1,10 @@
 package io.millrace.serve.table;
 
+import io.millrace.kafka.ServedFormat;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What the application says about a served table: its columns and the topic that is its truth.
@@ -11,7 +13,8 @@ import java.util.Set;
  * columns, the value a JSON object of the whole row, a null value deletes the row. Without one every record appends a
  * row and the newest {@code retainedRows} are kept.
  *
- * @param primaryKey names of key columns in order; empty for an append-only table
+ * @param columns those that readers see; the constructor moves {@linkplain ServedFormat#isHidden hidden} ones to {@code hiddenColumns}
+ * @param primaryKey names of key columns in order, hidden ones included; empty for an append-only table
  * @param alert whether each row that appears is an alert, shown in the page's feed
  * @param order the order in which rows are shown when a reader asks for none, as {@link RowOrder} writes it
  * @param retainedRows how many rows an append-only table keeps in memory; keyed tables keep all
@@ -23,12 +26,20 @@ public record TableDescriptor(
         String topic,
         boolean alert,
         List<String> order,
-        int retainedRows) {
+        int retainedRows,
+        List<TableColumn> hiddenColumns) {
 
     public static final int DEFAULT_RETAINED_ROWS = 10_000;
 
     public TableDescriptor {
-        columns = List.copyOf(columns);
+        List<TableColumn> all =
+                Stream.concat(columns.stream(), hiddenColumns.stream()).toList();
+        columns = all.stream()
+                .filter(column -> !ServedFormat.isHidden(column.name()))
+                .toList();
+        hiddenColumns = all.stream()
+                .filter(column -> ServedFormat.isHidden(column.name()))
+                .toList();
         primaryKey = List.copyOf(primaryKey);
         order = List.copyOf(order);
         if (name.isEmpty() || topic.isEmpty() || columns.isEmpty()) {
@@ -39,7 +50,7 @@ public record TableDescriptor(
             throw new IllegalArgumentException("retainedRows must be positive: table=" + name + " is=" + retainedRows);
         }
         Set<String> names = new HashSet<>();
-        for (TableColumn column : columns) {
+        for (TableColumn column : all) {
             if (!names.add(column.name())) {
                 throw new IllegalArgumentException("Column declared twice: table=" + name + " column=" + column.name());
             }
@@ -52,6 +63,17 @@ public record TableDescriptor(
         for (String term : order) {
             RowOrder.parse(term, columns);
         }
+    }
+
+    public TableDescriptor(
+            String name,
+            List<TableColumn> columns,
+            List<String> primaryKey,
+            String topic,
+            boolean alert,
+            List<String> order,
+            int retainedRows) {
+        this(name, columns, primaryKey, topic, alert, order, retainedRows, List.of());
     }
 
     /** A table of upserts by {@code primaryKey}. */
@@ -69,24 +91,40 @@ public record TableDescriptor(
 
     /** The same table, its rows shown as alerts. */
     public TableDescriptor asAlerts() {
-        return new TableDescriptor(name, columns, primaryKey, topic, true, order, retainedRows);
+        return new TableDescriptor(name, columns, primaryKey, topic, true, order, retainedRows, hiddenColumns);
     }
 
     /** The same table, shown in this order when a reader asks for none: {@code "-window_start", "rank"}. */
     public TableDescriptor orderedBy(String... terms) {
-        return new TableDescriptor(name, columns, primaryKey, topic, alert, List.of(terms), retainedRows);
+        return new TableDescriptor(
+                name, columns, primaryKey, topic, alert, List.of(terms), retainedRows, hiddenColumns);
     }
 
     /** The same table, keeping the newest {@code rows} if it is append-only. */
     public TableDescriptor retaining(int rows) {
-        return new TableDescriptor(name, columns, primaryKey, topic, alert, order, rows);
+        return new TableDescriptor(name, columns, primaryKey, topic, alert, order, rows, hiddenColumns);
     }
 
     public boolean appendOnly() {
         return primaryKey.isEmpty();
     }
 
-    /** The column of this name, or null. */
+    /** The visible columns, then the hidden ones. */
+    public List<TableColumn> storedColumns() {
+        return Stream.concat(columns.stream(), hiddenColumns.stream()).toList();
+    }
+
+    /** Whether the visible columns do not identify a row, so that readers get an opaque key instead. */
+    public boolean hasHiddenKey() {
+        return !hiddenColumns.isEmpty() && primaryKey.stream().anyMatch(ServedFormat::isHidden);
+    }
+
+    /** The primary key that readers know: none if any part of it is hidden. */
+    public List<String> visibleKey() {
+        return hasHiddenKey() ? List.of() : primaryKey;
+    }
+
+    /** The visible column of this name, or null. */
     public @org.jspecify.annotations.Nullable TableColumn column(String columnName) {
         for (TableColumn column : columns) {
             if (column.name().equals(columnName)) {

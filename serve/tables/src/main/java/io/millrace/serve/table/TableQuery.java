@@ -4,6 +4,7 @@ import io.millrace.data.NearestName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,14 +111,16 @@ public record TableQuery(List<RowFilter> filters, List<RowOrder> orders, int lim
         if (!orders.isEmpty()) {
             return orders;
         }
-        for (String key : table.primaryKey()) {
-            TableColumn column = RowOrder.parse(key, table.columns()).column();
+        List<TableColumn> key = table.primaryKey().stream()
+                .map(table::column)
+                .filter(Objects::nonNull)
+                .toList();
+        for (TableColumn column : key) {
             if (column.kind() == TableColumn.Kind.TIME) {
                 orders.add(new RowOrder(column, true));
             }
         }
-        for (String key : table.primaryKey()) {
-            TableColumn column = RowOrder.parse(key, table.columns()).column();
+        for (TableColumn column : key) {
             if (column.kind() != TableColumn.Kind.TIME) {
                 orders.add(new RowOrder(column, false));
             }

@@ -17,6 +17,11 @@ public interface TableTopics {
     /** Done when everything has been applied that is in these topics now. */
     CompletableFuture<Void> current(Collection<String> topics);
 
+    /** See {@link ServedTable#momentAt}. */
+    default CompletableFuture<TableMoment> momentAt(ServedTable table, Map<Integer, Long> endOffsets) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("These tables have no offsets."));
+    }
+
     /** The end of each partition of a topic, none if there is no such topic; null if the log does not say in time. */
     @Nullable
     Map<Integer, Long> ends(String topic, Duration timeout);

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,7 @@ class WholeEpochsTest implements TableTopics {
     private final Deque<Runnable> later = new ArrayDeque<>();
     private final WholeEpochs epochs = new WholeEpochs(topics -> CompletableFuture.completedFuture(null), later::add);
     private final ServedTables tables = new ServedTables(this);
+    private final Deque<CompletableFuture<Void>> reads = new ArrayDeque<>();
     private long offset;
 
     WholeEpochsTest() {
@@ -101,6 +103,70 @@ class WholeEpochsTest implements TableTopics {
         arrive("a", 1, "{}", "w 5 0 a:-1:1 b:-1:1");
         tables.remove("b");
         assertThat(rows(tables.moment(tables.all()))).containsExactly("{}");
+    }
+
+    @Test
+    void aMomentAtOffsetsHasAllRecordsBelowThemAndNoOthers() {
+        for (int seed = 0; seed < 200; seed++) {
+            new WholeEpochsTest().checkMomentsAtOffsets(new Random(seed), seed % 2 == 0);
+        }
+    }
+
+    private void checkMomentsAtOffsets(Random random, boolean hasHeaders) {
+        ServedTable table = tables.find("a").orElseThrow();
+        List<Deque<Runnable>> partitions =
+                new ArrayList<>(List.of(new ArrayDeque<>(), new ArrayDeque<>(), new ArrayDeque<>()));
+        Map<Integer, Long> ends = new HashMap<>();
+        Map<Integer, String> model = new HashMap<>();
+        Map<CompletableFuture<TableMoment>, Set<String>> expected = new HashMap<>();
+        for (int epoch = 0; epoch < 12; epoch++) {
+            int count = 1 + random.nextInt(4);
+            Set<Integer> written = new TreeSet<>();
+            for (int left = count; left > 0; left--) {
+                int key = random.nextInt(9);
+                String row = "{\"k\":%d,\"e\":%d}".formatted(key, epoch);
+                String header = "w " + epoch + (left == 1 ? " 0 a:%d:%d".formatted(epoch - 1, count) : "");
+                TableRecord record =
+                        new TableRecord(bytes(row), bytes(row), 0, key % 3, ends.merge(key % 3, 1L, Long::sum) - 1, 0);
+                partitions
+                        .get(key % 3)
+                        .add(() -> epochs.accept(table, record, hasHeaders ? EpochHeader.decode(bytes(header)) : null));
+                model.put(key, row);
+                written.add(key % 3);
+            }
+            written.forEach(partition -> ends.merge(partition, 1L, Long::sum)); // the commit marker
+            if (random.nextBoolean()) {
+                expected.put(table.momentAt(ends), Set.copyOf(model.values()));
+            }
+        }
+        for (partitions.removeIf(Deque::isEmpty); !partitions.isEmpty(); partitions.removeIf(Deque::isEmpty)) {
+            partitions.get(random.nextInt(partitions.size())).remove().run();
+        }
+        List.copyOf(reads).forEach(read -> read.complete(null));
+        expected.forEach((moment, rows) ->
+                assertThat(rows(Map.of("a", moment.getNow(null)))).isEqualTo(rows));
+        assertThat(rows(tables.moment(tables.all()))).isEqualTo(Set.copyOf(model.values()));
+    }
+
+    @Test
+    void aMomentThatHasPassedFailsAndACanceledOneHoldsNothingBack() {
+        ServedTable table = tables.find("a").orElseThrow();
+        arrive("a", 0, "{\"k\":0}", "none");
+        assertThat(table.momentAt(Map.of(0, 0L))).isCompletedExceptionally();
+        CompletableFuture<TableMoment> waiting = table.momentAt(Map.of(0, 1L, 2, 7L));
+        arrive("a", 1, "{\"k\":1}", "none");
+        assertThat(table.counts().rows()).isEqualTo(1);
+        waiting.cancel(false);
+        assertThat(table.counts().rows()).isEqualTo(2);
+        assertThat(reads).singleElement().matches(CompletableFuture::isCancelled);
+    }
+
+    @Override
+    public CompletableFuture<TableMoment> momentAt(ServedTable table, Map<Integer, Long> endOffsets) {
+        return epochs.momentAt(table, endOffsets, (partition, end) -> {
+            reads.add(new CompletableFuture<>());
+            return reads.getLast();
+        });
     }
 
     private void arrive(String topic, int key, @Nullable String row, String header) {

@@ -1,0 +1,19 @@
+package io.millrace.serve.table;
+
+import io.millrace.data.MillraceException;
+import java.util.List;
+
+/** Chooses the moments at which a statement reads its tables. {@link ServedTables#present} is the default. */
+@FunctionalInterface
+public interface ReadPoints {
+
+    /**
+     * Called once for a statement, or for a transaction with repeatable reads, on the reader's thread and outside any lock. It may
+     * block.
+     *
+     * @param tables not empty; the result has a moment for each
+     * @param includeAcknowledged whether the moments must include every write that was acknowledged before this call
+     * @throws MillraceException if there is no such point in time; the client gets status 503 or SQLSTATE 55000
+     */
+    ReadPoint read(List<ServedTable> tables, boolean includeAcknowledged);
+}
