@@ -52,6 +52,8 @@ final class PlanCacheKey {
             key.add(file.name());
             key.add(file.text());
         }
+        // A pipeline of a project has only some statements of its files.
+        script.statements().forEach(statement -> key.add(statement.position().toString()));
         namedFiles.forEach(key::add);
         for (Path library : options.libraries()) {
             key.add(library);

@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import java.util.stream.Collectors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,13 @@ public record Script(List<SqlFile> files, Map<String, String> variables, List<Sq
         } catch (SqlLexer.UnclosedException | SqlError e) {
             return false;
         }
+    }
+
+    /** Whether a plan was made from exactly these statements, apart from comments and spacing. */
+    public boolean isSourceOf(PlannedScript planned) {
+        // The plan's text begins with the declarations of the data files that the statements name.
+        return planned.sql()
+                .endsWith(statements.stream().map(SqlStatement::words).collect(Collectors.joining(";\n")));
     }
 
     /** Reads one text that is in no file, such as a line typed at a prompt. */

@@ -1,96 +1,139 @@
 package io.millrace.planner;
 
-import java.util.ArrayList;
+import io.millrace.planner.Definitions.Definition;
+import io.millrace.planner.StatementNames.Mention;
+import io.millrace.planner.StatementNames.Name;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * What scripts define that are not run: a table, view, function or model is created when a statement first names it. A session
- * that defines such a name itself means its own.
+ * The definitions of a project in an interactive session: a table, view, function or model is created when a statement first uses it. A
+ * session that defines such a name itself means its own.
  */
 final class ScriptDefinitions {
-    /** By the last part of the name; of several definitions the first. */
-    private final Map<String, SqlStatement> waiting = new LinkedHashMap<>();
+    private Definitions definitions = new Definitions();
+    private final Map<Name, Definition> created = new HashMap<>();
+    private final Set<Name> own = new HashSet<>();
 
-    private final Map<String, SqlStatement> created = new HashMap<>();
+    /** The definitions that are being created; Flink reports a cycle among them as a missing name. */
+    private final Set<Definition> pending = new HashSet<>();
 
     void add(List<Script> scripts) {
-        for (Script script : scripts) {
-            for (SqlStatement statement : script.statements()) {
-                nameIn(statement).ifPresent(name -> waiting.putIfAbsent(name, statement));
-            }
-        }
+        scripts.forEach(script -> definitions.add(script, true));
     }
 
-    private static Optional<String> nameIn(SqlStatement statement) {
-        return word(statement).flatMap(statement::pathAfter).map(path -> path.last()
-                .value());
-    }
-
-    /** The word for what a statement creates; empty if it creates nothing that is looked for by name. */
-    private static Optional<String> word(SqlStatement statement) {
-        return switch (statement.kind()) {
-            case CREATE_TABLE, CREATE_TABLE_AS -> Optional.of("TABLE");
-            case CREATE_VIEW -> Optional.of("VIEW");
-            case CREATE_FUNCTION -> Optional.of("FUNCTION");
-            case CREATE_MODEL -> Optional.of("MODEL");
-            default -> Optional.empty();
-        };
+    void set(Definitions project) {
+        definitions = project;
     }
 
     /** Creates what a statement needs, or makes way for what it creates. */
     void prepare(SqlStatement statement, PlanningEnvironment environment) {
-        if (waiting.isEmpty() && created.isEmpty()) {
-            return;
-        }
-        nameIn(statement).ifPresent(name -> forget(name, environment));
+        Optional<Mention> subject = StatementNames.subject(statement);
         if (statement.kind() == StatementKind.SHOW) {
             defineAll(environment);
-        }
-        for (SqlToken token : statement.tokens()) {
-            if (token.isIdentifier()) {
-                define(token.value(), environment);
+        } else if (statement.kind() == StatementKind.DESCRIBE) {
+            SqlToken last = statement.tokens().get(statement.tokens().size() - 1);
+            for (StatementNames.Kind kind : StatementNames.Kind.values()) {
+                define(new Mention(Name.of(kind, last.value()), statement, statement.position(last)), environment);
             }
+        } else if (statement.kind() == StatementKind.ALTER || statement.kind() == StatementKind.DROP) {
+            subject.ifPresent(changed -> define(changed, environment));
         }
-        statement.members().forEach(member -> prepare(member, environment));
+        Map<Name, Definition> bound = new HashMap<>();
+        StatementNames.used(statement).forEach(use -> define(use, environment, bound));
+        subject.map(Mention::name).ifPresent(name -> {
+            if (statement.tokens().get(0).isWord("CREATE")) {
+                drop(name, environment);
+            }
+            own.add(name);
+        });
     }
 
-    private void define(String name, PlanningEnvironment environment) {
-        SqlStatement definition = waiting.remove(name);
+    private void define(Mention use, PlanningEnvironment environment) {
+        define(use, environment, new HashMap<>());
+    }
+
+    /** @param bound what names mean in the query that is being prepared, including its views */
+    private void define(Mention use, PlanningEnvironment environment, Map<Name, Definition> bound) {
+        Definition definition =
+                own.contains(use.name()) ? null : definitions.resolve(use).orElse(null);
         if (definition != null) {
-            prepare(definition, environment);
-            SqlStatement planned = environment.withFiles(definition);
-            if (definition.kind() == StatementKind.CREATE_TABLE_AS) {
-                environment.defineTable(planned);
-            } else {
-                environment.define(planned);
+            Definition other = bound.putIfAbsent(use.name(), definition);
+            if (other == null) {
+                create(definition, environment, bound);
+            } else if (!other.isSameAs(definition)) {
+                throw Definitions.ambiguous(use, other, definition);
             }
-            created.put(name, definition);
+        }
+    }
+
+    private void create(Definition definition, PlanningEnvironment environment, Map<Name, Definition> bound) {
+        Name name = definition.place().name();
+        boolean isResult = definition.create().kind() == StatementKind.CREATE_TABLE_AS;
+        Definition present = created.get(name);
+        boolean exists = present != null && present.isSameAs(definition);
+        if ((exists && isResult) || !pending.add(definition)) {
+            return;
+        }
+        try {
+            // The query of a table is needed only to find its columns, so its names are its own.
+            Map<Name, Definition> scope = isResult ? new HashMap<>() : bound;
+            for (SqlStatement statement : definition.statements()) {
+                StatementNames.used(statement).forEach(use -> define(use, environment, scope));
+            }
+            if (isResult) {
+                drop(name, environment);
+                environment.defineTable(environment.withFiles(definition.create()));
+                created.put(name, definition);
+                bound.values().stream()
+                        .filter(earlier -> scope.containsKey(earlier.place().name()))
+                        .toList()
+                        .forEach(earlier -> create(earlier, environment, new HashMap<>()));
+            } else if (!exists) {
+                drop(name, environment);
+                definition.statements().forEach(statement -> environment.define(environment.withFiles(statement)));
+                created.put(name, definition);
+            }
+        } finally {
+            pending.remove(definition);
         }
     }
 
     /** Creates all that can be created. */
     void defineAll(PlanningEnvironment environment) {
-        for (String name : new ArrayList<>(waiting.keySet())) {
-            SqlStatement definition = waiting.get(name);
+        for (Definition definition : definitions.all()) {
+            Name name = definition.place().name();
             try {
-                define(name, environment);
+                if (!own.contains(name) && !created.containsKey(name)) {
+                    create(definition, environment, new HashMap<>());
+                }
             } catch (SqlError e) {
-                // Whoever needs it gets the error then.
-                waiting.put(name, definition);
+                // The statement that uses it gets the error.
             }
         }
     }
 
-    private void forget(String name, PlanningEnvironment environment) {
-        waiting.remove(name);
-        SqlStatement definition = created.remove(name);
-        if (definition != null) {
-            String word = word(definition).orElseThrow();
-            environment.flink().executeSql("DROP " + word + " IF EXISTS `" + name.replace("`", "``") + "`");
+    private void drop(Name name, PlanningEnvironment environment) {
+        Definition definition = created.remove(name);
+        if (definition == null) {
+            return;
         }
+        SqlStatement create = definition.create();
+        String what =
+                switch (name.kind()) {
+                    case RELATION -> create.kind() == StatementKind.CREATE_VIEW ? "VIEW" : "TABLE";
+                    case FUNCTION -> create.hasLeading("SYSTEM") ? "SYSTEM FUNCTION" : "FUNCTION";
+                    case MODEL -> "MODEL";
+                };
+        // Temporary tables and models are created as ordinary ones, see PlanningEnvironment.
+        boolean isTemporary = create.hasLeading("TEMPORARY") && (what.equals("VIEW") || what.endsWith("FUNCTION"));
+        environment
+                .flink()
+                .executeSql("DROP " + (isTemporary ? "TEMPORARY " : "") + what + " IF EXISTS `"
+                        + name.text().replace("`", "``") + "`");
     }
 }

@@ -166,6 +166,11 @@ public final class SqlSession {
         definitions.add(scripts);
     }
 
+    /** The same for all definitions of a project, in place of those known so far. */
+    public void know(Definitions project) {
+        definitions.set(project);
+    }
+
     /**
      * Plans INSERTs, statement sets and {@code CREATE TABLE ... AS} as one pipeline, with everything that the session
      * defined.

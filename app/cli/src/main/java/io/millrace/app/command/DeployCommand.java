@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.access.AuditEntry;
 import io.millrace.access.AuditSpool;
 import io.millrace.app.control.BrokerLoginOption;
@@ -133,7 +134,7 @@ final class DeployCommand implements Callable<Integer> {
                     brokers,
                     LogOptions.REGISTRY_VARIABLE,
                     registry == null ? FolderClaim.registry(folder) : registry);
-            PlannedScript planned = runtime.plan(script.read(places));
+            PlannedScript planned = StandaloneScript.plan(script.read(places), runtime::plan);
             FlinkDeployer.Wishes wishes = new FlinkDeployer.Wishes(brokers, savepoints, parallelism, isAnew);
             if (cluster == null) {
                 write(name, planned, new KubernetesFiles(runtime.userClasses()), wishes, terminal);

@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.service.FolderClaim;
@@ -42,7 +43,7 @@ final class ExplainCommand implements Callable<Integer> {
             boolean hasQueries =
                     read.statements().stream().anyMatch(statement -> statement.kind() == StatementKind.QUERY);
             for (PlannedScript planned :
-                    hasQueries ? plans(read, session(runtime, places)) : List.of(runtime.plan(read))) {
+                    hasQueries ? plans(read, session(runtime, places)) : List.of(StandaloneScript.plan(read, runtime::plan))) {
                 explain(planned, runtime);
             }
         }
@@ -51,7 +52,7 @@ final class ExplainCommand implements Callable<Integer> {
 
     private SqlSession session(PipelineRuntime runtime, Map<String, String> places) {
         SqlSession session = runtime.session();
-        session.know(new ProjectScripts(Path.of(""), script.variables(places)).read());
+        session.know(new ProjectScripts(Path.of(""), script.variables(places)).definitions());
         return session;
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.app.pipeline.DeadLetterReport;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
@@ -56,7 +57,7 @@ final class RunCommand implements Callable<Integer> {
         }
         try (LogWhenNeeded kafka = new LogWhenNeeded(log, terminal);
                 PipelineRuntime runtime = PipelineRuntime.create(log.address(), terminal)) {
-            PlannedScript planned = runtime.plan(read);
+            PlannedScript planned = StandaloneScript.plan(read, runtime::plan);
             kafka.openFor(planned, runtime);
             String name = nameOf(script.files().get(0));
             DeadLetterReport deadLetters = runtime.deadLetters(name, planned, log.isGiven());

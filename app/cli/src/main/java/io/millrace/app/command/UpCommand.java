@@ -58,6 +58,14 @@ final class UpCommand implements Callable<Integer> {
             description = "Value of the variable $${NAME} in the SQL. $${DATA} is the folder unless defined.")
     private Map<String, String> variables = new LinkedHashMap<>();
 
+    @Option(
+            names = "--run-folders",
+            paramLabel = "FOLDER",
+            split = ",",
+            description = "Subfolders whose INSERT and CREATE TABLE AS statements run; '.' means all. Definitions and"
+                    + " materialized views count in every subfolder.")
+    private List<String> runFolders = List.of();
+
     @Mixin
     private EngineOptions engine = new EngineOptions();
 
@@ -233,7 +241,8 @@ final class UpCommand implements Callable<Integer> {
                 ownLog != null,
                 engine.engine(),
                 engine.workers(),
-                new PipelineStates(states, addresses, log.isSynced()));
+                new PipelineStates(states, addresses, log.isSynced()),
+                runFolders);
     }
 
     private static String address(Serving serving, KafkaLog kafka, SchemaRegistry schemas) {

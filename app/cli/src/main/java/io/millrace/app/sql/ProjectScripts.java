@@ -1,5 +1,10 @@
 package io.millrace.app.sql;
 
+import java.util.Objects;
+import io.millrace.planner.Definitions;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlFile;
@@ -40,30 +45,38 @@ public final class ProjectScripts {
     }
 
     /** The files that can be read, in the order of their names. */
-    public synchronized List<Script> read() {
-        if (folder == null) {
-            return List.of();
+    public List<Script> read() {
+        return catalog().files().stream().map(ProjectFile::script).filter(Objects::nonNull).toList();
+    }
+
+    /** What the files define. */
+    public Definitions definitions() {
+        return catalog().definitions();
+    }
+
+    private synchronized ProjectCatalog catalog() {
+        List<ProjectFile> files = new ArrayList<>();
+        for (Path file : list()) {
+            String path = ProjectFiles.relative(Objects.requireNonNull(folder), file);
+            if (file.toFile().length() <= MAX_BYTES) {
+                files.add(ProjectFile.read(path, () -> new SqlFile(path, SqlFile.read(file).text()), variables));
+            }
         }
-        List<Path> files;
-        try (Stream<Path> all = Files.list(folder)) {
-            files = all.filter(file -> file.toString().endsWith(".sql") && Files.isRegularFile(file))
-                    .sorted()
-                    .toList();
+        for (ProjectFile file : files) {
+            MillraceException error = file.error();
+            if (error != null) {
+                unread.add(file.path() + " was not looked into: " + error.getMessage());
+            }
+        }
+        return new ProjectCatalog(files, variables, ProjectCatalog.Options.DEFAULT);
+    }
+
+    private List<Path> list() {
+        try {
+            return folder == null ? List.of() : ProjectFiles.list(folder);
         } catch (IOException e) {
             return List.of();
         }
-        List<Script> scripts = new ArrayList<>();
-        for (Path file : files) {
-            try {
-                if (Files.size(file) <= MAX_BYTES) {
-                    SqlFile text = new SqlFile(String.valueOf(file.getFileName()), Files.readString(file));
-                    scripts.add(Script.read(List.of(text), variables));
-                }
-            } catch (IOException | MillraceException e) {
-                unread.add(file.getFileName() + " was not looked into: " + e.getMessage());
-            }
-        }
-        return scripts;
     }
 
     /** Why tables of some files are not known, a sentence a file. */

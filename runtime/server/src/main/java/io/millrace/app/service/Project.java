@@ -1,5 +1,6 @@
 package io.millrace.app.service;
 
+import java.util.List;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineStates;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param ownsLog whether that log is in this process, so that topics are ours to make
  * @param workers threads of each pipeline
  * @param states where pipelines keep what outlives this process
+ * @param runFolders subfolders whose files run like those at the top
  */
 public record Project(
         Path folder,
@@ -21,8 +23,21 @@ public record Project(
         boolean ownsLog,
         EngineChoice engine,
         int workers,
-        PipelineStates states) {
+        PipelineStates states,
+        List<String> runFolders) {
     public Project {
         variables = Map.copyOf(variables);
+        runFolders = List.copyOf(runFolders);
+    }
+
+    public Project(
+            Path folder,
+            Map<String, String> variables,
+            String bootstrapServers,
+            boolean ownsLog,
+            EngineChoice engine,
+            int workers,
+            PipelineStates states) {
+        this(folder, variables, bootstrapServers, ownsLog, engine, workers, states, List.of());
     }
 }

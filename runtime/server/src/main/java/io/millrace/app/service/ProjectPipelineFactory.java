@@ -36,9 +36,6 @@ import org.jspecify.annotations.Nullable;
 /** Makes the pipelines of a project. */
 final class ProjectPipelineFactory implements PipelineFactory {
     private static final Duration ANSWER = Duration.ofSeconds(10);
-    /** What is not known may be a misspelt INSERT. */
-    private static final Set<StatementKind> STARTS_NOTHING = EnumSet.complementOf(EnumSet.of(
-            StatementKind.INSERT, StatementKind.STATEMENT_SET, StatementKind.CREATE_TABLE_AS, StatementKind.OTHER));
 
     private final PipelineRuntime runtime;
     private final Project project;
@@ -46,6 +43,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     private final Notices notices;
     private final TableOwners owners = new TableOwners();
     private final ShownTables shown;
+    private final ProjectPlans plans;
     private volatile PipelineAlerts alerts = PipelineAlerts.none();
 
     ProjectPipelineFactory(PipelineRuntime runtime, Project project, ServedTables served, Notices notices) {
@@ -54,20 +52,28 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.served = served;
         this.notices = notices;
         this.shown = new ShownTables(served);
+        this.plans = new ProjectPlans(runtime, project);
+    }
+
+    Project project() {
+        return project;
+    }
+
+    ProjectPlans plans() {
+        return plans;
     }
 
     /** Said before pipelines start. The alerts of those whose files have gone since the last process end. */
     void alertWith(PipelineAlerts newAlerts, Predicate<String> runsElsewhere) {
         alerts = newAlerts;
         project.states().pipelines().stream()
-                .filter(name -> !Files.exists(project.folder().resolve(name + ".sql")) && !runsElsewhere.test(name))
+                .filter(name -> plans.catalog().pipeline(name).isEmpty() && !runsElsewhere.test(name))
                 .forEach(newAlerts::end);
     }
 
-    /** One at a time: planning takes a whole core, and files are served in the order in which they come. */
     @Override
     public synchronized @Nullable PlannedScript plan(String name, SqlFile file, boolean thoroughly) {
-        PlannedScript planned = planAhead(file);
+        PlannedScript planned = plans.plan(name);
         if (planned == null) {
             return null;
         }
@@ -77,19 +83,6 @@ final class ProjectPipelineFactory implements PipelineFactory {
         alerts.check(name, planned);
         owners.claim(name, served(planned));
         return planned;
-    }
-
-    /** Plans a file without giving it any table; null if it starts nothing. */
-    @Nullable
-    PlannedScript planAhead(SqlFile file) {
-        Script script = Script.read(List.of(file), project.variables());
-        boolean startsNothing =
-                script.statements().stream().allMatch(statement -> STARTS_NOTHING.contains(statement.kind()));
-        if (startsNothing) {
-            runtime.checkSyntax(script);
-            return null;
-        }
-        return runtime.plan(script);
     }
 
     /** Serves the tables of a pipeline that another process runs. */

@@ -1,5 +1,11 @@
 package io.millrace.app.service;
 
+import java.util.Set;
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.access.Audit;
 import io.millrace.access.AuditEntry;
 import io.millrace.app.pipeline.PipelineAlerts;
@@ -32,7 +38,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The pipelines of a folder, one for every SQL file, and what becomes of them when the files change. */
+/** The pipelines of a project, and what becomes of them when the files change. */
 public final class Service implements PipelineControl, AutoCloseable {
     private static final long LOOK_MILLIS = 500;
     private static final long POLL_MILLIS = 20;
@@ -45,6 +51,8 @@ public final class Service implements PipelineControl, AutoCloseable {
     private volatile Supplier<List<ServedTable>> written = List::of;
     private PipelineAlerts alerts = PipelineAlerts.none();
     private volatile boolean isClosed;
+    private @Nullable ProjectCatalog lastCatalog;
+    private Set<String> notRun = Set.of();
 
     public Service(Notices notices) {
         this(notices, RemotePipelines.NOTHING);
@@ -67,7 +75,7 @@ public final class Service implements PipelineControl, AutoCloseable {
      * @throws MillraceException if there is no such folder
      */
     public void start(Project project, PipelineRuntime runtime, ServedTables served) {
-        start(project.folder(), new ProjectPipelineFactory(runtime, project, served, notices));
+        start(new ProjectPipelineFactory(runtime, project, served, notices));
     }
 
     /** Gets ready for a project that another process runs. */
@@ -78,7 +86,7 @@ public final class Service implements PipelineControl, AutoCloseable {
 
     /** Starts with what a standby has, when the other process has ended. */
     public void start(Standby standby) {
-        start(standby.folder(), standby.handOver());
+        start(standby.handOver());
     }
 
     /** The served tables that its pipelines write. */
@@ -86,16 +94,22 @@ public final class Service implements PipelineControl, AutoCloseable {
         return written.get();
     }
 
-    private void start(Path folder, ProjectPipelineFactory factory) {
+    private void start(ProjectPipelineFactory factory) {
         written = factory::written;
-        SqlFolder files = new SqlFolder(folder, file -> !elsewhere.has(nameOf(file)));
+        ProjectWatcher files = new ProjectWatcher(
+                factory.project(),
+                elsewhere,
+                factory.plans(),
+                change -> Audit.record(AuditEntry.ofFile(change.file(), change.content())));
+        List<ProjectWatcher.Change> all = files.first();
         factory.alertWith(alerts, elsewhere::has);
         showElsewhere(factory);
-        files.first().forEach(change -> take(change, factory, ""));
+        all.forEach(change -> save(change.pipeline(), factory, ""));
+        sayWhatDoesNotRun(factory.plans().catalog());
         Threads.startDaemon("sql-files", () -> follow(files, factory));
     }
 
-    private void follow(SqlFolder files, PipelineFactory factory) {
+    private void follow(ProjectWatcher files, ProjectPipelineFactory factory) {
         while (!isClosed) {
             try {
                 Thread.sleep(LOOK_MILLIS);
@@ -103,11 +117,40 @@ public final class Service implements PipelineControl, AutoCloseable {
                 return;
             }
             showElsewhere(factory);
-            for (SqlFolder.Change change : files.look()) {
-                String file = change.file().getFileName().toString();
-                boolean isKnown = supervisors.containsKey(nameOf(change.file()));
-                take(change, factory, file + (isKnown ? " has changed: the new version runs." : " is new: it runs."));
+            for (ProjectWatcher.Change change : files.look()) {
+                Pipeline pipeline = change.pipeline();
+                if (change.isGone()) {
+                    remove(pipeline, files, factory);
+                } else {
+                    boolean isKnown = supervisors.containsKey(pipeline.name());
+                    String what = isKnown ? " has changed: the new version runs." : " is new: it runs.";
+                    save(pipeline, factory, title(pipeline) + what);
+                }
             }
+            sayWhatDoesNotRun(factory.plans().catalog());
+        }
+    }
+
+    /** The file, where the pipeline has its name. */
+    private static String title(Pipeline pipeline) {
+        String path = pipeline.file().path();
+        return ProjectFiles.pipelineName(path).equals(pipeline.name()) ? path : pipeline.name() + " in " + path;
+    }
+
+    private void sayWhatDoesNotRun(ProjectCatalog catalog) {
+        if (catalog.equals(lastCatalog)) {
+            return;
+        }
+        lastCatalog = catalog;
+        List<String> paths = catalog.notRun().stream().map(ProjectFile::path).toList();
+        List<String> added = paths.stream().filter(path -> !notRun.contains(path)).toList();
+        notRun = Set.copyOf(paths);
+        if (!added.isEmpty()) {
+            notices.say(
+                    null,
+                    "The INSERT and CREATE TABLE AS statements in " + String.join(", ", added)
+                            + " do not run, because they are in a subfolder."
+                            + " To run them, add it to 'run-folders' in millrace.yaml.");
         }
     }
 
@@ -122,54 +165,55 @@ public final class Service implements PipelineControl, AutoCloseable {
         shownElsewhere = now;
     }
 
-    private void take(SqlFolder.Change change, PipelineFactory factory, String notice) {
-        String name = nameOf(change.file());
-        ByteBuffer content = change.content();
-        if (!elsewhere.has(name)) {
-            Audit.record(AuditEntry.ofFile(change.file(), content));
+    private void remove(Pipeline pipeline, ProjectWatcher files, PipelineFactory factory) {
+        String name = pipeline.name();
+        Supervisor gone = supervisors.remove(name);
+        if (gone == null) {
+            return;
         }
-        if (content == null) {
-            Supervisor gone = supervisors.remove(name);
-            if (gone != null) {
-                gone.close();
-                factory.forget(name);
-                if (elsewhere.has(name)) {
-                    // Its state stays, for when it comes back.
-                    shownElsewhere = Map.of();
-                    showElsewhere(factory);
-                    notices.say(name, name + " runs on a cluster from now on, and has ended here.");
-                    return;
-                }
-                factory.end(name);
-                notices.say(name, change.file().getFileName() + " is gone: " + name + " has ended.");
-            }
+        gone.close();
+        factory.forget(name);
+        if (files.isRemote(pipeline)) {
+            // Its state stays, for when it comes back.
+            shownElsewhere = Map.of();
+            showElsewhere(factory);
+            notices.say(name, name + " runs on a cluster from now on, and has ended here.");
+            return;
+        }
+        factory.end(name);
+        String path = pipeline.file().path();
+        if (!files.exists(pipeline.file())) {
+            notices.say(name, path + " is gone: " + name + " has ended.");
+        } else if (!pipeline.statements().isEmpty()) {
+            notices.say(name, name + " is no longer in " + path + ", and has ended.");
+        }
+    }
+
+    private void save(Pipeline pipeline, ProjectPipelineFactory factory, String notice) {
+        if (pipeline.isOptional() && !supervisors.containsKey(pipeline.name()) && !canStart(pipeline, factory)) {
             return;
         }
         synchronized (this) {
-            if (isClosed) {
-                return;
+            if (!isClosed) {
+                supervisors
+                        .computeIfAbsent(pipeline.name(), added -> new Supervisor(added, factory, notices))
+                        .save(pipeline.file()::source, notice);
             }
-            Supervisor supervisor = supervisors.computeIfAbsent(name, added -> new Supervisor(added, factory, notices));
-            supervisor.save(() -> read(change.file(), content), notice);
         }
     }
 
-    static SqlFile read(Path file, ByteBuffer content) {
+    /** A subfolder may hold SQL for other systems, which must not make a project unhealthy. What has run once is ours. */
+    private boolean canStart(Pipeline pipeline, ProjectPipelineFactory factory) {
         try {
-            String text = StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(content.duplicate())
-                    .toString();
-            return new SqlFile(file.toString(), text);
-        } catch (CharacterCodingException e) {
-            throw new MillraceException(ErrorCode.USAGE, "File " + file + " is not UTF-8 text", null, e);
+            return factory.project().states().folderOf(pipeline.name()).isPresent()
+                    || factory.plans().plan(pipeline.name()) != null;
+        } catch (MillraceException e) {
+            Problem problem = Failures.problem(pipeline.name(), e, System.currentTimeMillis(), null);
+            notices.say(
+                    pipeline.name(),
+                    SupervisorText.of(pipeline.name(), problem) + "\n" + title(pipeline) + " does not run.");
+            return false;
         }
-    }
-
-    /** The file's name without its ending. */
-    static String nameOf(Path file) {
-        String name = file.getFileName().toString();
-        return name.substring(0, name.lastIndexOf('.'));
     }
 
     /** The names of all pipelines. */

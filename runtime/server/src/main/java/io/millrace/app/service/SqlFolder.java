@@ -1,5 +1,6 @@
 package io.millrace.app.service;
 
+import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
@@ -21,21 +22,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The SQL files of a folder, and what has become of them since the last look.
+ * The SQL files of a folder and its subfolders, and what has become of them since the last look.
  *
  * <p>Editors save in several ways: they write over the file, empty it first, or put another file in its place. So a change
  * counts when two looks in a row see the same, and a file that is empty or gone is given some looks more. What an editor
  * keeps beside the files begins with a dot, or does not end with {@code .sql}.
  */
 final class SqlFolder {
-    private static final String ENDING = ".sql";
     private static final int LOOKS = 2;
     private static final int LOOKS_AT_NOTHING = 4;
     /** A file that was written this lately may be written again without its time telling. */
     private static final long RECENT_MILLIS = TimeUnit.SECONDS.toMillis(3);
 
+    private static final int SEARCH_SHARE = 100;
+    private static final long MAX_SEARCH_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final Path folder;
-    private final Predicate<Path> isWanted;
+    private List<Path> found = List.of();
+    private long nextSearchNanos = System.nanoTime();
     private final Map<Path, Known> files = new TreeMap<>();
 
     /**
@@ -63,10 +67,8 @@ final class SqlFolder {
         }
     }
 
-    /** @param isWanted tells which files count */
-    SqlFolder(Path folder, Predicate<Path> isWanted) {
+    SqlFolder(Path folder) {
         this.folder = folder;
-        this.isWanted = isWanted;
     }
 
     /**
@@ -123,15 +125,19 @@ final class SqlFolder {
         }
     }
 
+    /** A search takes at most about a hundredth of the time, however many subfolders there are. */
     private List<Path> list() throws IOException {
-        try (Stream<Path> entries = Files.list(folder)) {
-            return entries.filter(SqlFolder::isSql).filter(isWanted).sorted().toList();
+        long start = System.nanoTime();
+        if (start - nextSearchNanos >= 0) {
+            found = ProjectFiles.list(folder);
+            long took = System.nanoTime() - start;
+            nextSearchNanos = start + Math.min(SEARCH_SHARE * took, MAX_SEARCH_PAUSE_NANOS);
+            return found;
         }
-    }
-
-    private static boolean isSql(Path file) {
-        String name = file.getFileName().toString();
-        return name.endsWith(ENDING) && !name.startsWith(".") && !Files.isDirectory(file);
+        return Stream.concat(
+                        ProjectFiles.listTop(folder).stream(),
+                        found.stream().filter(file -> folder.relativize(file).getNameCount() > 1))
+                .toList();
     }
 
     /** The bytes of a file, from the last look if nothing has touched it since; null if it has gone meanwhile. */

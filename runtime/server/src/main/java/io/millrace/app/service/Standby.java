@@ -33,7 +33,7 @@ public final class Standby implements AutoCloseable {
     private final ProjectPipelineFactory factory;
     private final RemotePipelines elsewhere;
     private final Notices notices;
-    private final SqlFolder files;
+    private final ProjectWatcher files;
     private final Map<String, Followed> pipelines = new TreeMap<>();
     private boolean isOver;
 
@@ -63,7 +63,7 @@ public final class Standby implements AutoCloseable {
         this.factory = factory;
         this.elsewhere = elsewhere;
         this.notices = notices;
-        this.files = new SqlFolder(project.folder(), file -> !elsewhere.has(Service.nameOf(file)));
+        this.files = new ProjectWatcher(project, elsewhere, factory.plans(), change -> {});
         look(files.first());
         Threads.startDaemon("standby", this::watch);
     }
@@ -79,7 +79,7 @@ public final class Standby implements AutoCloseable {
         }
     }
 
-    private void look(List<SqlFolder.Change> changes) {
+    private void look(List<ProjectWatcher.Change> changes) {
         changes.forEach(this::take);
         pipelines.forEach((name, pipeline) -> {
             try {
@@ -98,9 +98,9 @@ public final class Standby implements AutoCloseable {
         }
     }
 
-    private void take(SqlFolder.Change change) {
-        String name = Service.nameOf(change.file());
-        if (change.content() == null) {
+    private void take(ProjectWatcher.Change change) {
+        String name = change.pipeline().name();
+        if (change.isGone()) {
             Optional.ofNullable(pipelines.remove(name)).ifPresent(Followed::end);
             factory.forget(name);
             return;
@@ -108,7 +108,7 @@ public final class Standby implements AutoCloseable {
         Followed pipeline = pipelines.computeIfAbsent(name, added -> new Followed());
         pipeline.isPlanned = false;
         try {
-            factory.planAhead(Service.read(change.file(), change.content()));
+            factory.plans().plan(name);
             pipeline.isPlanned = true;
         } catch (RuntimeException e) {
             tell(name, pipeline, name + " would not run in this process: " + e.getMessage());
@@ -172,10 +172,6 @@ public final class Standby implements AutoCloseable {
         }
         pipelines.clear();
         return factory;
-    }
-
-    Path folder() {
-        return project.folder();
     }
 
     /** Lets go of all state that no pipeline has taken. */

@@ -25,7 +25,7 @@ class SqlFolderTest {
         orders = Files.writeString(directory.resolve("orders.sql"), "SELECT 1");
         Files.writeString(directory.resolve("notes.txt"), "not SQL");
         Files.createDirectory(directory.resolve("old.sql"));
-        folder = new SqlFolder(directory, file -> true);
+        folder = new SqlFolder(directory);
         assertThat(texts(folder.first())).containsExactly("orders.sql: SELECT 1");
     }
 

@@ -1,0 +1,162 @@
+package io.millrace.planner;
+
+import io.millrace.planner.StatementNames.Mention;
+import io.millrace.planner.StatementNames.Name;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.flink.table.functions.BuiltInFunctionDefinitions;
+
+/**
+ * The tables, views, functions and models that a set of files defines, by name.
+ *
+ * <p>A name means the definition in the file that uses it. Failing that, it means the definition in another file: files that are
+ * in use come before those that are not, and the file that writes a served table comes before those that only declare it. Definitions
+ * that are left must be identical.
+ */
+public final class Definitions {
+    private final Map<Name, List<Definition>> byName = new LinkedHashMap<>();
+
+    /**
+     * One object as its file leaves it.
+     *
+     * @param place its name in the CREATE statement
+     * @param statements the CREATE statement, with the jars and modules that a function may need before it, and the ALTER statements after it
+     * @param isWritten whether its file fills it
+     * @param isInUse false in a file whose statements do not run, such as an archived copy
+     */
+    public record Definition(Mention place, List<SqlStatement> statements, boolean isWritten, boolean isInUse) {
+        public SqlStatement create() {
+            return place.statement();
+        }
+
+        public SqlFile file() {
+            return create().file();
+        }
+
+        /** Whether Millrace keeps the result of its query in a served table. */
+        public boolean isMaintained() {
+            return create().kind() == StatementKind.CREATE_TABLE_AS && isServed();
+        }
+
+        private boolean isServed() {
+            Optional<String> connector = StatementNames.option(create(), "connector");
+            return connector.isEmpty()
+                    ? create().kind() == StatementKind.CREATE_TABLE_AS
+                    : connector.get().equals(TableAsQuery.SERVED);
+        }
+
+        public boolean isSameAs(Definition other) {
+            boolean isSame = statements.size() == other.statements.size();
+            for (int i = 0; isSame && i < statements.size(); i++) {
+                isSame = StatementNames.isSame(statements.get(i), other.statements.get(i));
+            }
+            return isSame;
+        }
+    }
+
+    /** Adds what a file defines in the default database. */
+    public void add(Script script, boolean isInUse) {
+        Set<Name> written = new HashSet<>();
+        script.statements().forEach(each -> StatementNames.written(each).forEach(table -> written.add(table.name())));
+        Map<Name, Definition> own = new LinkedHashMap<>();
+        List<SqlStatement> loads = new ArrayList<>();
+        for (SqlStatement statement : script.statements()) {
+            if (leavesDefaultDatabase(statement)) {
+                break;
+            } else if (statement.kind() == StatementKind.LOAD) {
+                loads.add(statement);
+            }
+            Mention subject = StatementNames.subject(statement).orElse(null);
+            if (subject == null) {
+                continue;
+            }
+            Name name = subject.name();
+            if (statement.kind() == StatementKind.DROP) {
+                own.remove(name);
+            } else if (statement.kind() == StatementKind.ALTER) {
+                own.computeIfPresent(name, (same, known) -> altered(known, statement));
+            } else {
+                List<SqlStatement> statements =
+                        new ArrayList<>(name.kind() == StatementNames.Kind.FUNCTION ? loads : List.of());
+                statements.add(statement);
+                own.putIfAbsent(
+                        name, new Definition(subject, List.copyOf(statements), written.contains(name), isInUse));
+            }
+        }
+        own.forEach((name, definition) ->
+                byName.computeIfAbsent(name, added -> new ArrayList<>()).add(definition));
+    }
+
+    /** Whether unqualified names may mean objects of another catalog or database after this statement. */
+    public static boolean leavesDefaultDatabase(SqlStatement statement) {
+        return statement.kind() == StatementKind.USE && !statement.hasLeading("MODULES");
+    }
+
+    private static Definition altered(Definition known, SqlStatement alter) {
+        List<SqlStatement> statements = new ArrayList<>(known.statements());
+        statements.add(alter);
+        return new Definition(known.place(), List.copyOf(statements), known.isWritten(), known.isInUse());
+    }
+
+    /**
+     * What a name means where it is used; empty if no file defines it.
+     *
+     * @throws SqlError if several files define it differently
+     */
+    public Optional<Definition> resolve(Mention use) {
+        List<Definition> candidates = byName.getOrDefault(use.name(), List.of());
+        for (Definition each : candidates) {
+            if (each.file().equals(use.statement().file())) {
+                return Optional.of(each);
+            }
+        }
+        List<Definition> best = best(candidates);
+        if (best.isEmpty() || shadowsBuiltIn(best.get(0))) {
+            return Optional.empty();
+        }
+        for (Definition other : best) {
+            if (!other.isSameAs(best.get(0))) {
+                throw ambiguous(use, best.get(0), other);
+            }
+        }
+        return Optional.of(best.get(0));
+    }
+
+    /** One definition of each name, also where that is ambiguous. */
+    List<Definition> all() {
+        return byName.values().stream().map(each -> best(each).get(0)).toList();
+    }
+
+    public static SqlError ambiguous(Mention use, Definition one, Definition other) {
+        return use.error(
+                "The name '" + use.name().text() + "' is ambiguous: it is defined at "
+                        + one.place().position() + " and, differently, at "
+                        + other.place().position(),
+                "Remove or rename one of the two definitions.");
+    }
+
+    private static List<Definition> best(List<Definition> candidates) {
+        List<Definition> best = prefer(candidates, Definition::isInUse);
+        return best.stream().allMatch(Definition::isServed) ? prefer(best, Definition::isWritten) : best;
+    }
+
+    private static List<Definition> prefer(List<Definition> all, Predicate<Definition> isPreferred) {
+        List<Definition> preferred = all.stream().filter(isPreferred).toList();
+        return preferred.isEmpty() ? all : preferred;
+    }
+
+    /** A system function takes precedence over the built-in function of its name, which is for its own file to decide. */
+    private static boolean shadowsBuiltIn(Definition definition) {
+        String name = definition.place().name().text();
+        return definition.create().hasLeading("SYSTEM")
+                && BuiltInFunctionDefinitions.getDefinitions().stream()
+                        .anyMatch(builtIn -> builtIn.getName().equalsIgnoreCase(name)
+                                || builtIn.getSqlName().equalsIgnoreCase(name));
+    }
+}

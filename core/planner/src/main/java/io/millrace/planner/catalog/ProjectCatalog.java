@@ -1,0 +1,221 @@
+package io.millrace.planner.catalog;
+
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.planner.Definitions;
+import io.millrace.planner.Definitions.Definition;
+import io.millrace.planner.SqlError;
+import io.millrace.planner.SqlFile;
+import io.millrace.planner.SqlStatement;
+import io.millrace.planner.StatementKind;
+import io.millrace.planner.StatementNames;
+import io.millrace.planner.StatementNames.Mention;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * The SQL files of a project at one moment: what they define, and the pipelines that they make. Immutable, and made without Flink's
+ * planner; {@link ProjectPlanner} plans the pipelines. An error in one file does not keep the others from being read.
+ */
+public final class ProjectCatalog {
+    private final List<ProjectFile> files;
+    private final Map<String, String> variables;
+    private final Options options;
+    private final Definitions definitions = new Definitions();
+    private final List<Pipeline> pipelines;
+
+    /**
+     * @param runFolders subfolders whose files run like those at the top; {@code .} means all
+     * @param staysOnePipeline whether a file keeps running as one pipeline because its state was computed that way
+     */
+    public record Options(List<String> runFolders, Predicate<ProjectFile> staysOnePipeline) {
+        public static final Options DEFAULT = new Options(List.of(), file -> false);
+
+        boolean runs(ProjectFile file) {
+            return !file.isInSubfolder()
+                    || runFolders.stream()
+                            .map(folder -> folder.replaceAll("^\\./|/+$", ""))
+                            .anyMatch(folder -> folder.equals(".") || file.path().startsWith(folder + "/"));
+        }
+    }
+
+    public ProjectCatalog(List<ProjectFile> files, Map<String, String> variables, Options options) {
+        this.files = List.copyOf(files);
+        this.variables = Map.copyOf(variables);
+        this.options = options;
+        for (ProjectFile file : files) {
+            if (file.script() != null) {
+                definitions.add(file.script(), isInUse(file));
+            }
+        }
+        this.pipelines = PipelineLayout.of(this.files, definitions, options);
+    }
+
+    /** Reads the files that {@link ProjectFiles#list} finds. */
+    public static ProjectCatalog read(Path folder, Map<String, String> variables) {
+        return read(folder, variables, Options.DEFAULT);
+    }
+
+    public static ProjectCatalog read(Path folder, Map<String, String> variables, Options options) {
+        List<ProjectFile> files = new ArrayList<>();
+        try {
+            for (Path file : ProjectFiles.list(folder)) {
+                files.add(ProjectFile.read(ProjectFiles.relative(folder, file), () -> SqlFile.read(file), variables));
+            }
+        } catch (IOException e) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "The folder " + folder + " cannot be read: " + e,
+                    "Name a folder with SQL files.",
+                    e);
+        }
+        return new ProjectCatalog(files, variables, options);
+    }
+
+    private boolean isInUse(ProjectFile file) {
+        return file.statements().stream()
+                .filter(statement -> statement.kind().fillsTables())
+                .allMatch(statement -> PipelineLayout.runsUnasked(file, statement, options));
+    }
+
+    public List<ProjectFile> files() {
+        return files;
+    }
+
+    public Definitions definitions() {
+        return definitions;
+    }
+
+    Map<String, String> variables() {
+        return variables;
+    }
+
+    /** All pipelines, each after those whose maintained tables it reads by name. */
+    public List<Pipeline> pipelines() {
+        return pipelines;
+    }
+
+    public Optional<Pipeline> pipeline(String name) {
+        return pipelines.stream().filter(each -> each.name().equals(name)).findFirst();
+    }
+
+    /** The files in subfolders with statements that would write somewhere, and do not run. */
+    public List<ProjectFile> notRun() {
+        return files.stream()
+                .filter(file -> file.statements().stream()
+                        .anyMatch(statement -> statement.kind().fillsTables()
+                                && writerOf(statement).isEmpty()))
+                .toList();
+    }
+
+    Optional<Pipeline> writerOf(SqlStatement statement) {
+        return pipelines.stream()
+                .filter(each -> each.statements().contains(statement))
+                .findFirst();
+    }
+
+    /**
+     * A value that changes whenever the pipeline may get another plan or another error: its statements, and the files that it depends
+     * on.
+     */
+    public Object fingerprint(Pipeline pipeline) {
+        Set<Object> parts = new LinkedHashSet<>();
+        addFingerprint(pipeline, parts);
+        return parts;
+    }
+
+    private void addFingerprint(Pipeline pipeline, Set<Object> parts) {
+        if (!parts.add(List.of(
+                pipeline.name(),
+                pipeline.file().source(),
+                pipeline.statements().stream().map(SqlStatement::position).toList()))) {
+            return;
+        }
+        try {
+            ScriptBuilder script = outline(pipeline);
+            script.statements().forEach(statement -> parts.add(StatementNames.file(statement)));
+            script.upstream()
+                    .forEach(table -> writerOf(table.create()).ifPresent(writer -> addFingerprint(writer, parts)));
+        } catch (MillraceException e) {
+            parts.add(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The statements of a pipeline, with all that they use. */
+    ScriptBuilder outline(Pipeline pipeline) {
+        MillraceException error = pipeline.file().error();
+        if (error != null) {
+            throw error;
+        }
+        ScriptBuilder script = new ScriptBuilder(definitions, pipeline.statements());
+        boolean hasAllOfFile = pipeline.file().statements().stream()
+                .allMatch(statement -> !statement.kind().fillsTables()
+                        || pipeline.statements().contains(statement));
+        for (SqlStatement statement : pipeline.file().statements()) {
+            boolean isIncluded = statement.kind().fillsTables()
+                    ? pipeline.statements().contains(statement)
+                    : isKept(statement, pipeline, hasAllOfFile);
+            if (isIncluded) {
+                script.add(statement);
+            }
+        }
+        requireReadable(script.unresolved());
+        return script;
+    }
+
+    /** Whether a statement that fills no table belongs to a pipeline of its file even if nothing uses it. */
+    private boolean isKept(SqlStatement statement, Pipeline pipeline, boolean hasAllOfFile) {
+        Optional<Mention> subject = StatementNames.subject(statement);
+        if (subject.isEmpty()) {
+            return true;
+        }
+        if (!hasAllOfFile) {
+            // The index has only what the file leaves defined in the default database.
+            return definitions
+                    .resolve(subject.get())
+                    .filter(known -> known.statements().contains(statement))
+                    .isEmpty();
+        }
+        // A view over another pipeline's table may be meant for other files; keeping it could close a cycle.
+        ScriptBuilder alone = new ScriptBuilder(definitions, pipeline.statements());
+        try {
+            alone.add(statement);
+        } catch (SqlError e) {
+            return true;
+        }
+        return statement.kind() != StatementKind.CREATE_VIEW || alone.upstream().isEmpty();
+    }
+
+    /** A name that seems undefined may be defined in a file that cannot be read, whose error is then the one to fix. */
+    void requireReadable(List<Mention> unresolved) {
+        for (Mention use : unresolved) {
+            Pattern definition = Pattern.compile("(?i:TABLE|VIEW|MODEL|EXISTS)\\s+`?"
+                    + Pattern.quote(use.name().text()) + "(?!\\w)");
+            for (ProjectFile file : files) {
+                MillraceException error = file.error();
+                if (error != null && definition.matcher(file.source().text()).find()) {
+                    throw error;
+                }
+            }
+        }
+    }
+
+    /** The pipeline that computes a table, also if it is in a subfolder that does not run. */
+    Pipeline source(Definition table) {
+        return writerOf(table.create()).orElseGet(() -> {
+            ProjectFile file = files.stream()
+                    .filter(each -> each.source().equals(table.file()))
+                    .findFirst()
+                    .orElseThrow();
+            return new Pipeline(table.place().name().text(), file, List.of(table.create()), true);
+        });
+    }
+}

@@ -1,0 +1,139 @@
+package io.millrace.planner.catalog;
+
+import io.millrace.planner.Definitions;
+import io.millrace.planner.Definitions.Definition;
+import io.millrace.planner.SqlError;
+import io.millrace.planner.SqlFile;
+import io.millrace.planner.SqlStatement;
+import io.millrace.planner.StatementKind;
+import io.millrace.planner.StatementNames;
+import io.millrace.planner.StatementNames.Mention;
+import io.millrace.planner.StatementNames.Name;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Orders statements so that each follows the definitions that it uses, wherever in the project those are. */
+final class ScriptBuilder {
+    static final String CYCLE = "These definitions form a cycle";
+
+    private final Definitions definitions;
+    private final Set<SqlStatement> fills;
+    private final List<SqlFile> joined;
+    private final List<SqlStatement> ordered = new ArrayList<>();
+    private final Set<SqlStatement> added = new HashSet<>();
+    private final List<Definition> upstream = new ArrayList<>();
+    private final List<Mention> unresolved = new ArrayList<>();
+    private final Map<Name, SqlStatement> bound = new HashMap<>();
+    private final List<Mention> path = new ArrayList<>();
+    private boolean isInDefaultDatabase = true;
+
+    ScriptBuilder(Definitions definitions, List<SqlStatement> fills) {
+        this(definitions, fills, List.of());
+    }
+
+    /**
+     * @param fills the statements that fill tables in this script; the result of any other one is only declared
+     * @param joined files that count as one, so that each uses the earlier definitions of the others
+     */
+    ScriptBuilder(Definitions definitions, List<SqlStatement> fills, List<SqlFile> joined) {
+        this.joined = joined;
+        this.definitions = definitions;
+        this.fills = Set.copyOf(fills);
+    }
+
+    /** The statements so far. One of {@link #upstream} stands for the declaration of its table. */
+    List<SqlStatement> statements() {
+        return ordered;
+    }
+
+    /** The results of other scripts that this one uses. */
+    List<Definition> upstream() {
+        return upstream;
+    }
+
+    /** Uses of tables, views and models that no file defines. */
+    List<Mention> unresolved() {
+        return unresolved;
+    }
+
+    /** @throws SqlError for an ambiguous name, or definitions that need each other */
+    void add(SqlStatement statement) {
+        if (!added.add(statement)) {
+            return;
+        }
+        isInDefaultDatabase &= !Definitions.leavesDefaultDatabase(statement);
+        Mention subject = StatementNames.subject(statement).orElse(null);
+        boolean creates =
+                subject != null && statement.kind() != StatementKind.DROP && statement.kind() != StatementKind.ALTER;
+        if (isInDefaultDatabase) {
+            if (creates) {
+                path.add(subject);
+            }
+            StatementNames.used(statement).forEach(this::require);
+            if (creates) {
+                path.remove(path.size() - 1);
+            }
+        }
+        if (creates) {
+            bound.put(subject.name(), statement);
+        }
+        ordered.add(statement);
+    }
+
+    private void require(Mention use) {
+        SqlStatement known = bound.get(use.name());
+        if (known != null && isSameFile(known, use.statement())) {
+            return;
+        }
+        Definition definition = definitions.resolve(use).orElse(null);
+        if (definition == null) {
+            if (known == null && use.name().kind() != StatementNames.Kind.FUNCTION) {
+                unresolved.add(use);
+            }
+        } else if (known != null) {
+            requireSame(use, known, definition);
+        } else if (path.stream().anyMatch(each -> each.statement().equals(definition.create()))) {
+            if (use.name().kind() == StatementNames.Kind.RELATION) {
+                throw cycle(use, definition, path);
+            }
+        } else if (definition.create().kind() == StatementKind.CREATE_TABLE_AS && !fills.contains(definition.create())) {
+            bound.put(use.name(), definition.create());
+            upstream.add(definition);
+            ordered.add(definition.create());
+        } else {
+            definition.statements().forEach(this::add);
+        }
+    }
+
+    private boolean isSameFile(SqlStatement one, SqlStatement other) {
+        SqlFile a = StatementNames.file(one);
+        SqlFile b = StatementNames.file(other);
+        return a.equals(b) || (joined.contains(a) && joined.contains(b));
+    }
+
+    /** A script has one namespace, so it cannot use two files' different definitions of one name. */
+    private void requireSame(Mention use, SqlStatement known, Definition wanted) {
+        Definition other =
+                definitions.resolve(StatementNames.subject(known).orElseThrow()).orElse(wanted);
+        if (!other.isSameAs(wanted)) {
+            throw Definitions.ambiguous(use, other, wanted);
+        }
+    }
+
+    /** @param path the definitions that lead to the use, outermost first */
+    static SqlError cycle(Mention use, Definition definition, List<Mention> path) {
+        String members = path.stream()
+                .dropWhile(each -> !each.statement().equals(definition.create()))
+                .map(each -> each.name().text() + " (" + each.position() + ")")
+                .collect(Collectors.joining(" reads "));
+        return use.error(
+                CYCLE + ": " + members + " reads "
+                        + use.name().text(),
+                "A table or view cannot depend on itself. Remove one of these references.");
+    }
+}

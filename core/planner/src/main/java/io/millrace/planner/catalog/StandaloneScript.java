@@ -1,0 +1,92 @@
+package io.millrace.planner.catalog;
+
+import io.millrace.planner.Definitions;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.Script;
+import io.millrace.planner.SqlError;
+import io.millrace.planner.SqlFile;
+import io.millrace.planner.SqlStatement;
+import io.millrace.planner.StatementNames;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Plans files that a command names, such as {@code millrace run}, as one pipeline. Names that they do not define come from the project
+ * around them, which is read only when it is needed.
+ */
+public final class StandaloneScript {
+    private StandaloneScript() {}
+
+    /** @param script whose files are named by their paths */
+    public static PlannedScript plan(Script script, Function<Script, PlannedScript> planner) {
+        SqlError alone = null;
+        if (isSelfContained(script)) {
+            try {
+                return planner.apply(script);
+            } catch (SqlError e) {
+                alone = e; // perhaps a function of another file
+            }
+        }
+        Script whole = complete(script, planner);
+        if (alone != null && whole.statements().equals(script.statements())) {
+            throw alone;
+        }
+        return planner.apply(whole);
+    }
+
+    /** The folder of the project that a file belongs to: the nearest one with settings or data, or else the file's own. */
+    public static Path projectOf(Path file) {
+        Path own = file.toAbsolutePath().normalize().resolveSibling("");
+        for (Path folder = own; folder != null; folder = folder.getParent()) {
+            boolean isHome = folder.toString().equals(System.getProperty("user.home"));
+            if (ProjectFiles.isProject(folder) && !isHome) {
+                return folder;
+            }
+        }
+        return own;
+    }
+
+    private static boolean isSelfContained(Script script) {
+        return outline(script, new Definitions()).unresolved().isEmpty();
+    }
+
+    private static Script complete(Script script, Function<Script, PlannedScript> planner) {
+        Path folder = projectOf(Path.of(script.files().get(0).name()));
+        ProjectCatalog catalog = catalog(folder, script);
+        ScriptBuilder outline = outline(script, catalog.definitions());
+        Path current = Path.of("").toAbsolutePath();
+        if (!outline.unresolved().isEmpty() && folder.startsWith(current) && !ProjectFiles.isProject(folder)) {
+            // A project that has never run is recognized by being the current folder.
+            catalog = catalog(current, script);
+            outline = outline(script, catalog.definitions());
+        }
+        catalog.requireReadable(outline.unresolved());
+        return new ProjectPlanner(catalog, planner).script(script.files(), outline);
+    }
+
+    /** The project with the script's own statements in place of the same files. */
+    private static ProjectCatalog catalog(Path folder, Script script) {
+        List<ProjectFile> files =
+                new ArrayList<>(ProjectCatalog.read(folder, script.variables()).files());
+        for (SqlFile given : script.files()) {
+            Path path = Path.of(given.name()).toAbsolutePath().normalize();
+            files.removeIf(file -> folder.resolve(file.path()).equals(path));
+            List<SqlStatement> statements = script.statements().stream()
+                    .filter(statement -> StatementNames.file(statement).equals(given))
+                    .toList();
+            String name = String.valueOf(path.getFileName());
+            files.add(ProjectFile.of(
+                    name.endsWith(ProjectFiles.ENDING) ? name : name + ProjectFiles.ENDING,
+                    new Script(List.of(given), script.variables(), statements)));
+        }
+        return new ProjectCatalog(files, script.variables(), ProjectCatalog.Options.DEFAULT);
+    }
+
+    private static ScriptBuilder outline(Script script, Definitions definitions) {
+        ScriptBuilder outline = new ScriptBuilder(definitions, script.statements(), script.files());
+        script.statements().forEach(outline::add);
+        return outline;
+    }
+}

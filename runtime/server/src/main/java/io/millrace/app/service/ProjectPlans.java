@@ -1,0 +1,92 @@
+package io.millrace.app.service;
+
+import java.util.Objects;
+import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.data.MillraceException;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
+import io.millrace.planner.Script;
+import io.millrace.planner.StatementKind;
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectPlanner;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The plans of the project's newest catalog. Planning takes a whole core, so it is done for one pipeline at a time. */
+final class ProjectPlans {
+    private final PipelineRuntime runtime;
+    private final Project project;
+    private volatile ProjectPlanner planner;
+
+    ProjectPlans(PipelineRuntime runtime, Project project) {
+        this.runtime = runtime;
+        this.project = project;
+        this.planner = plannerOf(new ProjectCatalog(List.of(), Map.of(), ProjectCatalog.Options.DEFAULT));
+    }
+
+    void use(ProjectCatalog catalog) {
+        planner = plannerOf(catalog);
+    }
+
+    ProjectCatalog catalog() {
+        return planner.catalog();
+    }
+
+    private ProjectPlanner plannerOf(ProjectCatalog catalog) {
+        return new ProjectPlanner(catalog, runtime::plan, this::runningTable);
+    }
+
+    /**
+     * @return null if there is no such pipeline, or it has nothing to run
+     * @throws MillraceException what is wrong with its SQL
+     */
+    synchronized @Nullable PlannedScript plan(String name) {
+        ProjectPlanner current = planner;
+        Pipeline pipeline = current.catalog().pipeline(name).orElse(null);
+        if (pipeline == null) {
+            return null;
+        }
+        if (!pipeline.statements().isEmpty()) {
+            return current.plan(pipeline);
+        }
+        Script script = current.script(pipeline);
+        // An unknown statement may be a misspelt INSERT, for which the planner has the better message.
+        if (script.statements().stream().anyMatch(statement -> statement.kind() == StatementKind.OTHER)) {
+            return runtime.plan(script);
+        }
+        runtime.checkSyntax(script);
+        return null;
+    }
+
+    /** Whether a file exists and cannot be planned. */
+    synchronized boolean hasError(String path) {
+        ProjectCatalog catalog = catalog();
+        try {
+            catalog.files().stream().filter(file -> file.path().equals(path)).forEach(file -> {
+                Script script = file.script();
+                if (script == null) {
+                    throw Objects.requireNonNull(file.error());
+                }
+                runtime.checkSyntax(script);
+            });
+            catalog.pipelines().stream()
+                    .filter(pipeline -> pipeline.file().path().equals(path))
+                    .forEach(pipeline -> plan(pipeline.name()));
+            return false;
+        } catch (MillraceException e) {
+            return true;
+        }
+    }
+
+    /** A served table as the version that ran last declared it. */
+    private Optional<PlannedTable> runningTable(String table) {
+        return project.states().pipelines().stream()
+                .flatMap(name -> project.states().folderOf(name).map(state -> project.states().scriptOf(name, state)).stream())
+                .flatMap(script -> script.sinks().stream())
+                .filter(sink -> sink.isServed() && sink.name().equals(table))
+                .findFirst();
+    }
+}

@@ -1,0 +1,156 @@
+package io.millrace.app.service;
+
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.planner.Script;
+import io.millrace.planner.SqlFile;
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectFiles;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Follows the files of a project, and reports which pipelines have changed, including those that depend on a changed file. */
+final class ProjectWatcher {
+    private final Project project;
+    private final SqlFolder folder;
+    private final RemotePipelines elsewhere;
+    private final ProjectPlans plans;
+    private final Consumer<SqlFolder.Change> onFileChange;
+    private final Map<String, ProjectFile> files = new TreeMap<>();
+    private final Map<String, Reported> reported = new LinkedHashMap<>();
+    private Set<String> remoteFiles = Set.of();
+
+    /** A pipeline is new or may have another plan, or it is gone. */
+    record Change(Pipeline pipeline, boolean isGone) {}
+
+    private record Reported(Pipeline pipeline, Object fingerprint) {}
+
+    /** @param plans gets every new catalog */
+    ProjectWatcher(
+            Project project, RemotePipelines elsewhere, ProjectPlans plans, Consumer<SqlFolder.Change> onFileChange) {
+        this.project = project;
+        this.folder = new SqlFolder(project.folder());
+        this.elsewhere = elsewhere;
+        this.plans = plans;
+        this.onFileChange = onFileChange;
+    }
+
+    /**
+     * All pipelines, each after those that it reads.
+     *
+     * @throws MillraceException if there is no such folder
+     */
+    List<Change> first() {
+        folder.first().forEach(this::take);
+        return update();
+    }
+
+    /** What has changed since the last call; pipelines that are gone come first, since others may take their tables. */
+    List<Change> look() {
+        List<SqlFolder.Change> changes = folder.look();
+        changes.forEach(this::take);
+        return changes.isEmpty() && remoteFiles.equals(remoteFiles()) ? List.of() : update();
+    }
+
+    /** Whether a pipeline's file is deployed to a cluster. */
+    boolean isRemote(Pipeline pipeline) {
+        return remoteFiles.contains(pipeline.file().path());
+    }
+
+    boolean exists(ProjectFile file) {
+        return files.containsKey(file.path());
+    }
+
+    private Set<String> remoteFiles() {
+        Set<String> remote = new HashSet<>(files.keySet());
+        remote.removeIf(path -> !elsewhere.has(ProjectFiles.pipelineName(path)));
+        return remote;
+    }
+
+    private void take(SqlFolder.Change change) {
+        String path = ProjectFiles.relative(project.folder(), change.file());
+        ByteBuffer content = change.content();
+        if (!elsewhere.has(ProjectFiles.pipelineName(path))) {
+            onFileChange.accept(change);
+        }
+        if (content == null) {
+            files.remove(path);
+        } else {
+            files.put(path, ProjectFile.read(path, () -> decode(change.file(), content), project.variables()));
+        }
+    }
+
+    private List<Change> update() {
+        ProjectCatalog catalog = new ProjectCatalog(
+                List.copyOf(files.values()),
+                project.variables(),
+                new ProjectCatalog.Options(project.runFolders(), this::hasStateAsOnePipeline));
+        plans.use(catalog);
+        remoteFiles = remoteFiles();
+        Map<String, Pipeline> local = new LinkedHashMap<>();
+        catalog.pipelines().stream().filter(each -> !isRemote(each)).forEach(each -> local.put(each.name(), each));
+        List<Change> changes = new ArrayList<>();
+        Map<String, Boolean> isBroken = new HashMap<>();
+        for (Reported before : List.copyOf(reported.values())) {
+            Pipeline pipeline = before.pipeline();
+            // A typo can hide a statement, so nothing ends until its file is right again.
+            boolean stays = local.containsKey(pipeline.name())
+                    || (!isRemote(pipeline)
+                            && !pipeline.statements().isEmpty()
+                            && isBroken.computeIfAbsent(pipeline.file().path(), plans::hasError));
+            if (!stays) {
+                reported.remove(pipeline.name());
+                changes.add(new Change(pipeline, true));
+            }
+        }
+        for (Pipeline pipeline : local.values()) {
+            Reported now = new Reported(pipeline, catalog.fingerprint(pipeline));
+            Reported before = reported.put(pipeline.name(), now);
+            if (before == null || !before.fingerprint().equals(now.fingerprint())) {
+                changes.add(new Change(pipeline, false));
+            }
+        }
+        return changes;
+    }
+
+    /** Earlier releases ran every file as one pipeline. Such a file keeps its state, and is split at its next edit. */
+    private boolean hasStateAsOnePipeline(ProjectFile file) {
+        String name = ProjectFiles.pipelineName(file.path());
+        Script script = file.script();
+        try {
+            return script != null
+                    && project.states()
+                            .folderOf(name)
+                            .map(state -> project.states().scriptOf(name, state))
+                            .filter(script::isSourceOf)
+                            .isPresent();
+        } catch (MillraceException e) {
+            return true; // its pipeline reports what is wrong with the state
+        }
+    }
+
+    private static SqlFile decode(Path file, ByteBuffer content) {
+        try {
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(content.duplicate())
+                    .toString();
+            return new SqlFile(file.toString(), text);
+        } catch (CharacterCodingException e) {
+            throw new MillraceException(ErrorCode.USAGE, "File " + file + " is not UTF-8 text", null, e);
+        }
+    }
+}
