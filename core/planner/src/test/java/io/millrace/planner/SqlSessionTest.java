@@ -122,7 +122,7 @@ class SqlSessionTest {
         session.know(List.of(
                 Script.of("a.sql", "CREATE VIEW ripe AS SELECT id FROM trees; INSERT INTO nowhere SELECT 1;"),
                 Script.of("b.sql", "CREATE TABLE trees (id BIGINT) WITH ('connector' = 'datagen');"),
-                Script.of("c.sql", "CREATE TABLE trees (other INT) WITH ('connector' = 'datagen');"),
+                Script.of("c.sql", "CREATE TABLE trees (id BIGINT) WITH ('connector' = 'datagen');"),
                 Script.of("d.sql", "CREATE VIEW wrong AS SELECT nothing FROM trees;")));
 
         assertThat(session.planQuery(statement("SELECT * FROM ripe"), true).columns())
@@ -135,6 +135,22 @@ class SqlSessionTest {
         assertThat(execute("SHOW TABLES")).asString().contains("ripe", "trees").doesNotContain("wrong");
         assertThatThrownBy(() -> session.planQuery(statement("SELECT * FROM wrong"), true))
                 .hasMessageStartingWith("d.sql:1:29: Column 'nothing' does not exist");
+    }
+
+    @Test
+    void aViewMeansTheTableOfItsOwnFileWhereTheNameIsAmbiguous() {
+        String file = "CREATE TABLE t (%1$s INT) WITH ('connector' = 'datagen'); CREATE VIEW v%1$s AS SELECT * FROM t";
+        session.know(List.of(Script.of("a.sql", file.formatted("a")), Script.of("b.sql", file.formatted("b"))));
+
+        for (String column : List.of("a", "b", "a")) {
+            assertThat(session.planQuery(statement("SELECT * FROM v" + column), true).columns())
+                    .extracting(PlannedTable.Column::name)
+                    .containsExactly(column);
+        }
+        for (String query : List.of("SELECT * FROM t", "SELECT * FROM va, vb")) {
+            assertThatThrownBy(() -> session.planQuery(statement(query), true))
+                    .hasMessageContainingAll("ambiguous", "a.sql:1:14", "b.sql:1:14");
+        }
     }
 
     @Test

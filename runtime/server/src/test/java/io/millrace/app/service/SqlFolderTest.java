@@ -88,6 +88,6 @@ class SqlFolderTest {
 
     @Test
     void saysThatAFileIsNoFolder() {
-        assertThatThrownBy(() -> new SqlFolder(orders, file -> true).first()).hasMessageContaining("is not a folder");
+        assertThatThrownBy(() -> new SqlFolder(orders).first()).hasMessageContaining("is not a folder");
     }
 }
