@@ -284,7 +284,8 @@ final class ErrorTranslation {
 
     private static SqlToken target(SqlStatement statement) {
         return statement
-                .pathAfter("INTO")
+                .definedPath()
+                .or(() -> statement.pathAfter("INTO"))
                 .map(SqlStatement.Path::last)
                 .orElse(statement.tokens().get(0));
     }

@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.net.MalformedURLException;
@@ -22,6 +23,7 @@ import java.util.Map;
  *     {@code `catalog`.`database`.`name`}, or the name alone of a system function
  * @param files the text of the inserts, to find the places that messages are about; empty for a query
  * @param sql all statements with the values of variables, without comments: what was asked for, however it is planned
+ * @param warnings what the script's author should know, in the script's order
  */
 public record PlannedScript(
         String planJson,
@@ -31,11 +33,30 @@ public record PlannedScript(
         List<String> jars,
         Map<String, String> functions,
         List<SqlFile> files,
-        String sql) {
+        String sql,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<SqlWarning> warnings) {
+
+    /** Plans that an earlier release has stored have no warnings. */
+    public PlannedScript {
+        warnings = warnings == null ? List.of() : List.copyOf(warnings);
+    }
+
+    /** A script without warnings. */
+    public PlannedScript(
+            String planJson,
+            Map<String, String> configuration,
+            List<PlannedTable> tables,
+            List<Insert> inserts,
+            List<String> jars,
+            Map<String, String> functions,
+            List<SqlFile> files,
+            String sql) {
+        this(planJson, configuration, tables, inserts, jars, functions, files, sql, List.of());
+    }
 
     /** The same for this SQL. */
     PlannedScript of(String newSql) {
-        return new PlannedScript(planJson, configuration, tables, inserts, jars, functions, files, newSql);
+        return new PlannedScript(planJson, configuration, tables, inserts, jars, functions, files, newSql, warnings);
     }
 
     /**

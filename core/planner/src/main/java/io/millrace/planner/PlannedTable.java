@@ -1,6 +1,7 @@
 package io.millrace.planner;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param options the WITH clause
  * @param isSource whether the plan reads it
  * @param isSink whether the plan writes it
+ * @param eventTime the column that the plan fills with the event time of its query; null if there is none
  */
 public record PlannedTable(
         String identifier,
@@ -25,7 +27,21 @@ public record PlannedTable(
         List<String> primaryKey,
         Map<String, String> options,
         boolean isSource,
-        boolean isSink) {
+        boolean isSink,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String eventTime) {
+
+    /** A table without an event time. */
+    public PlannedTable(
+            String identifier,
+            String name,
+            boolean isView,
+            List<Column> columns,
+            List<String> primaryKey,
+            Map<String, String> options,
+            boolean isSource,
+            boolean isSink) {
+        this(identifier, name, isView, columns, primaryKey, options, isSource, isSink, null);
+    }
 
     /**
      * One column.

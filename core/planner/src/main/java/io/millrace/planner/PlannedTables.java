@@ -3,12 +3,12 @@ package io.millrace.planner;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.catalog.CatalogBaseTable;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ContextResolvedTable;
@@ -21,21 +21,51 @@ import org.jspecify.annotations.Nullable;
 /** Describes the tables of a script: the catalog says what they are, the plan says how they are used. */
 final class PlannedTables {
 
-    private final TableEnvironmentInternal environment;
+    private final ServedCatalog catalog;
+    /** The position of the event time among the written columns, by table; -1 unless all inserts agree on one. */
+    private final Map<String, Integer> eventTimes = new HashMap<>();
+
     private final Set<String> sources = new LinkedHashSet<>();
     private final Set<String> sinks = new LinkedHashSet<>();
 
-    PlannedTables(TableEnvironmentInternal environment, String planJson) {
-        this.environment = environment;
+    PlannedTables(ServedCatalog catalog, String planJson) {
+        this.catalog = catalog;
         readUses(planJson);
     }
 
     private void readUses(String planJson) {
-        for (JsonNode node : CompiledPlanJson.parse(planJson).nodes()) {
+        CompiledPlanJson plan = CompiledPlanJson.parse(planJson);
+        for (JsonNode node : plan.nodes()) {
             addUse(CompiledPlanJson.sourceTable(node), sources);
             addUse(CompiledPlanJson.lookupTable(node), sources);
             addUse(CompiledPlanJson.sinkTable(node), sinks);
+            JsonNode written = CompiledPlanJson.sinkTable(node).path("identifier");
+            if (written.isTextual()) {
+                eventTimes.merge(
+                        String.join(".", SerializedIdentifier.parts(written.asText())),
+                        eventTimeOf(plan.inputs(node).get(0)),
+                        (one, other) -> one.equals(other) ? one : -1);
+            }
         }
+    }
+
+    private static int eventTimeOf(JsonNode node) {
+        JsonNode fields = node.path("outputType").path("fields");
+        for (int i = 0; i < fields.size(); i++) {
+            if (fields.get(i).path("fieldType").path("kind").asText().equals("ROWTIME")) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private @Nullable String eventTime(String identifier, ResolvedSchema schema) {
+        int position = eventTimes.getOrDefault(identifier, -1);
+        List<Column> written =
+                schema.getColumns().stream().filter(Column::isPhysical).toList();
+        return position < 0 || position >= written.size()
+                ? null
+                : written.get(position).getName();
     }
 
     private static void addUse(JsonNode table, Set<String> uses) {
@@ -53,8 +83,7 @@ final class PlannedTables {
         List<PlannedTable> tables = new ArrayList<>();
         for (String identifier : all) {
             String[] parts = identifier.split("\\.", 3);
-            Optional<ContextResolvedTable> table =
-                    environment.getCatalogManager().getTable(ObjectIdentifier.of(parts[0], parts[1], parts[2]));
+            Optional<ContextResolvedTable> table = catalog.table(ObjectIdentifier.of(parts[0], parts[1], parts[2]));
             table.ifPresent(resolved -> tables.add(describe(identifier, parts[2], resolved)));
         }
         return tables;
@@ -72,7 +101,8 @@ final class PlannedTables {
                 schema.getPrimaryKey().map(key -> key.getColumns()).orElse(List.of()),
                 isView ? Map.of() : SecretNames.in(table.getOptions()),
                 sources.contains(identifier),
-                sinks.contains(identifier));
+                sinks.contains(identifier),
+                eventTime(identifier, schema));
     }
 
     static PlannedTable.Column describe(Column column) {

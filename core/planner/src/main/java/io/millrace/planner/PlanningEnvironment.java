@@ -12,9 +12,12 @@ import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.StatementSet;
 import org.apache.flink.table.api.TableEnvironment;
+import org.apache.flink.table.api.TablePipeline;
 import org.apache.flink.table.api.TableResult;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.catalog.GenericInMemoryCatalog;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.catalog.UnresolvedIdentifier;
 
 /**
  * Flink's table environment in streaming mode, statement by statement. Whatever Flink throws leaves here as a
@@ -34,6 +37,10 @@ final class PlanningEnvironment {
     private final ErrorTranslation errors;
     private final TemporaryFunctions functions;
     private final NamedFiles files;
+    private final ServedCatalog served;
+    private final TableAsQuery tablesAsQueries;
+    /** The tables that {@link #inserts} create. */
+    private final Set<String> created = new LinkedHashSet<>();
     /** All inserts that were validated so far; parsing them again for the plan would double its time. */
     private StatementSet inserts;
 
@@ -43,6 +50,8 @@ final class PlanningEnvironment {
         this.errors = new ErrorTranslation(new Names(environment), declarations, models);
         this.functions = new TemporaryFunctions(environment);
         this.files = new NamedFiles(environment, options.files());
+        this.served = new ServedCatalog(environment);
+        this.tablesAsQueries = new TableAsQuery(environment, served);
         this.inserts = environment.createStatementSet();
     }
 
@@ -90,8 +99,15 @@ final class PlanningEnvironment {
     }
 
     /** Runs a statement that changes catalogs. */
-    void define(SqlStatement statement) {
-        execute(statement, textOfDefinition(statement));
+    void define(SqlStatement given) {
+        SqlStatement statement = MaterializedSyntax.asDropTable(given);
+        served.forgetDropped();
+        if (ServedCatalog.covers(statement)) {
+            declareServed(statement);
+        } else {
+            execute(statement, textOfDefinition(statement));
+        }
+        served.forgetDropped();
         if (statement.bringsJars()) {
             jars.addAll(statement.literalsAfter("JAR"));
         }
@@ -105,6 +121,14 @@ final class PlanningEnvironment {
                     .ifPresent(path -> declarations.put(qualified(path.names()), statement));
         } else if (kind == StatementKind.CREATE_MODEL) {
             statement.pathAfter("MODEL").ifPresent(path -> models.put(qualified(path.names()), statement));
+        }
+    }
+
+    private void declareServed(SqlStatement statement) {
+        try {
+            served.declare(statement, textOfDefinition(statement));
+        } catch (Exception | LinkageError e) { // Flink lets a checked exception of its parser through.
+            throw errors.translate(e, statement);
         }
     }
 
@@ -153,15 +177,37 @@ final class PlanningEnvironment {
 
     /** Forgets the inserts that were validated so far. */
     void beginInserts() {
+        created.clear();
         inserts = environment.createStatementSet();
+    }
+
+    /** Whether a statement does nothing, because it is a {@code CREATE MATERIALIZED VIEW IF NOT EXISTS} of a name that exists. */
+    boolean isSkipped(SqlStatement statement) {
+        served.forgetDropped();
+        return statement.isMaterialized()
+                && new MaterializedSyntax(statement).ifNotExists()
+                && served.table(identifier(statement)).isPresent();
+    }
+
+    private ObjectIdentifier identifier(SqlStatement definition) {
+        return environment
+                .getCatalogManager()
+                .qualifyIdentifier(UnresolvedIdentifier.of(
+                        definition.definedPath().orElseThrow().names()));
     }
 
     /** Parses and validates an INSERT, or a CREATE TABLE ... AS, and keeps it for {@link #compile}. */
     void validateInsert(SqlStatement statement) {
         try {
             if (statement.kind() == StatementKind.CREATE_TABLE_AS) {
-                inserts.add(TableAsQuery.create(environment, statement));
-                declarations.put(target(statement), statement);
+                if (!created.add(target(statement)) && statement.isMaterialized()) {
+                    throw SqlError.in(
+                            statement,
+                            statement.definedPath().orElseThrow().last(),
+                            "Table '" + statement.definedName().orElseThrow() + "' is defined twice",
+                            "Keep one definition; to change the table, edit its query.");
+                }
+                inserts.add(createTable(statement));
             } else {
                 inserts.addInsertSql(StatementText.of(environment, statement));
             }
@@ -173,17 +219,24 @@ final class PlanningEnvironment {
     /** The table of a CREATE TABLE ... AS, which is not filled. */
     void defineTable(SqlStatement statement) {
         try {
-            TableAsQuery.create(environment, statement);
-            declarations.put(target(statement), statement);
+            createTable(statement);
         } catch (Exception | LinkageError e) { // As above.
             throw errors.translate(e, statement);
         }
     }
 
+    private TablePipeline createTable(SqlStatement statement) throws Exception {
+        served.forgetDropped();
+        TablePipeline pipeline = tablesAsQueries.create(statement);
+        declarations.put(target(statement), statement);
+        return pipeline;
+    }
+
     /** The table that an insert fills, as {@code catalog.database.name}. */
     private String target(SqlStatement statement) {
-        return statement
-                .pathAfter(statement.kind() == StatementKind.CREATE_TABLE_AS ? "TABLE" : "INTO")
+        return (statement.kind() == StatementKind.CREATE_TABLE_AS
+                        ? statement.definedPath()
+                        : statement.pathAfter("INTO"))
                 .map(path -> qualified(path.names()))
                 .orElse("");
     }
@@ -208,7 +261,7 @@ final class PlanningEnvironment {
 
     PlannedScript planned(String compiled, List<PlannedScript.Insert> places, List<SqlFile> files) {
         String json = SecretNames.inPlan(compiled);
-        List<PlannedTable> tables = new PlannedTables(environment, json).list(declarations.keySet());
+        List<PlannedTable> tables = new PlannedTables(served, json).list(declarations.keySet());
         return new PlannedScript(
                 json,
                 new TreeMap<>(settings.effective()),

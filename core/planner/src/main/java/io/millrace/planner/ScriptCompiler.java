@@ -76,8 +76,10 @@ final class ScriptCompiler {
     }
 
     private void insert(SqlStatement statement) {
-        environment.validateInsert(statement);
-        inserts.add(statement);
+        if (!environment.isSkipped(statement)) {
+            environment.validateInsert(statement);
+            inserts.add(statement);
+        }
     }
 
     /** The error for a statement that is neither defined, planned nor shown. */

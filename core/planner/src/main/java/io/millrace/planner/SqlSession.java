@@ -182,7 +182,18 @@ public final class SqlSession {
                         : Stream.of(statement))
                 .toList();
         given.forEach(insert -> definitions.prepare(insert, environment));
-        List<SqlStatement> inserts = given.stream().map(environment::withFiles).toList();
+        List<SqlStatement> inserts = given.stream()
+                .filter(insert -> !environment.isSkipped(insert))
+                .map(environment::withFiles)
+                .toList();
+        if (inserts.isEmpty() && !given.isEmpty()) {
+            SqlStatement skipped = given.get(0);
+            throw SqlError.in(
+                    skipped,
+                    skipped.definedPath().orElseThrow().last(),
+                    "'" + skipped.definedName().orElseThrow() + "' exists already, so there is nothing to run",
+                    "To replace it, write CREATE OR REPLACE MATERIALIZED VIEW.");
+        }
         environment.beginInserts();
         inserts.forEach(environment::validateInsert);
         return environment.compile(inserts);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * One statement of a script, with its place.
@@ -13,6 +14,9 @@ import java.util.stream.Collectors;
  * <p>Offsets are into {@link #source}, the file's text after substitution.
  */
 public final class SqlStatement {
+    private static final List<String> MODIFIERS =
+            List.of("OR", "REPLACE", "ALTER", "TEMPORARY", "SYSTEM", "MATERIALIZED");
+
     private final StatementKind kind;
     private final SourceText source;
     private final List<SqlToken> tokens;
@@ -31,6 +35,37 @@ public final class SqlStatement {
 
     public StatementKind kind() {
         return kind;
+    }
+
+    /** Whether it is a {@code CREATE MATERIALIZED TABLE} or a {@code CREATE MATERIALIZED VIEW}. */
+    public boolean isMaterialized() {
+        return kind == StatementKind.CREATE_TABLE_AS
+                && tokens.get(indexOfObjectKind() - 1).isWord("MATERIALIZED");
+    }
+
+    /** The last part of the name of the table, view, function or model that it creates; empty for other statements. */
+    public Optional<String> definedName() {
+        return definedPath().map(path -> path.last().value());
+    }
+
+    /** The whole name, as far as it is written. */
+    Optional<Path> definedPath() {
+        int at = indexOfObjectKind();
+        return tokens.get(0).isWord("CREATE") && at < tokens.size()
+                ? Stream.of("TABLE", "VIEW", "FUNCTION", "MODEL")
+                        .filter(tokens.get(at)::isWord)
+                        .findFirst()
+                        .flatMap(this::pathAfter)
+                : Optional.empty();
+    }
+
+    /** The index of the first word after the verb and its modifiers, such as {@code TABLE}. */
+    private int indexOfObjectKind() {
+        int at = 1;
+        while (at < tokens.size() && MODIFIERS.stream().anyMatch(tokens.get(at)::isWord)) {
+            at++;
+        }
+        return at;
     }
 
     /** The statement as it is given to the planner: variables substituted, without a semicolon at its end. */

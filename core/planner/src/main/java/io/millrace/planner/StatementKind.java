@@ -5,7 +5,7 @@ import java.util.List;
 /** What a SQL statement does, read off its first words. */
 public enum StatementKind {
     CREATE_TABLE,
-    /** {@code CREATE TABLE ... AS SELECT}: a table and an insert in one. */
+    /** {@code CREATE TABLE ... AS SELECT}, or a materialized table or view: a table and an insert in one. */
     CREATE_TABLE_AS,
     CREATE_VIEW,
     CREATE_FUNCTION,
@@ -68,11 +68,14 @@ public enum StatementKind {
     private static StatementKind ofCreate(List<SqlToken> tokens) {
         for (int i = 1; i < Math.min(tokens.size(), 6); i++) {
             switch (upper(tokens, i)) {
-                case "OR", "REPLACE", "TEMPORARY", "SYSTEM" -> {
+                case "OR", "REPLACE", "ALTER", "TEMPORARY", "SYSTEM" -> {
                     // Words that may stand before the kind of the thing.
                 }
                 case "TABLE" -> {
                     return hasTopLevelAs(tokens) ? CREATE_TABLE_AS : CREATE_TABLE;
+                }
+                case "MATERIALIZED" -> {
+                    return CREATE_TABLE_AS;
                 }
                 case "VIEW" -> {
                     return CREATE_VIEW;

@@ -20,14 +20,10 @@ final class SyntaxCheck {
     }
 
     private static void parse(PlanningEnvironment environment, SqlStatement given) {
-        if (given.tokens().get(0).isWord("CREATE") && given.hasLeading("MATERIALIZED")) {
-            throw SqlError.in(
-                    given,
-                    given.leading("MATERIALIZED").get(0),
-                    "MATERIALIZED is not supported",
-                    "Write CREATE TABLE name AS SELECT ...; Millrace keeps that table up to date.");
-        }
-        SqlStatement statement = environment.withFiles(given);
+        SqlStatement statement = environment.withFiles(
+                given.isMaterialized()
+                        ? new MaterializedSyntax(given).asCreateTable()
+                        : MaterializedSyntax.asDropTable(given));
         try {
             environment.flink().getParser().parse(statement.text());
         } catch (SqlParserException e) {

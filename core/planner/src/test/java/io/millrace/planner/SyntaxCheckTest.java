@@ -24,7 +24,7 @@ class SyntaxCheckTest {
                 "CREATE TABLE counts SELECT origin FROM flights",
                 "CREATE TABLE counts A S SELECT origin FROM flights",
                 "CREATE MATERIALIZED VEIW counts AS SELECT origin FROM flights",
-                "CREATE MATERIALIZED TABLE counts AS SELECT origin FROM flights",
+                "CREATE MATERIALIZED TABLE counts SELECT origin FROM flights",
                 "CREATE TABLE copy (origin STRING) WITH ('connector' = 'print') INSERT INTO copy SELECT * FROM flights",
                 "CREATE VIEW v AS SELECT * FROM flights INSERT INTO copy SELECT * FROM v",
                 "SET 'table.local-time-zone' = 'UTC' INSERT INTO copy SELECT * FROM flights",

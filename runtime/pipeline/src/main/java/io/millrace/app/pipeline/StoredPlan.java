@@ -71,6 +71,7 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
                 script.jars(),
                 script.functions(),
                 other.files(),
-                other.sql());
+                other.sql(),
+                other.warnings());
     }
 }

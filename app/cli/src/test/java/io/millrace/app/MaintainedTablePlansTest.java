@@ -1,0 +1,158 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.planner.MaintainedTables;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
+import io.millrace.planner.Planner;
+import io.millrace.planner.PlannerOptions;
+import io.millrace.planner.Script;
+import io.millrace.planner.SqlError;
+import io.millrace.planner.SqlStatement;
+import io.millrace.planner.StatementKind;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How maintained tables and their readers are planned with the real {@code served} connector. No broker is contacted. */
+class MaintainedTablePlansTest {
+    private static final String BROKER = "'properties.bootstrap.servers' = '127.0.0.1:1'";
+    private static final String WITH = " WITH (" + BROKER + ") ";
+    private static final String SALES = "CREATE TABLE sales (id INT NOT NULL, country STRING, amount INT, ts TIMESTAMP(3),"
+            + " pt AS PROCTIME(), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen');\n";
+    private static final String REVENUE = "SELECT country, SUM(amount) AS revenue FROM sales GROUP BY country";
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE MATERIALIZED TABLE t" + WITH,
+                "CREATE OR ALTER MATERIALIZED TABLE t (country, revenue)" + WITH
+                        + "START_MODE = FROM_BEGINNING FRESHNESS = INTERVAL '5' SECOND REFRESH_MODE = CONTINUOUS",
+                "CREATE MATERIALIZED VIEW IF NOT EXISTS t" + WITH,
+                "create or replace materialized view t (country, revenue)" + WITH
+            })
+    void allSpellingsHaveThePlanOfCreateTableAs(String head) {
+        SqlStatement statement = Script.of("t.sql", head + " AS " + REVENUE).statements().get(0);
+        assertThat(statement.kind()).isEqualTo(StatementKind.CREATE_TABLE_AS);
+        assertThat(statement.isMaterialized()).isTrue();
+        assertThat(statement.definedName()).contains("t");
+
+        assertThat(plan(head + " AS " + REVENUE).planJson())
+                .isEqualTo(plan("CREATE TABLE t" + WITH + "AS " + REVENUE).planJson());
+    }
+
+    @Test
+    void aViewRenamesItsColumnsAndATableDeclaresThem() {
+        assertThat(declaration("CREATE MATERIALIZED VIEW t (`the land`, total)" + WITH + "AS " + REVENUE))
+                .startsWith("CREATE TABLE `t` (`the land` STRING NULL, `total` INT, PRIMARY KEY (`the land`) NOT");
+        PlannedScript declared = plan("CREATE MATERIALIZED TABLE t (revenue BIGINT, PRIMARY KEY (id) NOT ENFORCED)"
+                + " COMMENT 'by id'" + WITH + "AS SELECT id, SUM(amount) AS revenue FROM sales GROUP BY id");
+        assertThat(MaintainedTables.declaration(declared.sinks().get(0)))
+                .startsWith("CREATE TABLE `t` (`id` INT NOT NULL, `revenue` BIGINT, PRIMARY KEY (`id`) NOT");
+        assertThat(declared.planJson()).contains("by id");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            TABLE t REFRESH_MODE = FULL AS SELECT 1                     | FULL        | REFRESH_MODE = FULL is not supported
+            TABLE t START_MODE = FROM_NOW AS SELECT 1                   | FROM_NOW    | START_MODE = FROM_NOW is not supported
+            TABLE t PARTITIONED BY (a) AS SELECT 1 AS a                 | PARTITIONED | PARTITIONED BY is not supported
+            TABLE t DISTRIBUTED INTO 2 BUCKETS AS SELECT 1              | DISTRIBUTED | DISTRIBUTED BY is not supported
+            TABLE t (WATERMARK FOR ts AS ts) AS SELECT ts FROM sales    | WATERMARK   | WATERMARK is not supported
+            TABLE t FRESHNESS = INTERVAL '1' YEAR AS SELECT 1           | YEAR        | is not expected here
+            TABLE t WITH ('connector' = 'print') AS SELECT 1            | 'print'     | cannot have connector 'print'
+            VEIW t AS SELECT 1                                          | VEIW        | is not expected here
+            VIEW t (a, second) AS SELECT 1                              | second      | names 2 columns
+            VIEW t (a) AS SELECT amuont FROM sales                      | amuont      | amuont
+            TABLE t FRESHNESS = INTERVAL '1' DAY AS SELECT x FROM sales | x FROM      | 'x'
+            """)
+    void errorsAreAtTheirPlace(String rest, String place, String message) {
+        String statement = "CREATE MATERIALIZED " + rest;
+        assertThatThrownBy(() -> plan(statement))
+                .isInstanceOf(SqlError.class)
+                .hasMessageStartingWith("t.sql:2:" + (statement.indexOf(place) + 1) + ":")
+                .hasMessageContaining(message);
+    }
+
+    @Test
+    void ifNotExistsKeepsTheFirstDefinition() {
+        PlannedScript planned = plan("CREATE MATERIALIZED VIEW t" + WITH + "AS " + REVENUE
+                + "; CREATE MATERIALIZED VIEW IF NOT EXISTS t AS SELECT 1");
+        assertThat(planned.inserts()).hasSize(1);
+    }
+
+    @Test
+    void readersSeeANullableKeyAndCanLookItUp() {
+        String declaration = declaration("CREATE TABLE t WITH ('alert' = 'true', " + BROKER + ") AS " + REVENUE);
+        assertThat(declaration)
+                .isEqualTo("CREATE TABLE `t` (`country` STRING NULL, `revenue` INT, PRIMARY KEY (`country`) NOT ENFORCED)"
+                        + " WITH ('connector' = 'served', " + BROKER + ")");
+
+        assertThat(read(declaration, "SELECT revenue FROM t WHERE country IS NULL")
+                        .planJson())
+                .contains("IS NULL");
+        assertThat(nodes(read(
+                        declaration,
+                        "SELECT revenue FROM sales s JOIN t FOR SYSTEM_TIME AS OF s.pt ON s.country = t.country")))
+                .contains("stream-exec-lookup-join");
+    }
+
+    @Test
+    void readersGetTheEventTimeOfTheQuery() {
+        String windows = declaration("CREATE MATERIALIZED VIEW t" + WITH
+                + "AS SELECT COUNT(*) AS n, window_time AS `at` FROM TUMBLE(TABLE sales, DESCRIPTOR(ts), INTERVAL '1' HOUR)"
+                + " GROUP BY window_start, window_end, window_time");
+        assertThat(windows).contains("WATERMARK FOR `at` AS SOURCE_WATERMARK()").doesNotContain("PRIMARY KEY");
+        PlannedScript daily = read(
+                windows,
+                "SELECT SUM(n) AS n FROM TUMBLE(TABLE t, DESCRIPTOR(`at`), INTERVAL '1' DAY) GROUP BY window_start, window_end");
+        assertThat(nodes(daily)).contains("stream-exec-watermark-assigner");
+        assertThat(daily.planJson()).doesNotContain("WatermarkPushDown");
+
+        String newest = declaration("CREATE MATERIALIZED VIEW t" + WITH + "AS SELECT country, amount, ts FROM sales"
+                + " QUALIFY ROW_NUMBER() OVER (PARTITION BY country ORDER BY ts DESC) = 1");
+        assertThat(nodes(read(
+                        newest,
+                        "SELECT t.amount FROM sales s JOIN t FOR SYSTEM_TIME AS OF s.ts ON s.country = t.country")))
+                .contains("stream-exec-temporal-join");
+
+        assertThat(declaration("CREATE TABLE t" + WITH + "AS SELECT ts, COUNT(*) AS n FROM sales GROUP BY ts"))
+                .doesNotContain("WATERMARK");
+    }
+
+    @Test
+    void readersDoNotSeeHiddenColumns() {
+        String declaration = "CREATE TABLE t (n BIGINT, `$row` INT NOT NULL, PRIMARY KEY (`$row`) NOT ENFORCED)"
+                + " WITH ('connector' = 'served', " + BROKER + ")";
+        PlannedScript reader = read(declaration, "SELECT a.*, b.n AS m FROM t a, t b");
+        assertThat(reader.sinks().get(0).columns())
+                .extracting(PlannedTable.Column::name)
+                .containsExactly("n", "m");
+        assertThat(MaintainedTables.declaration(reader.sources().get(0))).contains("PRIMARY KEY (`$row`)");
+        assertThatThrownBy(() -> read(declaration, "SELECT `$row` FROM t")).hasMessageContaining("$row");
+    }
+
+    private static String declaration(String sql) {
+        return MaintainedTables.declaration(plan(sql).sinks().get(0));
+    }
+
+    private static PlannedScript read(String declaration, String query) {
+        return plan(declaration + "; CREATE TABLE seen WITH ('connector' = 'print') AS " + query);
+    }
+
+    private static List<String> nodes(PlannedScript script) {
+        return CompiledPlanJson.parse(script.planJson()).nodes().stream()
+                .map(CompiledPlanJson::type)
+                .toList();
+    }
+
+    private static PlannedScript plan(String sql) {
+        return Planner.plan(
+                Script.of("t.sql", SALES + sql), PlannerOptions.defaults().withCacheDirectory(null));
+    }
+}

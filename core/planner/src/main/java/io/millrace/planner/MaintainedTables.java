@@ -1,0 +1,83 @@
+package io.millrace.planner;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** How one script reads a served table that another one writes. Loads no class of Flink. */
+public final class MaintainedTables {
+    private MaintainedTables() {}
+
+    /**
+     * The {@code CREATE TABLE} statement, without a semicolon, by which other scripts read a served table. It has the table's stored
+     * columns, key, event time and location. Options that only concern the writer or the server are left out, so that changing them does
+     * not change the plans of readers.
+     *
+     * @throws IllegalArgumentException if the table is not served
+     */
+    public static String declaration(PlannedTable table) {
+        if (!table.isServed()) {
+            throw new IllegalArgumentException(table.identifier() + " is not a served table");
+        }
+        List<String> elements = new ArrayList<>();
+        for (PlannedTable.Column column : table.columns()) {
+            if (column.kind() == PlannedTable.Kind.PHYSICAL) {
+                elements.add(definition(column, table.primaryKey().contains(column.name())));
+            }
+        }
+        if (table.eventTime() != null) {
+            elements.add("WATERMARK FOR " + quoted(table.eventTime()) + " AS SOURCE_WATERMARK()");
+        }
+        if (!table.primaryKey().isEmpty()) {
+            elements.add("PRIMARY KEY (" + quoted(table.primaryKey()) + ") NOT ENFORCED");
+        }
+        return "CREATE TABLE " + path(table) + " (" + String.join(", ", elements) + ") WITH (" + options(table) + ")";
+    }
+
+    /** Whether a key column only completes the key: it is stored in the topic, and readers do not see it. */
+    public static boolean isHidden(String keyColumn) {
+        return keyColumn.startsWith("$");
+    }
+
+    private static String path(PlannedTable table) {
+        return table.identifier().equals(ErrorTranslation.DEFAULT_PATH + table.name())
+                ? quoted(table.name())
+                : List.of(table.identifier().split("\\.", 3)).stream()
+                        .map(MaintainedTables::quoted)
+                        .collect(Collectors.joining("."));
+    }
+
+    private static String definition(PlannedTable.Column column, boolean isKey) {
+        // The type of the empty string literal cannot be written in SQL.
+        String type = column.type().replaceAll("\\b(VAR)?CHAR\\(0\\)", "STRING");
+        return quoted(column.name()) + " " + type + (isKey && !type.endsWith(" NOT NULL") ? " NULL" : "");
+    }
+
+    private static String options(PlannedTable table) {
+        Map<String, String> options = new TreeMap<>(table.options());
+        options.keySet().removeIf(key -> !isForReaders(key));
+        return options.entrySet().stream()
+                .map(option -> literal(option.getKey()) + " = " + literal(option.getValue()))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** A reader that starts before the writer creates the topic, so it needs {@code partitions} and {@code retention} as well. */
+    private static boolean isForReaders(String option) {
+        return List.of("connector", "topic", "partitions", "retention").contains(option)
+                || option.matches("properties\\.(bootstrap\\.servers|security\\..*|sasl\\..*|ssl\\..*)");
+    }
+
+    static String quoted(List<String> names) {
+        return names.stream().map(MaintainedTables::quoted).collect(Collectors.joining(", "));
+    }
+
+    static String quoted(String name) {
+        return "`" + name.replace("`", "``") + "`";
+    }
+
+    private static String literal(String text) {
+        return "'" + text.replace("'", "''") + "'";
+    }
+}

@@ -1,0 +1,148 @@
+package io.millrace.planner;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.flink.table.api.internal.TableEnvironmentInternal;
+import org.apache.flink.table.catalog.CatalogManager;
+import org.apache.flink.table.catalog.Column;
+import org.apache.flink.table.catalog.ContextResolvedTable;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.catalog.ResolvedCatalogTable;
+import org.apache.flink.table.catalog.ResolvedSchema;
+import org.apache.flink.table.catalog.UniqueConstraint;
+import org.apache.flink.table.catalog.exceptions.TableNotExistException;
+import org.apache.flink.table.operations.ddl.CreateTableOperation;
+
+/**
+ * Registers served tables with the two things that Flink's DDL cannot express: key columns that may be NULL, and hidden key columns.
+ *
+ * <p>Only Flink's schema resolver rejects a nullable key, so such a table is registered already resolved. Hidden columns are hidden by a
+ * temporary view of the same name, which takes precedence over the table and was resolved against it.
+ */
+final class ServedCatalog {
+    private final TableEnvironmentInternal flink;
+    private final CatalogManager catalogs;
+    private final Set<ObjectIdentifier> hidingViews = new LinkedHashSet<>();
+
+    ServedCatalog(TableEnvironmentInternal flink) {
+        this.flink = flink;
+        this.catalogs = flink.getCatalogManager();
+    }
+
+    /** Whether a {@code CREATE TABLE} has to be run by {@link #declare}. */
+    static boolean covers(SqlStatement statement) {
+        return statement.kind() == StatementKind.CREATE_TABLE
+                && statement
+                        .optionValue("connector")
+                        .filter(value -> value.value().equals(TableAsQuery.SERVED))
+                        .isPresent();
+    }
+
+    /** Runs the {@code CREATE TABLE} of a served table. A key column that is declared {@code NULL} stays nullable. */
+    void declare(SqlStatement statement, String text) {
+        CreateTableOperation create =
+                (CreateTableOperation) flink.getParser().parse(text).get(0);
+        ObjectIdentifier identifier = create.getTableIdentifier();
+        if (create.isTemporary() || catalogs.getTable(identifier).isPresent()) {
+            flink.executeInternal(create);
+            return;
+        }
+        create(identifier, create.getCatalogTable(), declaredNull(statement), create.isIgnoreIfExists());
+        hideColumns(identifier);
+    }
+
+    /** The columns whose definition ends with {@code NULL}, and not with {@code NOT NULL}. */
+    private static List<String> declaredNull(SqlStatement statement) {
+        List<String> columns = new ArrayList<>();
+        List<SqlToken> tokens = statement.tokens();
+        String column = "";
+        int parentheses = 0;
+        int angles = 0;
+        for (int i = 1; i + 1 < tokens.size(); i++) {
+            SqlToken token = tokens.get(i);
+            parentheses += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+            if (parentheses != 1) {
+                continue;
+            }
+            SqlToken before = tokens.get(i - 1);
+            boolean opensType = before.isWord("ROW")
+                    || before.isWord("MAP")
+                    || before.isWord("ARRAY")
+                    || before.isWord("MULTISET");
+            if (token.isSymbol("<") && opensType) {
+                angles++;
+            } else if (token.isSymbol(">") && angles > 0) {
+                angles--;
+            } else if (angles == 0 && (token.isSymbol("(") || token.isSymbol(","))) {
+                column = tokens.get(i + 1).value();
+            } else if (angles == 0 && token.isWord("NULL") && !before.isWord("NOT")) {
+                columns.add(column);
+            }
+        }
+        return columns;
+    }
+
+    /** @param nullable columns that may be NULL although they are in the table's key */
+    void create(ObjectIdentifier identifier, ResolvedCatalogTable table, List<String> nullable, boolean ifNotExists) {
+        ResolvedSchema schema = table.getResolvedSchema();
+        List<Column> columns = schema.getColumns().stream()
+                .map(column -> column.isPhysical() && nullable.contains(column.getName())
+                        ? column.copy(column.getDataType().nullable())
+                        : column)
+                .toList();
+        ResolvedSchema relaxed = new ResolvedSchema(
+                columns,
+                schema.getWatermarkSpecs(),
+                schema.getPrimaryKey().orElse(null),
+                schema.getIndexes(),
+                schema.getImmutableColumns().orElse(null));
+        catalogs.createTable(new ResolvedCatalogTable(table.getOrigin(), relaxed), identifier, ifNotExists);
+    }
+
+    /** From now on, statements that name the table do not see its hidden columns. */
+    void hideColumns(ObjectIdentifier identifier) {
+        ResolvedSchema schema = catalogs.getTableOrError(identifier).getResolvedSchema();
+        List<String> key =
+                schema.getPrimaryKey().map(UniqueConstraint::getColumns).orElse(List.of());
+        List<String> visible = schema.getColumnNames().stream()
+                .filter(name -> !(key.contains(name) && MaintainedTables.isHidden(name)))
+                .toList();
+        if (visible.size() < schema.getColumnCount() && !visible.isEmpty()) {
+            String path = identifier.asSerializableString();
+            flink.createTemporaryView(
+                    path, flink.sqlQuery("SELECT " + MaintainedTables.quoted(visible) + " FROM " + path));
+            hidingViews.add(identifier);
+        }
+    }
+
+    /** The table or view of a name; of a table with hidden columns the table, with all its columns. */
+    Optional<ContextResolvedTable> table(ObjectIdentifier identifier) {
+        return hidingViews.contains(identifier) ? permanentTable(identifier) : catalogs.getTable(identifier);
+    }
+
+    private Optional<ContextResolvedTable> permanentTable(ObjectIdentifier identifier) {
+        return catalogs.getCatalog(identifier.getCatalogName()).flatMap(catalog -> {
+            try {
+                return Optional.of(ContextResolvedTable.permanent(
+                        identifier,
+                        catalog,
+                        catalogs.resolveCatalogBaseTable(catalog.getTable(identifier.toObjectPath()))));
+            } catch (TableNotExistException e) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    /** Drops the views of tables that were dropped. */
+    void forgetDropped() {
+        for (ObjectIdentifier identifier : List.copyOf(hidingViews)) {
+            if (permanentTable(identifier).isEmpty()) {
+                catalogs.dropTemporaryView(identifier, true);
+                hidingViews.remove(identifier);
+            }
+        }
+    }
+}
