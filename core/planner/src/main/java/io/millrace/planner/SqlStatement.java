@@ -132,6 +132,12 @@ public final class SqlStatement {
         return source.position(token.start(), token.end());
     }
 
+    /** The offset after a token in the file. Unlike a position, it does not stop at the end of a line. */
+    public int endOffset(SqlToken token) {
+        SqlPosition last = source.position(token.end() - 1, token.end());
+        return last.offset() + last.length();
+    }
+
     /** The place that Calcite means by lines and columns, both from 1 and the last ones included. */
     SqlPosition position(int line, int column, int endLine, int endColumn) {
         int from = offsetOf(line, column);

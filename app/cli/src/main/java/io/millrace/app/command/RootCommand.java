@@ -30,6 +30,9 @@ import picocli.CommandLine.Spec;
 public final class RootCommand implements Callable<Integer> {
     private static final List<Class<?>> COMMANDS = List.of(
             DemoCommand.class,
+            InitCommand.class,
+            CheckCommand.class,
+            TestCommand.class,
             UpCommand.class,
             ServeCommand.class,
             ConfigCommand.class,

@@ -36,6 +36,14 @@ public final class ServiceSettings {
         return Settings.read(up.commandSpec(), folder, System.getenv(), System.err::println);
     }
 
+    /** The options that {@code millrace up} gets from a folder's settings. */
+    static ParseResult parsed(Path folder) {
+        Supplier<CommandLine> fresh = () -> new RootCommand().commandLine(COMMAND);
+        return fresh.get()
+                .parseArgs(into(fresh, COMMAND, folder.toAbsolutePath().toString()))
+                .subcommand();
+    }
+
     /** Those of a folder, whatever the command line says. */
     static Settings of(Path folder) {
         return read(new CommandLine(new UpCommand()).parseArgs(folder.toString()));

@@ -85,6 +85,12 @@ final class GivenLines {
                 : List.of(new DeadLetter(record, FILE, -1, framing.line(), modifiedMillis, reason));
         int number = batches.size();
         batches.add(new SourceBatch(
-                FILE, number, number + 1, rows.isEmpty() ? null : rows.build(), letters, modifiedMillis, modifiedMillis));
+                FILE,
+                number,
+                number + 1,
+                rows.isEmpty() ? null : rows.build(),
+                letters,
+                modifiedMillis,
+                modifiedMillis));
     }
 }

@@ -1,6 +1,8 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.connect.ConnectorRegistry;
 import io.millrace.connect.kafka.ServedOptions;
+import io.millrace.connect.kafka.ServedVersion;
 import io.millrace.dataflow.DeadLetters;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.run.Follower;
@@ -55,6 +57,16 @@ public final class PipelineRuntime implements AutoCloseable {
     /** Finds what is in the user's jars too. */
     public ClassLoader userClasses() {
         return libraries.classLoader();
+    }
+
+    /** What scripts are planned with. */
+    public PlannerOptions plannerOptions() {
+        return plannerOptions;
+    }
+
+    /** All connectors, including those in the user's jars. */
+    public ConnectorRegistry connectors() {
+        return ConnectorSet.registry(libraries.classLoader(), ServedVersion.alone());
     }
 
     /** What the connectors say about tables. */

@@ -1,0 +1,56 @@
+package io.millrace.app.command;
+
+import io.millrace.app.check.OfflineProject;
+import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.app.pipeline.Terminal;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+
+/** The project of a command that plans it offline, with the variables and subfolders that {@code millrace up} would use. */
+final class ProjectOptions {
+    // The planner needs addresses; nothing connects to them.
+    private static final String BROKER = "placeholder.invalid:9092";
+    private static final String REGISTRY = "http://placeholder.invalid:8081";
+
+    @Parameters(paramLabel = "FOLDER", arity = "0..1", description = "The project. Default: the current folder.")
+    private Path folder = Path.of(".");
+
+    @Option(
+            names = {"-D", "--set"},
+            paramLabel = "NAME=VALUE",
+            description = "Value of the variable $${NAME}. Those that only connectors use need none.")
+    private Map<String, String> variables = new LinkedHashMap<>();
+
+    /** A project with the values of its variables. */
+    record Opened(OfflineProject project, Map<String, String> variables) {}
+
+    Path folder() {
+        return folder;
+    }
+
+    static PipelineRuntime runtime() {
+        return PipelineRuntime.create(BROKER, new Terminal());
+    }
+
+    Opened open(PipelineRuntime runtime) {
+        ParseResult up = ServiceSettings.parsed(folder);
+        Map<String, String> all = new LinkedHashMap<>();
+        all.put(LogOptions.VARIABLE, BROKER);
+        all.put(LogOptions.REGISTRY_VARIABLE, REGISTRY);
+        all.put("DATA", folder.toAbsolutePath().normalize().toString());
+        all.putAll(up.matchedOptionValue("--set", Map.<String, String>of()));
+        all.putAll(variables);
+        List<String> runFolders = up.matchedOptionValue("--run-folders", List.of());
+        return new Opened(new OfflineProject(folder, all, runFolders, runtime), all);
+    }
+
+    /** Such as {@code 1 test} and {@code 2 tests}. */
+    static String count(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+}

@@ -1,0 +1,94 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CheckCommandTest {
+    @TempDir
+    Path folder;
+
+    private TestProjectFolder project;
+
+    @BeforeEach
+    void createProject() throws IOException {
+        project = new TestProjectFolder(folder).with("sources.sql", "CREATE TABLE t (x INT) WITH (KAFKA);");
+    }
+
+    /** The place and the severity of each line. */
+    private static List<String> places(CommandRun run) {
+        return run.out()
+                .lines()
+                .map(line -> line.replaceFirst("(: error|: warning): .*", "$1"))
+                .toList();
+    }
+
+    @Test
+    void printsEveryErrorAndNoneThatOnlyFollowsFromAnother() throws IOException {
+        CommandRun run = project.with("a.sql", """
+                        CREATE TABLE a1 AS SELECT y FROM t;
+                        CREATE TABLE a2 AS SELECT z FROM t;
+                        CREATE TABEL typo (x INT);
+                        CREATE TABLE a3 AS SELECT x FROM typo;
+                        """)
+                .with("b.sql", "CREATE MATERIALIZED VIEW b AS SELECT y FROM a1;")
+                .with("c.sql", "CREATE VIEW unused AS SELECT w FROM t;")
+                .with("d.sql", "CREATE TABLE d AS SELECT x FROM t WHERE x > ${LIMIT};")
+                .with("e.sql", "CREATE TABLE e AS SELECT 'unclosed FROM t;")
+                .with("tests/t.sql", "TEST 'a';\nEXPECT b VALUES 1;\nINSERT t;")
+                .run("check");
+        assertThat(places(run))
+                .as(run.out())
+                .containsExactly(
+                        "a.sql:1:27: error",
+                        "a.sql:2:27: error",
+                        "a.sql:3:8: error",
+                        "c.sql:1:30: error",
+                        "d.sql:1:45: error",
+                        "e.sql:1:26: error",
+                        "tests/t.sql:2:17: error",
+                        "tests/t.sql:3:8: error");
+        assertThat(run.err()).isEqualTo("8 errors, 0 warnings\n");
+        assertThat(run.exitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void findsCyclesAndOptionsThatOnlyTheEngineRefuses() throws IOException {
+        CommandRun run = project.with("a.sql", "CREATE MATERIALIZED VIEW a AS SELECT * FROM b;")
+                .with("b.sql", "CREATE MATERIALIZED VIEW b AS SELECT * FROM a;")
+                .with("c.sql", """
+                        CREATE TABLE copy AS SELECT * FROM no_group;
+                        CREATE TABLE no_group (x INT) WITH ('connector' = 'kafka', 'topic' = 't', 'format' = 'json',
+                          'properties.bootstrap.servers' = '${BROKER}');
+                        """)
+                .run("check");
+        assertThat(run.out()).contains("cycle").containsPattern("c.sql:2:14: error: .*properties.group.id");
+    }
+
+    @Test
+    void testsAreCheckedAgainstTheProjectWithoutRunning() throws IOException {
+        CommandRun run = project.with("a.sql", "CREATE TABLE a AS SELECT x FROM t;")
+                .with("tests/t.sql", "TEST 'fails'; EXPECT a VALUES (1);\nTEST 'wrong'; EXPECT a (y) EMPTY;")
+                .run("check");
+        assertThat(places(run)).containsExactly("tests/t.sql:2:25: error");
+    }
+
+    @Test
+    void usesTheSettingsOfTheProjectAndFailsOnWarningsOnlyIfStrict() throws IOException {
+        project.with("more/a.sql", "CREATE TABLE a AS SELECT x FROM t WHERE x > ${LIMIT};")
+                .with("millrace.yaml", "set:\n  LIMIT: 3\n");
+        CommandRun run = project.run("check");
+        assertThat(places(run)).containsExactly("more/a.sql:1:1: warning");
+        assertThat(run.exitCode()).isZero();
+        assertThat(project.run("check", "--strict").exitCode()).isEqualTo(1);
+
+        project.with("millrace.yaml", "set:\n  LIMIT: 3\nrun-folders: more\n");
+        assertThat(project.run("check", "--strict").exitCode()).isZero();
+        assertThat(places(project.run("check", "-D", "LIMIT=y"))).containsExactly("more/a.sql:1:45: error");
+    }
+}

@@ -1,0 +1,229 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the steps of a SQL test do. */
+class TestStepsTest {
+    @TempDir
+    Path folder;
+
+    private TestProjectFolder project;
+
+    @BeforeEach
+    void createProject() {
+        project = new TestProjectFolder(folder);
+    }
+
+    private void assertPasses(String tests) throws IOException {
+        CommandRun run = project.test(tests);
+        assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
+    }
+
+    @Test
+    void layersAgreeWithDuckDbUnderRandomChanges() throws Exception {
+        String joined = "SELECT id, region, amount FROM sales JOIN shops ON sales.shop = shops.shop WHERE amount > 1"
+                + " GROUP BY id, region, amount";
+        String totals = "SELECT region, COUNT(*) AS n, SUM(amount) AS total FROM joined GROUP BY region";
+        project.with("sources.sql", """
+                        CREATE TABLE sales (id INT, shop INT, amount INT, PRIMARY KEY (id) NOT ENFORCED) WITH (UPSERTS);
+                        CREATE TABLE shops (shop INT, region INT NOT NULL, PRIMARY KEY (shop) NOT ENFORCED) WITH (%s);
+                        """.formatted(TestProjectFolder.KAFKA.replace("'json'", "'debezium-json'")))
+                .with("joined.sql", "CREATE MATERIALIZED VIEW joined AS " + joined)
+                .with("totals.sql", "CREATE MATERIALIZED VIEW totals AS " + totals);
+        StringBuilder tests = new StringBuilder();
+        for (int seed = 0; seed < 10; seed++) {
+            try (Connection duck = DriverManager.getConnection("jdbc:duckdb:");
+                    Statement database = duck.createStatement()) {
+                database.execute("CREATE TABLE sales (id INT PRIMARY KEY, shop INT, amount INT);"
+                        + "CREATE TABLE shops (shop INT PRIMARY KEY, region INT); CREATE VIEW joined AS " + joined);
+                tests.append("TEST 'seed ").append(seed).append("';\n");
+                Random random = new Random(seed);
+                for (int step = 0; step < 25; step++) {
+                    String change = randomChange(random);
+                    if (database.executeUpdate(change.replace("INSERT", "INSERT OR REPLACE")) > 0) {
+                        tests.append(change).append(";\nEXPECT totals ").append(rows(database, totals));
+                    }
+                }
+            }
+        }
+        assertThat(tests).contains("UPDATE shops", "DELETE FROM sales", "EXPECT totals VALUES");
+        assertPasses(tests.toString());
+    }
+
+    private static String randomChange(Random random) {
+        int shop = random.nextInt(3);
+        int id = random.nextInt(6);
+        int value = random.nextInt(5);
+        return switch (random.nextInt(8)) {
+            case 0, 1 -> "INSERT INTO shops VALUES (%d, %d)".formatted(shop, value % 2);
+            case 2 -> "UPDATE shops SET region = %d WHERE shop = %d".formatted(value % 2, shop);
+            case 3 -> "UPDATE sales SET amount = %d WHERE shop = %d".formatted(value, shop);
+            case 4 -> "DELETE FROM sales WHERE id = " + id;
+            case 5 -> "DELETE FROM shops WHERE shop = " + shop;
+            default ->
+                "INSERT INTO sales VALUES (%d, %d, %d), (%d, %d, 3), (%d, 0, NULL)"
+                        .formatted(id, shop, value, id + 1, value % 3, id + 2);
+        };
+    }
+
+    private static String rows(Statement database, String query) throws SQLException {
+        List<String> rows = new ArrayList<>();
+        try (ResultSet result = database.executeQuery(query)) {
+            while (result.next()) {
+                rows.add("(%s, %s, %s)".formatted(result.getString(1), result.getString(2), result.getString(3)));
+            }
+        }
+        return rows.isEmpty() ? "EMPTY;\n" : "VALUES " + String.join(", ", rows) + ";\n";
+    }
+
+    @Test
+    void literalsOfAllTypesMeanWhatTheFormatReadsAndCanBeRecorded() throws IOException {
+        project.with("types.sql", """
+                SET 'table.local-time-zone' = 'Europe/Oslo';
+                CREATE TABLE t (a BOOLEAN, b TINYINT, c BIGINT, d FLOAT, e DOUBLE, f DECIMAL(30, 2), g BYTES, h DATE,
+                  i TIME(0), j TIMESTAMP(9), k TIMESTAMP_LTZ(3), l ARRAY<INT>, m MAP<STRING, DOUBLE>,
+                  n ROW<x STRING, y ARRAY<DATE>>, `o p` STRING) WITH (KAFKA);
+                CREATE TABLE copy AS SELECT * FROM t;
+                """);
+        String row = "(TRUE, -128, 9007199254740993, 0.1, -1.5e-30, 12.50, X'00FF', '2024-02-29', '23:59:01',"
+                + " '1969-12-31 23:59:59.123456789', '2024-10-27 02:30:00+01:00', ARRAY[1, NULL], MAP['a', 1, 'b', 2.5],"
+                + " ROW('x', ARRAY[]), 'it''s')";
+        String event = """
+                '{"a": true, "b": -128, "c": 9007199254740993, "d": 0.1, "e": -1.5e-30, "f": 12.5, "g": "AP8=",
+                  "h": "2024-02-29", "i": "23:59:01", "j": "1969-12-31 23:59:59.123456789", "k": "2024-10-27 01:30:00Z",
+                  "l": [1, null], "m": {"b": 2.5, "a": 1}, "n": {"x": "x", "y": []}, "o p": "it''s"}'""";
+        project.test(
+                "TEST 'a'; INSERT INTO t VALUES " + row + "; INSERT INTO t EVENTS " + event + "; EXPECT copy;",
+                "--record");
+        String recorded = project.read("tests/t.sql");
+        String line = "  " + row.replace("e-30", "E-30");
+        assertThat(recorded).endsWith("n, `o p`) VALUES\n" + line + ",\n" + line + ";");
+        assertPasses(recorded);
+    }
+
+    @Test
+    void theClockMovesOnlyWhenATestAdvancesIt() throws IOException {
+        project.with("clock.sql", """
+                CREATE TABLE t (x INT, sent TIMESTAMP_LTZ(3) METADATA FROM 'timestamp', at_offset INT METADATA FROM 'offset',
+                  arrived AS PROCTIME()) WITH (KAFKA);
+                CREATE TABLE seen AS SELECT sent, at_offset FROM t;
+                CREATE TABLE per_minute AS SELECT window_start, SUM(x) AS total
+                FROM TUMBLE(TABLE t, DESCRIPTOR(arrived), INTERVAL '1' MINUTE) GROUP BY window_start, window_end;
+                """);
+        assertPasses("""
+                TEST 'windows by the clock';
+                ADVANCE CLOCK TO TIMESTAMP '2025-01-01 08:00:30';
+                INSERT INTO t VALUES (1);
+                ADVANCE CLOCK BY INTERVAL '29' SECOND;
+                INSERT INTO t (x, at_offset) VALUES (2, 77);
+                EXPECT per_minute EMPTY;
+                ADVANCE CLOCK BY INTERVAL '1' SECOND;
+                EXPECT per_minute VALUES ('2025-01-01 08:00:00', 3);
+                EXPECT seen VALUES ('2025-01-01 08:00:30', 0), ('2025-01-01 08:00:59', 77);
+                """);
+    }
+
+    @Test
+    void eachSourceHasItsOwnWatermarkEvenWhenItIsIdle() throws IOException {
+        project.with("union.sql", """
+                SET 'table.exec.source.idle-timeout' = '1 min';
+                CREATE TABLE a (ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH (KAFKA);
+                CREATE TABLE b LIKE a;
+                CREATE VIEW ab AS SELECT * FROM a UNION ALL SELECT * FROM b;
+                CREATE TABLE daily AS SELECT window_start, COUNT(*) AS n
+                FROM TUMBLE(TABLE ab, DESCRIPTOR(ts), INTERVAL '1' DAY) GROUP BY window_start, window_end;
+                """);
+        assertPasses("""
+                INSERT INTO a VALUES ('2025-01-01 08:00:00');
+                TEST 'the slower source decides';
+                ADVANCE WATERMARK FOR a TO '2025-01-02';
+                EXPECT daily EMPTY;
+                ADVANCE WATERMARK FOR b TO '2025-01-02';
+                EXPECT daily (n) VALUES (1);
+                TEST 'idle sources';
+                ADVANCE CLOCK BY INTERVAL '2' MINUTE;
+                EXPECT daily EMPTY;
+                ADVANCE WATERMARK FOR a TO '2025-01-02';
+                EXPECT daily (n) VALUES (1);
+                """);
+    }
+
+    @Test
+    void rawEventsOfAnUpsertTopicHaveKeysAndTombstones() throws IOException {
+        project.with("upserts.sql", """
+                CREATE TABLE t (id INT, x INT, PRIMARY KEY (id) NOT ENFORCED) WITH (UPSERTS);
+                CREATE TABLE copy AS SELECT * FROM t;
+                """);
+        assertPasses("""
+                TEST 'a';
+                INSERT INTO t EVENTS ('{"id": 1}', '{"id": 1, "x": 1}'), ('{"id": 2}', '{"id": 2, "x": 2}'),
+                  ('{"id": 1}', '{"id": 1, "x": 3}'), ('{"id": 2}', NULL), ('{"id": "two"}', NULL);
+                EXPECT copy VALUES (1, 3);
+                EXPECT DEAD LETTERS 'in the key';
+                """);
+    }
+
+    @Test
+    void aFileThatIsNamedByItsPathIsReplacedToo() throws IOException {
+        project.with("prices.csv", "item,price\nmug,3\n")
+                .with("prices.sql", "CREATE TABLE copy AS SELECT * FROM '${DATA}/prices.csv';");
+        assertPasses("TEST 'a'; INSERT INTO 'prices.csv' VALUES ('bag', 4); EXPECT copy VALUES ('bag', 4);");
+    }
+
+    @Test
+    void databasesAndModelsAreReplacedAndNeedNeitherVariablesNorSecrets() throws IOException {
+        try (ServerSocketChannel outside = ServerSocketChannel.open()) {
+            outside.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .configureBlocking(false);
+            testWithOutsideAt("127.0.0.1:" + outside.socket().getLocalPort());
+            assertThat(outside.accept())
+                    .as("a connection to the broker or the model")
+                    .isNull();
+        }
+    }
+
+    private void testWithOutsideAt(String address) throws IOException {
+        project.with("millrace.yaml", "set:\n  BROKER: " + address + "\n");
+        project.with("outside.sql", """
+                CREATE TABLE reviews (shop INT, text STRING, arrived AS PROCTIME()) WITH (KAFKA);
+                CREATE TABLE shops (id INT, name STRING, PRIMARY KEY (id) NOT ENFORCED) WITH ('connector' = 'jdbc',
+                  'url' = '${DB_URL}', 'table-name' = 'shops', 'username' = '${DB_USER}', 'password' = '${env:NOT_SET}');
+                CREATE MODEL mood INPUT (text STRING) OUTPUT (mood STRING) WITH ('provider' = 'openai',
+                  'endpoint' = 'http://%s/v1/chat/completions', 'model' = 'm', 'api-key' = '${env:NOT_SET_2}');
+                CREATE TABLE judged (name STRING, mood STRING) WITH ('connector' = 'webhook', 'url' = '${HOOK}');
+                CREATE VIEW named AS SELECT name, text FROM reviews LEFT JOIN shops FOR SYSTEM_TIME AS OF arrived ON shop = id;
+                INSERT INTO judged SELECT name, mood FROM ML_PREDICT(TABLE named, MODEL mood, DESCRIPTOR(text));
+                """.formatted(address));
+        assertPasses("""
+                TEST 'a lookup sees the table as it is then';
+                INSERT INTO mood (mood) VALUES ('neutral');
+                INSERT INTO mood VALUES ('Great!', 'pleased');
+                INSERT INTO shops VALUES (1, 'old');
+                INSERT INTO reviews VALUES (1, 'Great!'), (2, 'Hm');
+                UPDATE shops SET name = 'new' WHERE id = 1;
+                INSERT INTO reviews VALUES (1, 'Hm');
+                EXPECT judged VALUES ('old', 'pleased'), (NULL, 'neutral'), ('new', 'neutral');
+                """);
+        assertThat(project.test("TEST 'a';\nINSERT INTO reviews VALUES (1, 'Hm');\nEXPECT judged EMPTY;")
+                        .out())
+                .contains("t.sql:2:1: Model 'mood' has no answer for ('Hm')", "0 passed, 1 failed");
+        assertThat(project.run("check").exitCode()).isZero();
+    }
+}

@@ -1,0 +1,249 @@
+package io.millrace.app.check;
+
+import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.data.Secrets;
+import io.millrace.engine.graph.NodeCoverage;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.Planner;
+import io.millrace.planner.PlannerOptions;
+import io.millrace.planner.Script;
+import io.millrace.planner.SqlError;
+import io.millrace.planner.SqlFile;
+import io.millrace.planner.SqlPosition;
+import io.millrace.planner.SqlSession;
+import io.millrace.planner.SqlStatement;
+import io.millrace.planner.StatementKind;
+import io.millrace.planner.StatementNames;
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.planner.catalog.ProjectPlanner;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.flink.table.api.config.TableConfigOptions;
+
+/** A project that is planned without anything outside it. Its session time zone is UTC unless its SQL sets another. */
+public final class OfflineProject {
+    private final PipelineRuntime runtime;
+    private final PlannerOptions options;
+    private final ProjectCatalog.Options layout;
+    private final Placeholders placeholders;
+    private final Map<String, String> variables;
+    private final List<ProjectFile> files = new ArrayList<>();
+
+    private final Map<String, PlannedScript> plans = new LinkedHashMap<>();
+    private final Set<Diagnostic> diagnostics = new LinkedHashSet<>();
+
+    /**
+     * @param given the values of variables; those that only connectors use may be missing
+     * @param runFolders see {@link ProjectCatalog.Options}
+     */
+    public OfflineProject(Path folder, Map<String, String> given, List<String> runFolders, PipelineRuntime runtime) {
+        this.runtime = runtime;
+        this.options =
+                runtime.plannerOptions().withConfiguration(Map.of(TableConfigOptions.LOCAL_TIME_ZONE.key(), "UTC"));
+        this.layout = new ProjectCatalog.Options(runFolders, file -> false);
+        Map<String, Supplier<SqlFile>> readers = new LinkedHashMap<>();
+        for (Path file : list(folder)) {
+            readers.put(ProjectFiles.relative(folder, file), () -> SqlFile.read(file.normalize()));
+        }
+        List<SqlFile> texts = new ArrayList<>();
+        readers.forEach((path, reader) ->
+                texts.add(ProjectFile.read(path, reader, given).source()));
+        this.placeholders = new Placeholders(texts, given.keySet(), runtime.connectors());
+        this.variables = new HashMap<>(given);
+        variables.putAll(placeholders.variables());
+        readers.forEach((path, reader) -> files.add(ProjectFile.read(path, reader, variables)));
+    }
+
+    private static List<Path> list(Path folder) {
+        List<Path> files;
+        try {
+            files = ProjectFiles.list(folder);
+        } catch (IOException e) {
+            throw new MillraceException(
+                    ErrorCode.USAGE, "'" + folder + "' is not a readable folder", "Name the folder of a project.", e);
+        }
+        if (files.isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "There is no SQL file in '" + folder + "'",
+                    "Name the folder of a project, or create one with 'millrace init'.",
+                    null);
+        }
+        return files;
+    }
+
+    /** Runs an action in which the project's secrets are placeholders. */
+    public <T> T offline(Supplier<T> action) {
+        return Secrets.withPlaceholders(placeholders.secrets(), action);
+    }
+
+    /** Plans all pipelines. Returns all errors that this finds. */
+    public List<Diagnostic> plan() {
+        return offline(() -> planAll(false));
+    }
+
+    /** The same, and also checks what no pipeline uses, and the options of connectors. Returns errors and warnings. */
+    public List<Diagnostic> check() {
+        return offline(() -> planAll(true));
+    }
+
+    /** The plans by pipeline, in dependency order; all of them if there was no error. */
+    public Map<String, PlannedScript> plans() {
+        return plans;
+    }
+
+    private List<Diagnostic> planAll(boolean isThorough) {
+        FailedStatements failed = new FailedStatements(files);
+        ProjectCatalog catalog = new ProjectCatalog(files, variables, layout);
+        if (isThorough) {
+            catalog.notRun().forEach(this::warnNotRun);
+        }
+        while (true) {
+            planOnce(catalog, isThorough);
+            boolean hasNewFailure = false;
+            for (Diagnostic diagnostic : diagnostics) {
+                hasNewFailure |= diagnostic.isError() && failed.add(diagnostic.position());
+            }
+            if (!hasNewFailure) {
+                return diagnostics.stream().sorted(Diagnostic.ORDER).toList();
+            }
+            List<ProjectFile> remaining = files.stream()
+                    .map(file -> file.error() != null
+                            ? file
+                            : ProjectFile.read(file.path(), () -> failed.without(file.source()), variables))
+                    .toList();
+            catalog = new ProjectCatalog(remaining, variables, layout);
+        }
+    }
+
+    private void planOnce(ProjectCatalog catalog, boolean isThorough) {
+        plans.clear();
+        Set<SqlPosition> planned = new HashSet<>();
+        ProjectPlanner planner = new ProjectPlanner(catalog, script -> {
+            script.statements().forEach(statement -> planned.add(statement.position()));
+            return Planner.plan(script, options);
+        });
+        for (Pipeline pipeline : catalog.pipelines()) {
+            try {
+                if (!pipeline.statements().isEmpty()) {
+                    PlannedScript script = planner.plan(pipeline);
+                    plans.put(pipeline.name(), script);
+                    if (isThorough) {
+                        checkPlan(pipeline, script);
+                    }
+                } else if (isThorough || pipeline.file().error() != null) {
+                    Planner.checkSyntax(planner.script(pipeline), options);
+                }
+            } catch (MillraceException e) {
+                addError(e, placeOf(e, pipeline, catalog));
+            }
+        }
+        if (isThorough) {
+            checkUnusedViews(catalog, planned);
+        }
+    }
+
+    private void checkPlan(Pipeline pipeline, PlannedScript script) {
+        script.warnings()
+                .forEach(warning ->
+                        diagnostics.add(new Diagnostic(warning.position(), false, warning.message(), warning.hint())));
+        runtime.coverage(script).stream()
+                .filter(node -> !node.isNative())
+                .map(NodeCoverage::reason)
+                .findFirst()
+                .ifPresent(reason -> diagnostics.add(new Diagnostic(
+                        pipeline.statements().get(0).position(),
+                        false,
+                        "Pipeline '" + pipeline.name() + "' runs on Flink, because the native engine does not have "
+                                + reason,
+                        "See 'millrace explain'.")));
+    }
+
+    /** A syntax check does not resolve the names in a view, so one that no pipeline uses is defined in a session. */
+    private void checkUnusedViews(ProjectCatalog catalog, Set<SqlPosition> planned) {
+        List<StatementNames.Mention> views = catalog.pipelines().stream()
+                .flatMap(pipeline -> statements(pipeline.file()))
+                .filter(statement ->
+                        statement.kind() == StatementKind.CREATE_VIEW && !planned.contains(statement.position()))
+                .flatMap(statement -> StatementNames.subject(statement).stream())
+                .distinct()
+                .toList();
+        if (views.isEmpty()) {
+            return;
+        }
+        SqlSession session = new SqlSession(options);
+        session.know(catalog.definitions());
+        for (StatementNames.Mention view : views) {
+            Script describe =
+                    Script.of("check", "DESCRIBE `" + view.name().text().replace("`", "``") + "`");
+            try {
+                session.execute(describe.statements().get(0));
+            } catch (SqlError e) {
+                // An error in the DESCRIBE itself means that the name is local to its file.
+                if (!e.position().file().equals(describe.files().get(0).name())) {
+                    addError(e, view.position());
+                }
+            }
+        }
+    }
+
+    private void warnNotRun(ProjectFile file) {
+        diagnostics.add(new Diagnostic(
+                Diagnostic.startOf(file.source().name()),
+                false,
+                "This file is in a subfolder, so its INSERT and CREATE TABLE AS statements do not run",
+                "To run them, add the subfolder to 'run-folders' in millrace.yaml."));
+    }
+
+    private static Stream<SqlStatement> statements(ProjectFile file) {
+        return Stream.ofNullable(file.script()).flatMap(script -> script.statements().stream());
+    }
+
+    /** Where an error without a position is shown: at the table that it names, or else at its pipeline. */
+    private static SqlPosition placeOf(MillraceException error, Pipeline pipeline, ProjectCatalog catalog) {
+        Object table = error.context().get("table");
+        return Stream.concat(Stream.of(pipeline.file()), catalog.files().stream())
+                .flatMap(OfflineProject::statements)
+                .flatMap(statement -> StatementNames.subject(statement).stream())
+                .filter(subject -> subject.name().text().equals(table))
+                .map(StatementNames.Mention::position)
+                .findFirst()
+                .or(() -> pipeline.statements().stream()
+                        .map(SqlStatement::position)
+                        .findFirst())
+                .orElse(Diagnostic.startOf(pipeline.file().source().name()));
+    }
+
+    private void addError(MillraceException error, SqlPosition fallback) {
+        Diagnostic found = Diagnostic.error(error, fallback);
+        String hint = (found.hint() + placeholderNote(found.position())).strip();
+        diagnostics.add(new Diagnostic(found.position(), true, found.message(), hint));
+    }
+
+    /** Names the placeholders in the statement of an error, since one of them may be its cause. */
+    private String placeholderNote(SqlPosition position) {
+        String text = new FailedStatements(files).textAt(position);
+        List<String> unset = placeholders.variables().keySet().stream()
+                .filter(name -> text.contains("${" + name + "}"))
+                .toList();
+        return unset.isEmpty()
+                ? ""
+                : " Placeholders stood in for the unset variables " + String.join(", ", unset)
+                        + "; -D NAME=VALUE sets one.";
+    }
+}

@@ -1,0 +1,134 @@
+package io.millrace.app.check;
+
+import io.millrace.connect.Connector;
+import io.millrace.connect.ConnectorRegistry;
+import io.millrace.data.Secrets;
+import io.millrace.planner.SqlFile;
+import io.millrace.planner.SqlLexer;
+import io.millrace.planner.SqlToken;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.flink.table.factories.FactoryUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Values for what only says how to reach another system: secrets, and unset variables that occur nowhere but in the options of
+ * tables and models. They are well-formed enough to plan with, and nothing connects to them.
+ */
+final class Placeholders {
+    private static final Pattern VARIABLE = Pattern.compile("(?<!\\$)\\$\\{([A-Za-z_][A-Za-z0-9_.-]*)}");
+    private static final Pattern URL_OPTION = Pattern.compile(".*(url|uri|endpoint|hosts)");
+    private static final String URL = "http://placeholder.invalid";
+
+    /** Valid as a name, a port, a count, a size and a duration. */
+    private static final String ANY = "1";
+
+    private final ConnectorRegistry connectors;
+    private final Map<String, String> variables = new TreeMap<>();
+    private final Map<String, String> secrets = new HashMap<>();
+    private final Set<String> usedElsewhere = new HashSet<>();
+
+    /** @param given the names of the variables that have a value */
+    Placeholders(List<SqlFile> files, Set<String> given, ConnectorRegistry connectors) {
+        this.connectors = connectors;
+        files.forEach(this::scan);
+        variables.keySet().removeAll(given);
+        variables.keySet().removeAll(usedElsewhere);
+        secrets.keySet().removeAll(usedElsewhere);
+    }
+
+    /** By name. */
+    Map<String, String> variables() {
+        return variables;
+    }
+
+    /** By reference, such as {@code ${env:PASSWORD}}. */
+    Map<String, String> secrets() {
+        return secrets;
+    }
+
+    private void scan(SqlFile file) {
+        List<SqlToken> tokens;
+        try {
+            tokens = SqlLexer.tokens(file.text());
+        } catch (SqlLexer.UnclosedException e) {
+            return; // The catalog reports it.
+        }
+        int start = 0;
+        for (int i = 0; i <= tokens.size(); i++) {
+            if (i == tokens.size() || tokens.get(i).isSymbol(";")) {
+                scan(tokens.subList(start, i));
+                start = i + 1;
+            }
+        }
+    }
+
+    private void scan(List<SqlToken> statement) {
+        // A catalog is opened while planning, so it needs its real options.
+        boolean isCatalog = statement.size() > 1 && statement.get(1).isWord("CATALOG");
+        boolean isSetting = statement.size() > 1 && statement.get(0).isWord("SET");
+        boolean isInOptions = isSetting && statement.get(1).value().matches("(s3|fs)\\..*");
+        StringBuilder rest = new StringBuilder();
+        for (int i = 0; i < statement.size(); i++) {
+            SqlToken token = statement.get(i);
+            if (token.isSymbol("(") || token.isSymbol(")")) {
+                isInOptions = token.isSymbol("(")
+                        && i > 0
+                        && (statement.get(i - 1).isWord("WITH")
+                                || statement.get(i - 1).isWord("OPTIONS"));
+            }
+            if (isInOptions && !isCatalog && isOptionValue(statement, i)) {
+                addOption(statement.get(i - 2).value(), token.value(), connector(statement));
+            } else {
+                rest.append(token.text());
+            }
+        }
+        VARIABLE.matcher(rest).results().forEach(variable -> usedElsewhere.add(variable.group(1)));
+        Secrets.REFERENCE.matcher(rest).results().forEach(secret -> usedElsewhere.add(secret.group()));
+    }
+
+    private static boolean isOptionValue(List<SqlToken> tokens, int index) {
+        return index >= 2
+                && tokens.get(index).kind() == SqlToken.Kind.STRING
+                && tokens.get(index - 1).isSymbol("=")
+                && tokens.get(index - 2).kind() == SqlToken.Kind.STRING;
+    }
+
+    private @Nullable Connector connector(List<SqlToken> statement) {
+        for (int i = 0; i < statement.size(); i++) {
+            if (isOptionValue(statement, i) && statement.get(i - 2).value().equals(FactoryUtil.CONNECTOR.key())) {
+                return connectors.find(statement.get(i).value());
+            }
+        }
+        return null;
+    }
+
+    private void addOption(String option, String value, @Nullable Connector connector) {
+        for (Matcher variable = VARIABLE.matcher(value); variable.find(); ) {
+            put(variables, variable.group(1), variable.start() == 0 ? leading(option, connector) : ANY);
+        }
+        for (Matcher secret = Secrets.REFERENCE.matcher(value); secret.find(); ) {
+            put(secrets, secret.group(), secret.start() == 0 ? leading(option, connector) : ANY);
+        }
+    }
+
+    /** The placeholder at the beginning of a value, where a URL has its scheme. */
+    private static String leading(String option, @Nullable Connector connector) {
+        String own = connector == null ? null : connector.placeholder(option);
+        if (own != null) {
+            return own;
+        }
+        return URL_OPTION.matcher(option).matches() ? URL : ANY;
+    }
+
+    /** Of several uses, the one that needs a particular form decides. */
+    private static void put(Map<String, String> placeholders, String name, String value) {
+        placeholders.merge(name, value, (first, second) -> first.equals(ANY) ? second : first);
+    }
+}

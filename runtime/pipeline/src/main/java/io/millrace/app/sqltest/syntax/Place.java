@@ -1,0 +1,28 @@
+package io.millrace.app.sqltest.syntax;
+
+import io.millrace.planner.SqlError;
+import io.millrace.planner.SqlPosition;
+import io.millrace.planner.SqlStatement;
+import io.millrace.planner.SqlToken;
+import org.jspecify.annotations.Nullable;
+
+/** A token of a test file, for messages and edits. */
+public record Place(SqlStatement statement, SqlToken token) {
+    public SqlPosition position() {
+        return statement.position(token);
+    }
+
+    /** The offset in the file after the token. */
+    public int endOffset() {
+        return statement.endOffset(token);
+    }
+
+    /** The last token of the same statement. */
+    public Place last() {
+        return new Place(statement, statement.tokens().get(statement.tokens().size() - 1));
+    }
+
+    public SqlError error(String reason, @Nullable String hint) {
+        return SqlError.in(statement, token, reason, hint);
+    }
+}
