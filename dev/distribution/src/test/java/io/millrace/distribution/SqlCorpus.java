@@ -41,7 +41,13 @@ final class SqlCorpus {
 
     private void addExamples(Path examples, int closedPort) throws IOException {
         for (Path file : files(examples, ".*\\.sql")) {
-            if (!file.getParent().endsWith("database")) { // that one is PostgreSQL's SQL
+            Path folder = file.getParent();
+            if (folder.endsWith("tests")) {
+                commands.add(new Command(
+                        "examples/" + examples.relativize(file),
+                        List.of("test", folder.getParent().toString(), "--filter", "tests/" + file.getFileName()),
+                        List.of(" 0 failed")));
+            } else if (!folder.endsWith("database") && !file.endsWith("sources.sql")) { // PostgreSQL's SQL; no query
                 explain(
                         "examples/" + examples.relativize(file),
                         List.of(file),
