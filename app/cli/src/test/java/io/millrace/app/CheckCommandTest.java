@@ -71,6 +71,20 @@ class CheckCommandTest {
     }
 
     @Test
+    void theAddressesOfConnectorsNeedNoValues() throws IOException {
+        CommandRun run = project.with("a.sql", """
+                        CREATE TABLE m (x INT) WITH ('connector' = 'mqtt', 'url' = '${M}', 'topic' = '${T}', 'format' = 'json');
+                        CREATE TABLE k (x INT) WITH ('connector' = 'kinesis', 'stream.arn' = '${K}', 'format' = 'json');
+                        CREATE TABLE p (x INT) WITH ('connector' = 'pulsar', 'service-url' = '${P}', 'topics' = '${T}',
+                          'format' = 'json');
+                        CREATE TABLE o (x INT) WITH ('connector' = 'opensearch', 'hosts' = '${O}', 'index' = '${T}');
+                        INSERT INTO o SELECT * FROM m UNION ALL SELECT * FROM k UNION ALL SELECT * FROM p;
+                        """)
+                .run("check");
+        assertThat(run.exitCode()).as(run.out()).isZero();
+    }
+
+    @Test
     void testsAreCheckedAgainstTheProjectWithoutRunning() throws IOException {
         CommandRun run = project.with("a.sql", "CREATE TABLE a AS SELECT x FROM t;")
                 .with("tests/t.sql", "TEST 'fails'; EXPECT a VALUES (1);\nTEST 'wrong'; EXPECT a (y) EMPTY;")

@@ -10,6 +10,7 @@ import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.TableDefinition;
 import java.util.Set;
 import org.apache.flink.types.RowKind;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code 'connector' = 'kinesis'}, with the options of Flink's connector. A stream keeps its records for a day and lets each shard be read
@@ -20,6 +21,15 @@ public final class KinesisConnector extends FedConnector {
     @Override
     public String identifier() {
         return "kinesis";
+    }
+
+    @Override
+    public @Nullable String placeholder(String option) {
+        return switch (option) {
+            case "stream.arn" -> "arn:aws:kinesis:us-east-1:000000000000:stream/placeholder";
+            case "aws.region" -> "us-east-1";
+            default -> null;
+        };
     }
 
     @Override

@@ -15,6 +15,7 @@ import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.types.RowKind;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code 'connector' = 'mqtt'}: reads the messages of topics into the log, and sends rows as messages. What names the client library is in
@@ -34,6 +35,11 @@ public final class MqttConnector extends FedConnector {
     @Override
     public String identifier() {
         return "mqtt";
+    }
+
+    @Override
+    public @Nullable String placeholder(String option) {
+        return option.equals("url") ? "mqtt://placeholder.invalid:1883" : null;
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code 'connector' = 'pulsar'}, with the options of Flink's connector. Pulsar deletes what all subscriptions have read, if nobody has told
@@ -25,6 +26,11 @@ public final class PulsarConnector extends FedConnector {
     @Override
     public String identifier() {
         return "pulsar";
+    }
+
+    @Override
+    public @Nullable String placeholder(String option) {
+        return option.equals("service-url") ? "pulsar://placeholder.invalid:6650" : null;
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.millrace.connect.format.FileSample;
 import io.millrace.connect.format.Format;
 import io.millrace.connect.format.FoundTable;
 import io.millrace.connect.format.RowFile;
+import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -75,7 +76,7 @@ public final class ParquetFormat implements Format {
 
             @Override
             public Reading begin(byte[] bytes, int from, int to, boolean whole) {
-                throw new IllegalStateException("a Parquet file is no text");
+                throw new MillraceException(ErrorCode.USAGE, "a Parquet file has no lines of text");
             }
         };
     }
