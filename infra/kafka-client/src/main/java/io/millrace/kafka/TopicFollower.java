@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -57,10 +58,30 @@ public class TopicFollower implements AutoCloseable {
         /** The partition no longer holds anything before this offset; {@link Long#MAX_VALUE} if the topic was recreated. */
         default void dropped(int partition, long firstOffset) {}
 
+        /** By partition, where reading starts if not at the beginning. */
+        default Map<Integer, Long> startOffsets() {
+            return Map.of();
+        }
+
+        /** Whether the {@link MetadataListener} is told about its topic. */
+        default boolean watchesMetadata() {
+            return false;
+        }
+
         /** Whether {@link #dropped} reports retention too, which takes a request that waits behind the current fetch. */
         default boolean tracksRetention() {
             return true;
         }
+    }
+
+    /**
+     * Learns that the consumer has refreshed its metadata, before any record that was fetched with it is handed over. Fetches name
+     * topics by id, so this precedes the first record of a topic that was deleted and recreated.
+     */
+    @FunctionalInterface
+    public interface MetadataListener {
+        /** On the follower's thread. It may unfollow topics; a {@link KafkaException} makes the follower retry. */
+        void refreshed(Set<String> topics);
     }
 
     /** A caller that waits until the topics have been read up to {@code ends}. */
@@ -78,6 +99,7 @@ public class TopicFollower implements AutoCloseable {
     private final Queue<String> unfollowed = new ConcurrentLinkedQueue<>();
     private volatile @Nullable Consumer<byte[], byte[]> consumer;
     private volatile @Nullable String problem;
+    private volatile @Nullable MetadataListener metadataListener;
     private volatile boolean topicsChanged;
     private volatile boolean isPolling;
     private volatile boolean closed;
@@ -86,6 +108,7 @@ public class TopicFollower implements AutoCloseable {
     private final Map<String, List<TopicPartition>> partitions = new HashMap<>();
     private final Map<TopicPartition, Long> positions = new HashMap<>();
     private final Map<TopicPartition, Long> beginnings = new HashMap<>();
+    private final Map<String, Optional<PartitionInfo>> metadata = new HashMap<>();
     private final List<Waiter> waiting = new ArrayList<>();
     private long nextMissingNanos;
     private long nextRefreshNanos;
@@ -105,7 +128,11 @@ public class TopicFollower implements AutoCloseable {
         thread.start();
     }
 
-    /** Reads a topic from its beginning. Each topic has one sink. */
+    public void setMetadataListener(MetadataListener listener) {
+        metadataListener = listener;
+    }
+
+    /** Reads a topic from its beginning, or from its sink's start offsets. Each topic has one sink. */
     public void follow(String topic, RecordSink sink) {
         if (sinks.putIfAbsent(topic, sink) != null) {
             throw new IllegalArgumentException("Topic is followed already: topic=" + topic);
@@ -233,6 +260,7 @@ public class TopicFollower implements AutoCloseable {
             forgetUnfollowed(from);
             findPartitions(from);
             takeWaiters(from);
+            checkMetadata(from);
             completeWaiters(from); // those that are satisfied already need not wait for a poll
             if (System.nanoTime() - nextBeginningsNanos >= 0) {
                 findDropped(from, from.assignment());
@@ -262,16 +290,60 @@ public class TopicFollower implements AutoCloseable {
     }
 
     private void deliver(Consumer<byte[], byte[]> from) {
-        for (ConsumerRecord<byte[], byte[]> record : poll(from)) {
+        ConsumerRecords<byte[], byte[]> records = poll(from);
+        checkMetadata(from);
+        for (ConsumerRecord<byte[], byte[]> record : records) {
             TopicPartition partition = new TopicPartition(record.topic(), record.partition());
             Long position = positions.put(partition, record.offset() + 1);
             RecordSink sink = sinks.get(record.topic());
-            if (sink != null) {
+            // If the topic is followed again already, its new sink starts elsewhere.
+            if (sink != null && !unfollowed.contains(record.topic())) {
                 if (position != null && record.offset() < position) {
                     // The topic was deleted and recreated.
                     sink.dropped(record.partition(), Long.MAX_VALUE);
                 }
                 sink.accept(record);
+            }
+        }
+    }
+
+    /** The consumer builds new {@link PartitionInfo} objects with each refresh, and otherwise returns the same ones without a request. */
+    @SuppressWarnings("ReferenceEquality")
+    private void checkMetadata(Consumer<byte[], byte[]> from) {
+        MetadataListener listener = metadataListener;
+        if (listener == null) {
+            return;
+        }
+        Map<String, Optional<PartitionInfo>> refreshed = new HashMap<>();
+        for (String topic : partitions.keySet()) {
+            Optional<PartitionInfo> before = metadata.get(topic);
+            if (!isWatched(topic)) {
+                continue;
+            }
+            Optional<PartitionInfo> now = firstPartition(from, topic);
+            if (before == null || before.orElse(null) != now.orElse(null)) {
+                refreshed.put(topic, now);
+            }
+        }
+        if (!refreshed.isEmpty()) {
+            listener.refreshed(refreshed.keySet());
+            metadata.putAll(refreshed);
+        }
+    }
+
+    private boolean isWatched(String topic) {
+        RecordSink sink = sinks.get(topic);
+        return sink != null && sink.watchesMetadata();
+    }
+
+    /** A wake-up that was meant for the poll must not lose the records that the poll returned. */
+    private static Optional<PartitionInfo> firstPartition(Consumer<byte[], byte[]> from, String topic) {
+        while (true) {
+            try {
+                List<PartitionInfo> found = from.partitionsFor(topic);
+                return found == null ? Optional.empty() : found.stream().findFirst();
+            } catch (WakeupException e) {
+                // The next round takes up what was asked for.
             }
         }
     }
@@ -292,6 +364,7 @@ public class TopicFollower implements AutoCloseable {
         for (String topic = unfollowed.poll(); topic != null; topic = unfollowed.poll()) {
             String gone = topic;
             changed |= partitions.remove(gone) != null;
+            metadata.remove(gone);
             positions.keySet().removeIf(partition -> partition.topic().equals(gone));
             beginnings.keySet().removeIf(partition -> partition.topic().equals(gone));
             waiting.forEach(waiter -> waiter.missing()
@@ -344,6 +417,11 @@ public class TopicFollower implements AutoCloseable {
         partitions.values().forEach(all::addAll);
         to.assign(all);
         for (TopicPartition partition : all) {
+            RecordSink sink = sinks.get(partition.topic());
+            Long start = sink == null ? null : sink.startOffsets().get(partition.partition());
+            if (start != null) {
+                positions.putIfAbsent(partition, start);
+            }
             Long position = before.contains(partition) ? null : positions.get(partition);
             if (position != null) {
                 to.seek(partition, position);
@@ -357,6 +435,7 @@ public class TopicFollower implements AutoCloseable {
         if (now.isEmpty()) {
             return;
         }
+        forgetUnfollowed(from); // a waiter may be for a topic that was followed again a moment ago
         Set<TopicPartition> all = new HashSet<>();
         for (Waiter waiter : now) {
             for (String topic : waiter.topics()) {
@@ -393,7 +472,7 @@ public class TopicFollower implements AutoCloseable {
         from.beginningOffsets(tracked).forEach((partition, beginning) -> {
             Long before = beginnings.put(partition, beginning);
             RecordSink sink = sinks.get(partition.topic());
-            if (sink != null && beginning > (before == null ? 0 : before)) {
+            if (sink != null && !unfollowed.contains(partition.topic()) && beginning > (before == null ? 0 : before)) {
                 sink.dropped(partition.partition(), beginning);
             }
         });

@@ -1,8 +1,10 @@
 package io.millrace.serve;
 
 import io.millrace.serve.http.HttpAddress;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How the serving process starts.
@@ -16,6 +18,7 @@ import java.util.Set;
  * @param queuedChanges changes that may wait for one slow client before it is dropped
  * @param heartbeatMillis how often a quiet stream of changes says that it lives
  * @param tableBytes what the rows of all served tables together may take of the memory
+ * @param tableFolder where tables keep their checkpoints and the rows that do not stay in memory; null for nowhere
  */
 public record ServeOptions(
         HttpAddress address,
@@ -26,7 +29,8 @@ public record ServeOptions(
         int streams,
         int queuedChanges,
         long heartbeatMillis,
-        long tableBytes) {
+        long tableBytes,
+        @Nullable Path tableFolder) {
 
     public ServeOptions {
         clientProperties = Map.copyOf(clientProperties);
@@ -40,6 +44,30 @@ public record ServeOptions(
                     + " maxEventBytes=" + maxEventBytes + " streams=" + streams + " queuedChanges=" + queuedChanges
                     + " heartbeatMillis=" + heartbeatMillis + " tableBytes=" + tableBytes);
         }
+    }
+
+    /** Without a folder. */
+    public ServeOptions(
+            HttpAddress address,
+            String bootstrapServers,
+            Map<String, String> clientProperties,
+            int maxBodyBytes,
+            int maxEventBytes,
+            int streams,
+            int queuedChanges,
+            long heartbeatMillis,
+            long tableBytes) {
+        this(
+                address,
+                bootstrapServers,
+                clientProperties,
+                maxBodyBytes,
+                maxEventBytes,
+                streams,
+                queuedChanges,
+                heartbeatMillis,
+                tableBytes,
+                null);
     }
 
     /** {@code 127.0.0.1:8080} over the log at {@code bootstrapServers}. */
@@ -72,6 +100,22 @@ public record ServeOptions(
                 streams,
                 queuedChanges,
                 heartbeatMillis,
-                tableBytes);
+                tableBytes,
+                tableFolder);
+    }
+
+    /** Several processes may be given the same folder; each keeps files of its own in it. */
+    public ServeOptions withTableFolder(@Nullable Path folder) {
+        return new ServeOptions(
+                address,
+                bootstrapServers,
+                clientProperties,
+                maxBodyBytes,
+                maxEventBytes,
+                streams,
+                queuedChanges,
+                heartbeatMillis,
+                tableBytes,
+                folder);
     }
 }

@@ -41,6 +41,7 @@ public final class ServeServer implements AutoCloseable {
     private final EventWriter writer;
     private final Alerts alerts = new Alerts();
     private final DeadLetters deadLetters = new DeadLetters();
+    private final FollowedTables followed;
     private final ServedTables tables;
     private final StatusSampler sampler;
     private final TableKeeper keeper;
@@ -59,7 +60,11 @@ public final class ServeServer implements AutoCloseable {
         this.clients = clients;
         this.follower = clients.newFollower();
         this.writer = new EventWriter(clients);
-        this.tables = new ServedTables(new FollowedTables(follower, alerts));
+        this.followed = new FollowedTables(follower, clients, alerts);
+        if (options.tableFolder() != null) {
+            followed.keepFilesIn(options.tableFolder(), options.tableBytes());
+        }
+        this.tables = new ServedTables(followed);
         this.sampler = new StatusSampler(pipelines, tables);
         this.keeper = new TableKeeper(pipelines, tables, options.tableBytes());
         TopicReaders readers = new TopicReaders(clients);
@@ -202,7 +207,7 @@ public final class ServeServer implements AutoCloseable {
         return http().describeRoutes();
     }
 
-    /** Stops within two seconds, and a few more while an alert is being sent; safe to call twice. */
+    /** Stops within two seconds, and a few more while an alert is being sent or checkpoints are written; safe to call twice. */
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
@@ -211,6 +216,7 @@ public final class ServeServer implements AutoCloseable {
             keeper.close();
             stopListening();
             browsing.readers().close();
+            followed.close();
             follower.close();
             writer.close();
             clients.close();

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -111,6 +112,11 @@ final class FakeLog implements LogClients {
     @Override
     public Admin admin() {
         throw new UnsupportedOperationException("Making and listing topics is tested with a broker.");
+    }
+
+    @Override
+    public synchronized Map<String, String> topicIds(Collection<String> wanted) {
+        return wanted.stream().filter(topics::containsKey).collect(Collectors.toMap(topic -> topic, topic -> topic));
     }
 
     @Override

@@ -127,7 +127,7 @@ class ServeApiTest {
     }
 
     @Test
-    void anAppendOnlyTableKeepsTheNewestRowsOnly() throws Exception {
+    void anAppendOnlyTableKeepsAllRowsAndAStreamStartsWithTheNewest() throws Exception {
         server.tables().register(SampleTables.SUSPICIOUS.retaining(3));
         for (int i = 0; i < 10; i++) {
             log.append(SampleTables.SUSPICIOUS.topic(), null, "{\"invoice\":\"" + i + "\"}");
@@ -135,7 +135,15 @@ class ServeApiTest {
         current();
         JsonNode rows = api.get("/api/tables/suspicious_orders").json();
         assertThat(rows.at("/rows/0/invoice").asText()).isEqualTo("9");
-        assertThat(rows.get("rows")).hasSize(3);
+        assertThat(rows.get("rows")).hasSize(10);
+        assertThat(table("suspicious_orders").get("retainedRows").isNull()).isTrue();
+        try (ApiClient.Events events = api.events("/api/tables/suspicious_orders/changes?snapshot=true")) {
+            for (int i = 7; i < 10; i++) {
+                assertThat(events.next("snapshot").json().at("/row/invoice").asInt())
+                        .isEqualTo(i);
+            }
+            assertThat(events.next("ready").json().at("/warnings/0").asText()).contains("newest 3 rows");
+        }
         assertThat(table("suspicious_orders").get("changes").asInt()).isEqualTo(10);
         assertThat(api.get("/api/tables/suspicious_orders/9").error()).isEqualTo("no_primary_key");
     }

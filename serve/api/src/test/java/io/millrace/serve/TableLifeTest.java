@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.pipeline.PipelineStatus;
+import io.millrace.serve.store.RowTable;
+import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.testkit.Await;
@@ -172,7 +174,7 @@ class TableLifeTest {
         server.tables().register(SampleTables.SUSPICIOUS);
         server.tables().register(VOTES);
         log.append(SampleTables.SUSPICIOUS.topic(), null, "{\"invoice\":\"1\"}");
-        for (int i = 0; i < 8_000; i++) {
+        for (int i = 0; i < 30_000; i++) {
             vote("song-" + i, i);
         }
         Await.until("it is let go", () -> state().equals("too-large"));
@@ -187,6 +189,62 @@ class TableLifeTest {
                 .isEqualTo(1);
         assertThat(server.tables().find("votes").orElseThrow().counts().heapBytes())
                 .isZero();
+    }
+
+    @Test
+    void anAppendOnlyTableWithoutRoomSaysSoUntilTheTopicHasDroppedTheMissingRows() throws Exception {
+        String topic = "served.events";
+        server.tables().register(TableDescriptor.appendOnly("events", List.of(new TableColumn("id", "STRING")), topic));
+        for (int i = 0; i < 3 * RowTable.SEGMENT_ROWS + 10; i++) {
+            log.append(topic, null, "{\"id\":\"an event of some length, number " + i + "\"}");
+            if (i % RowTable.SEGMENT_ROWS == 9) {
+                current();
+                Await.until(
+                        "it fits",
+                        () -> server.tables()
+                                        .find("events")
+                                        .orElseThrow()
+                                        .counts()
+                                        .heapBytes()
+                                < 1 << 20);
+            }
+        }
+        JsonNode answer = api.get("/api/tables/events?wait=true").json();
+        assertThat(answer.at("/warnings/0").asText())
+                .contains(
+                        "only its newest %,d rows".formatted(answer.get("total").asInt()));
+        assertThat(answer.at("/rows/0/id").asText()).endsWith(" " + (3 * RowTable.SEGMENT_ROWS + 9));
+        log.dropBefore(topic, 3 * RowTable.SEGMENT_ROWS + 1);
+        answer = api.get("/api/tables/events?wait=true").json();
+        assertThat(answer.has("warnings")).isFalse();
+        assertThat(answer.get("total").asInt()).isEqualTo(9);
+    }
+
+    @Test
+    void aHiddenKeyIsReplacedByAnOpaqueOne() throws Exception {
+        List<TableColumn> columns = List.of(new TableColumn("$row", "INT"), new TableColumn("total", "BIGINT"));
+        server.tables().register(TableDescriptor.keyed("sums", columns, List.of("$row"), "sums"));
+        log.append("sums", "{\"$row\":0}", "{\"$row\":0,\"total\":1}");
+        JsonNode answer = api.get("/api/tables/sums?wait=true").json();
+        assertThat(answer.get("rows")).hasToString("[{\"total\":1}]");
+        assertThat(api.get("/api/tables").body()).doesNotContain("$row");
+        assertThat(api.get("/api/tables/sums/0").json().at("/error/hint").asText())
+                .startsWith("Filter instead");
+        try (ApiClient.Events changes = api.events("/api/tables/sums/changes")) {
+            changes.next("ready");
+            log.append("sums", "{\"$row\":0}", "{\"$row\":0,\"total\":2}");
+            JsonNode change = changes.next("change").json();
+            assertThat(change.at("/key/_key")).isEqualTo(answer.at("/keys/0"));
+            assertThat(change.toString()).contains("{\"total\":2}").doesNotContain("$row");
+        }
+        server.tables()
+                .setReadPoints((tables, includeAcknowledged) ->
+                        new ReadPoint(server.tables().moment(tables), List.of("stale " + includeAcknowledged)));
+        assertThat(api.get("/api/tables/sums?wait=true")
+                        .json()
+                        .at("/warnings/0")
+                        .asText())
+                .isEqualTo("stale true");
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.pipeline.PipelineControl;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -47,11 +48,23 @@ final class ServeCommand implements Callable<Integer> {
             description = "A schema registry, for the page to show its schemas and decode events.")
     private @Nullable URI registry;
 
+    @Option(
+            names = "--state",
+            paramLabel = "FOLDER",
+            description =
+                    "Where tables keep checkpoints and the rows that do not stay in memory. Default: .millrace, if it exists.")
+    private @Nullable Path state;
+
     @Mixin
     private PageOptions page = new PageOptions();
 
     @Mixin
     private SqlPortOptions sqlPort = new SqlPortOptions();
+
+    private @Nullable Path tableFolder() {
+        Path folder = state != null ? state : HERE.resolve(".millrace");
+        return state != null || Files.isDirectory(folder) ? folder.resolve("tables") : null;
+    }
 
     @Override
     public Integer call() throws Exception {
@@ -60,7 +73,9 @@ final class ServeCommand implements Callable<Integer> {
         String brokers = login.brokers(bootstrapServers).orElseGet(() -> FolderClaim.broker(HERE));
         try (Publisher publisher = new Publisher(brokers, null, List::of);
                 Serving serving = Serving.prepare(
-                        ServeOptions.of(brokers).withAddress(address), List::of, PipelineControl.NONE)) {
+                        ServeOptions.of(brokers).withAddress(address).withTableFolder(tableFolder()),
+                        List::of,
+                        PipelineControl.NONE)) {
             // Before the port opens: a reader must not be told that a table does not exist.
             TableCatalog catalog = serving.followCatalog();
             catalog.current().get();

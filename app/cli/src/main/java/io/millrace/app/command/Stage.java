@@ -28,7 +28,11 @@ final class Stage implements AutoCloseable {
         this.service = service;
         this.runtime = PipelineRuntime.create(project.bootstrapServers(), terminal);
         this.serving = Serving.prepare(
-                ServeOptions.of(project.bootstrapServers()).withAddress(address), service::statuses, service);
+                ServeOptions.of(project.bootstrapServers())
+                        .withAddress(address)
+                        .withTableFolder(project.states().tableFolder()),
+                service::statuses,
+                service);
     }
 
     Serving serving() {

@@ -12,6 +12,7 @@ import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.kafka.ServedIndex;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -133,6 +134,9 @@ public final class ServedConnector implements KafkaBackedConnector {
         options.allow(table.primaryKey().isEmpty() ? KafkaOptions.KAFKA_SOURCE : KafkaOptions.UPSERT_SOURCE);
         options.allUnder(ServedOptions.PROPERTIES_PREFIX);
         options.get(ServedOptions.ALERT); // the page's, but a bad value is found here
+        options.find(ServedOptions.INDEXES)
+                .ifPresent(indexes -> ServedIndex.parse(
+                        indexes, table.name(), table.physicalType().getFieldNames()));
         NewTopic topic = ServedFormat.newTopic(
                 ServedOptions.topic(table.name(), table.options()),
                 !table.primaryKey().isEmpty(),

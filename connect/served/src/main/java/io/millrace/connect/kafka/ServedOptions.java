@@ -1,6 +1,7 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.kafka.ServedFormat;
+import io.millrace.kafka.ServedIndex;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -46,6 +47,11 @@ public final class ServedOptions {
             .withDescription("How long rows are kept, if the topic has to be created; rows of a table with a primary"
                     + " key are kept until they are deleted if not given, others 7 days.");
 
+    public static final ConfigOption<String> INDEXES = ConfigOptions.key(ServedIndex.OPTION)
+            .stringType()
+            .noDefaultValue()
+            .withDescription("Secondary indexes for readers of the table, such as 'country; revenue DESC, name'.");
+
     /** Those that mean the same as in a Kafka table, besides {@code scan.*} and {@code properties.*}. */
     private static final List<ConfigOption<?>> OF_KAFKA =
             List.of(KafkaConnectorOptions.DELIVERY_GUARANTEE, KafkaConnectorOptions.TRANSACTIONAL_ID_PREFIX);
@@ -55,6 +61,7 @@ public final class ServedOptions {
             ALERT,
             PARTITIONS,
             RETENTION,
+            INDEXES,
             KafkaConnectorOptions.PROPS_BOOTSTRAP_SERVERS,
             KafkaConnectorOptions.DELIVERY_GUARANTEE,
             KafkaConnectorOptions.TRANSACTIONAL_ID_PREFIX);

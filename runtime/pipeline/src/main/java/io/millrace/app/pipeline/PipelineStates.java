@@ -7,6 +7,7 @@ import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.Follower;
 import io.millrace.engine.run.StateSettings;
+import io.millrace.kafka.ServedIndex;
 import io.millrace.planner.PlannedScript;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
@@ -40,6 +42,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PipelineStates {
     private static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(10);
+
+    /** The option of served tables in a plan, where options are sorted and so follow {@code connector}. It computes nothing. */
+    private static final Pattern INDEXES =
+            Pattern.compile(",\\s*\"" + ServedIndex.OPTION + "\"\\s*:\\s*\"(?:[^\"\\\\]++|\\\\.)*+\"");
 
     private final Path root;
     private final Addresses addresses;
@@ -60,6 +66,11 @@ public final class PipelineStates {
         this.root = root;
         this.addresses = addresses;
         this.isSynced = isSynced;
+    }
+
+    /** Where served tables keep their files: beside the states, because both belong to the same log. */
+    public Path tableFolder() {
+        return root.resolveSibling("tables");
     }
 
     /** Whether both are the same states, computed from the same log. */
@@ -316,7 +327,7 @@ public final class PipelineStates {
     private String id(PlannedScript script) {
         String meaning = String.join(
                 "\n",
-                PipelineAlerts.without(script.planJson()),
+                INDEXES.matcher(PipelineAlerts.without(script.planJson())).replaceAll(""),
                 PipelineAlerts.without(script.configuration()).toString(),
                 script.jars().toString(),
                 new TreeMap<>(script.functions()).toString());

@@ -1,6 +1,8 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.connect.protobuf.ProtobufFields;
+import io.millrace.data.MillraceException;
+import io.millrace.kafka.ServedIndex;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.serve.ServeOptions;
@@ -112,7 +114,11 @@ public final class Serving implements AutoCloseable {
         server.answerSql(queries);
     }
 
-    /** A served table as its declaration says. */
+    /**
+     * A served table as its declaration says.
+     *
+     * @throws MillraceException if its option {@code indexes} is wrong
+     */
     public static TableDescriptor descriptor(PlannedTable table) {
         List<TableColumn> columns = table.columns().stream()
                 .filter(column -> column.kind() == PlannedTable.Kind.PHYSICAL)
@@ -122,6 +128,7 @@ public final class Serving implements AutoCloseable {
         TableDescriptor descriptor = table.primaryKey().isEmpty()
                 ? TableDescriptor.appendOnly(table.name(), columns, topic)
                 : TableDescriptor.keyed(table.name(), columns, table.primaryKey(), topic);
+        descriptor = descriptor.indexedBy(table.options().getOrDefault(ServedIndex.OPTION, ""));
         return table.raisesAlerts() ? descriptor.asAlerts() : descriptor;
     }
 

@@ -8,6 +8,10 @@ import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.StateSettings;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
+import io.millrace.planner.Planner;
+import io.millrace.planner.PlannerOptions;
+import io.millrace.planner.Script;
+import io.millrace.planner.SqlFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -155,6 +159,28 @@ class PipelineStatesTest {
         assertThat(states.choose("votes", script).wanted()).isEqualTo(script);
         open("localhost:9092", script);
         assertThat(states.withStoredPlan("votes", replanned)).isEqualTo(script);
+    }
+
+    @Test
+    void theIndexesOfAServedTableAreNoPartOfItsState() {
+        open("localhost:9092", counting(""));
+        PipelineStates states = new PipelineStates(folder, "localhost:9092");
+
+        assertThat(states.has("votes", counting(", 'indexes' = 'n DESC; `song`'")))
+                .isTrue();
+        assertThat(states.has("votes", counting(", 'topic' = 'other'"))).isFalse();
+    }
+
+    private static PlannedScript counting(String options) {
+        String sql = """
+                CREATE TABLE votes (song INT) WITH ('connector' = 'datagen');
+                CREATE TABLE counts (song INT PRIMARY KEY NOT ENFORCED, n BIGINT)
+                WITH ('connector' = 'served', 'properties.bootstrap.servers' = 'localhost:9092' %s);
+                INSERT INTO counts SELECT song, COUNT(*) FROM votes GROUP BY song;
+                """.formatted(options);
+        return Planner.plan(
+                Script.read(List.of(new SqlFile("votes.sql", sql)), Map.of()),
+                PlannerOptions.defaults().withCacheDirectory(null));
     }
 
     private void open(String bootstrapServers, PlannedScript script) {

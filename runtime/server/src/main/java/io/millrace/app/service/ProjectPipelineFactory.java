@@ -7,6 +7,7 @@ import io.millrace.app.pipeline.PipelineStarter;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.RestartPolicy;
 import io.millrace.app.pipeline.RunningPipeline;
+import io.millrace.app.pipeline.Serving;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
@@ -16,15 +17,11 @@ import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
-import io.millrace.planner.Script;
 import io.millrace.planner.SqlFile;
-import io.millrace.planner.StatementKind;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -80,6 +77,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
         if (thoroughly && project.engine() != EngineChoice.FLINK) {
             runtime.coverage(planned);
         }
+        planned.tables().stream().filter(PlannedTable::isServed).forEach(Serving::descriptor); // checks their indexes
         alerts.check(name, planned);
         owners.claim(name, served(planned));
         return planned;

@@ -2,11 +2,11 @@ package io.millrace.serve.alert;
 
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.StoredRow;
-import io.millrace.serve.table.TableChange;
+import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableState;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
@@ -64,25 +64,23 @@ final class TableWatch {
         if (startNanos - nextLookNanos < 0) {
             return position;
         }
-        TableChange.Listener nobody = change -> {};
-        ServedTable.Snapshot snapshot = table.listen(nobody);
-        table.unlisten(nobody);
-        if (table.state().word() != TableState.Word.CURRENT) {
+        TableMoment moment = table.moment().recent();
+        if (moment.state().word() != TableState.Word.CURRENT) {
             return position; // it has just been let go, and its rows with it
         }
-        sequence = snapshot.sequence();
+        sequence = moment.sequence();
         wasWhole = isWhole;
         if (rule.table().appendOnly()) {
-            return takeNew(snapshot.rows(), position, nowMillis);
+            return takeNew(moment.rows(), position, nowMillis);
         }
-        book.present(problems(snapshot.rows()), isWhole, nowMillis);
-        boolean isLarge = snapshot.rows().size() > 100;
+        book.present(problems(moment.rows()), isWhole, nowMillis);
+        boolean isLarge = moment.size() > 100;
         nextLookNanos = startNanos
                 + (isLarge ? Math.min(LONGEST_PAUSE_NANOS, COST_FACTOR * (System.nanoTime() - startNanos)) : 0);
         return position;
     }
 
-    private Map<String, Problem> problems(List<StoredRow> rows) {
+    private Map<String, Problem> problems(Collection<StoredRow> rows) {
         Map<String, Problem> problems = new LinkedHashMap<>();
         int room = book.room();
         wasFull = false;
@@ -102,7 +100,7 @@ final class TableWatch {
         return problems;
     }
 
-    private Position takeNew(List<StoredRow> rows, @Nullable Position position, long nowMillis) {
+    private Position takeNew(Collection<StoredRow> rows, @Nullable Position position, long nowMillis) {
         Map<Integer, Mark> before = position == null ? Map.of() : position.partitions();
         Map<Integer, Mark> after = new TreeMap<>(before);
         int taken = 0;
@@ -127,7 +125,7 @@ final class TableWatch {
             }
         }
         if (taken >= rule.table().retainedRows()) {
-            book.happened(tooMany(), nowMillis); // the table may have dropped rows that nobody has seen
+            book.happened(tooMany(), nowMillis); // there may be older rows that nobody has seen
         }
         return new Position(after);
     }

@@ -5,9 +5,11 @@ import io.millrace.serve.table.JsonBytes;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableChange;
+import io.millrace.serve.table.TableMoment;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -59,13 +61,22 @@ final class ChangeStream implements TableChange.Listener {
             if (known != null) {
                 catchUp(events, snapshot.missed());
             }
+            TableMoment moment = snapshot.moment();
+            long rows = 0;
+            List<String> warnings = List.of();
             if (withSnapshot) {
-                for (StoredRow row : snapshot.rows()) {
+                for (StoredRow row : moment.recent().rows()) {
                     events.event("snapshot", snapshotData(row));
+                    rows++;
                 }
+                warnings = rows == moment.size()
+                        ? moment.warnings()
+                        : List.of(String.format(
+                                Locale.ROOT,
+                                "The snapshot has the newest %,d rows only. SQL reads the older ones.",
+                                rows));
             }
-            int rows = withSnapshot ? snapshot.rows().size() : 0;
-            events.event("ready", snapshot.sequence(), readyData(rows, snapshot.sequence()));
+            events.event("ready", moment.sequence(), readyData(rows, moment.sequence(), warnings));
             events.flush();
             follow(events);
         } finally {
@@ -126,7 +137,9 @@ final class ChangeStream implements TableChange.Listener {
             return told(problem, TableKeeper.ADVICE);
         }
         return table.hasEnded()
-                ? told("The table is not served any more, or with other columns.", "GET /api/tables lists the tables.")
+                ? told(
+                        "The table is not served any more, has other columns, or is being rebuilt from its topic.",
+                        "GET /api/tables lists the tables.")
                 : null;
     }
 
@@ -146,14 +159,16 @@ final class ChangeStream implements TableChange.Listener {
         return json.ascii(",\"row\":").raw(row.json()).ascii("}").toByteArray();
     }
 
-    private static byte[] readyData(int rows, long sequence) {
-        return new JsonBytes()
+    private static byte[] readyData(long rows, long sequence, List<String> warnings) {
+        JsonBytes json = new JsonBytes()
                 .ascii("{\"snapshotRows\":")
                 .number(rows)
                 .ascii(",\"sequence\":")
-                .number(sequence)
-                .ascii("}")
-                .toByteArray();
+                .number(sequence);
+        if (!warnings.isEmpty()) {
+            json.ascii(",\"warnings\":").raw(JsonResponses.bytes(warnings));
+        }
+        return json.ascii("}").toByteArray();
     }
 
     private static byte[] changeData(TableChange change) {

@@ -5,6 +5,7 @@ import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.millrace.access.Rights;
 import io.millrace.serve.log.LogUnavailableException;
+import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.QueryException;
 import java.util.List;
 import org.slf4j.Logger;
@@ -29,6 +30,10 @@ final class HttpServer implements AutoCloseable {
             HttpListener.addRoute(javalin, route.method(), route.path(), route.handler());
         }
         javalin.exception(ApiException.class, (e, context) -> answer(context, e));
+        javalin.exception(
+                UnreadableRowsException.class,
+                (e, context) -> answer(
+                        context, new ApiException(503, "read_unavailable", e.getMessage(), String.valueOf(e.hint()))));
         javalin.exception(
                 QueryException.class,
                 (e, context) -> answer(

@@ -1,8 +1,8 @@
 package io.millrace.serve.http;
 
 import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableQuery;
-import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -38,7 +38,8 @@ final class LiveViews {
             long startNanos = System.nanoTime();
             boolean due = answer.sequence < 0 || startNanos - answer.nextNanos >= 0;
             if (due && sequence != answer.sequence) {
-                answer.json = TableRoutes.rows(table.moment(), query, List.of());
+                TableMoment moment = table.moment();
+                answer.json = TableRoutes.rows(moment, query, moment.warnings());
                 answer.sequence = sequence;
                 long endNanos = System.nanoTime();
                 answer.nextNanos = endNanos + COST_FACTOR * (endNanos - startNanos);

@@ -61,7 +61,7 @@ final class TableRoutes {
 
     /**
      * @param message what a reader should know about the state; null if the rows are the newest
-     * @param retainedRows how many rows an append-only table keeps; null for a keyed table, which keeps all
+     * @param retainedRows how many rows an append-only table has if it had no room for its older ones; null if it has all
      */
     record TableView(
             String name,
@@ -72,8 +72,8 @@ final class TableRoutes {
             List<String> primaryKey,
             boolean alert,
             List<String> order,
-            @Nullable Integer retainedRows,
-            int rows,
+            @Nullable Long retainedRows,
+            long rows,
             long bytes,
             long changes,
             double changesPerSecond,
@@ -87,19 +87,20 @@ final class TableRoutes {
         for (ServedTable table : tables.all()) {
             TableDescriptor described = table.descriptor();
             ServedTable.Counts counts = table.counts();
-            TableState state = table.state();
+            TableMoment moment = table.moment();
+            TableState state = moment.state();
             views.add(new TableView(
                     described.name(),
                     described.topic(),
                     state.word(),
-                    message(state, sample),
+                    moment.isComplete() ? message(state, sample) : String.join(" ", moment.warnings()),
                     described.columns(),
                     described.visibleKey(),
                     described.alert(),
                     TableQuery.all(described, 1).orders().stream()
                             .map(order -> order.term())
                             .toList(),
-                    described.appendOnly() ? described.retainedRows() : null,
+                    moment.isComplete() ? null : moment.size(),
                     counts.rows(),
                     counts.bytes(),
                     counts.changes(),
@@ -160,6 +161,9 @@ final class TableRoutes {
                             + table.counts().rows() + " rows so far.",
                     "Ask again in a moment. GET /health says if the log is away.");
         }
+        if (table.hasEnded()) {
+            return open(context, name); // it was replaced while this request waited
+        }
         String problem = table.state().problem();
         if (problem != null) {
             throw new ApiException(503, "table_too_large", "Table '" + name + "': " + problem, TableKeeper.ADVICE);
@@ -174,7 +178,7 @@ final class TableRoutes {
         boolean waits = table.descriptor().column(WAIT) == null && parameters.remove(WAIT) != null && waits(context);
         TableQuery query = TableQuery.parse(table.descriptor(), parameters, TableQuery.DEFAULT_LIMIT);
         ReadPoint point = read(context, table, waits);
-        JsonResponses.answer(context, rows(point.of(table), query, point.warnings()));
+        JsonResponses.answer(context, rows(point.of(table), query, point.warningsFor(name -> true)));
     }
 
     /** Whether a request asks to include everything that was acknowledged before it. */

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Looks after the served tables. One that is filled anew is shown when its pipeline has caught up. When all together outgrow
- * their share of the memory, the largest is let go, before the process stalls and takes the pipelines and the other tables
- * with it.
+ * their share of the memory, append-only tables lose their oldest rows and then the largest table is let go, before the process
+ * stalls and takes the pipelines and the other tables with it.
  */
 public final class TableKeeper implements AutoCloseable {
 
@@ -34,6 +34,9 @@ public final class TableKeeper implements AutoCloseable {
 
     /** All of a change to another version is there when its first record is, and only has to be read. */
     private static final long LONGEST_CHANGE_MILLIS = 30_000;
+
+    /** What an append-only table may take if its older rows cannot move to disk. */
+    private static final long APPEND_ONLY_BYTES = 64 << 20;
 
     private final Supplier<List<PipelineStatus>> pipelines;
     private final ServedTables tables;
@@ -66,6 +69,7 @@ public final class TableKeeper implements AutoCloseable {
             List<ServedTable> all = tables.all();
             endRefills(all);
             all.forEach(table -> table.endOldChange(System.currentTimeMillis() - LONGEST_CHANGE_MILLIS));
+            trimAppendOnly(all);
             keepWithinMemory(all);
         } catch (RuntimeException e) {
             LOG.warn("Cannot look after the served tables; trying again.", e);
@@ -130,8 +134,39 @@ public final class TableKeeper implements AutoCloseable {
         }
     }
 
+    /** Tables that move rows to disk lose some only if the disk is so slow that the limit is reached. */
+    private void trimAppendOnly(List<ServedTable> all) {
+        List<ServedTable> appendOnly =
+                all.stream().filter(table -> table.descriptor().appendOnly()).toList();
+        if (appendOnly.isEmpty()) {
+            return;
+        }
+        long keyedBytes = heapBytes(
+                all.stream().filter(table -> !table.descriptor().appendOnly()).toList());
+        long share = Math.max(0, memoryBytes / 4 * 3 - keyedBytes) / appendOnly.size();
+        appendOnly.stream()
+                .filter(table -> !table.spills())
+                .forEach(table -> trim(table, Math.min(share, APPEND_ONLY_BYTES)));
+        if (heapBytes(all) > memoryBytes) {
+            appendOnly.forEach(table -> trim(table, share));
+        }
+    }
+
+    private static void trim(ServedTable table, long maxHeapBytes) {
+        if (table.counts().heapBytes() > maxHeapBytes) {
+            boolean wasComplete = table.moment().isComplete();
+            if (table.trim(maxHeapBytes) && wasComplete) {
+                table.moment().warnings().forEach(warning -> LOG.warn("{}", warning));
+            }
+        }
+    }
+
+    private static long heapBytes(List<ServedTable> tables) {
+        return tables.stream().mapToLong(table -> table.counts().heapBytes()).sum();
+    }
+
     private void keepWithinMemory(List<ServedTable> all) {
-        long bytes = all.stream().mapToLong(table -> table.counts().heapBytes()).sum();
+        long bytes = heapBytes(all);
         if (bytes <= memoryBytes / 5 * 4) {
             isWarned = false;
             return;
@@ -143,7 +178,9 @@ public final class TableKeeper implements AutoCloseable {
         String name = largest.descriptor().name();
         String holds = String.format(Locale.ROOT, "%,d rows in %,d MB", counts.rows(), counts.heapBytes() >> 20);
         String share = String.format(Locale.ROOT, "%,d MB of memory", memoryBytes >> 20);
-        if (bytes > memoryBytes) {
+        if (bytes > memoryBytes && largest.descriptor().appendOnly()) {
+            return; // it is trimmed as soon as its newest segment is sealed
+        } else if (bytes > memoryBytes) {
             String problem = "The table held " + holds + ", and all served tables together may take " + share
                     + ". Its rows stay in topic '" + largest.descriptor().topic() + "'; all else goes on.";
             tables.stop(largest, problem);

@@ -16,7 +16,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.concurrent.Future;
 import org.duckdb.DuckDBPreparedStatement;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +33,7 @@ final class DuckQuery implements Rows {
     private final Future<?> watch;
 
     private DuckText text;
+    private TableScan.@Nullable Reading scans;
     private @Nullable PreparedStatement statement;
     private @Nullable ResultSet result;
     private List<ResultColumn> columns = List.of();
@@ -72,6 +72,7 @@ final class DuckQuery implements Rows {
     /** Closes the query if it fails. */
     <T> T prepare(Use<T> use) {
         TableScan.Reading reading = new TableScan.Reading(this::table, betweenChunks);
+        scans = reading;
         isWorking = true;
         try (reading) {
             new QueryGuard(query, context.tables().keySet()).check(connection.jdbc());
@@ -86,7 +87,7 @@ final class DuckQuery implements Rows {
             statement = connection.jdbc().prepareStatement(text.sql());
             return use.of(statement);
         } catch (SQLException e) {
-            throw Objects.requireNonNullElse(reading.failure(), failed(e));
+            throw failed(e);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -183,7 +184,8 @@ final class DuckQuery implements Rows {
     private SqlFailure failed(SQLException cause) {
         close();
         context.cancellation().check();
-        return text.failure(cause, context.tables().keySet());
+        SqlFailure ofScan = scans == null ? null : scans.failure();
+        return ofScan != null ? ofScan : text.failure(cause, context.tables().keySet());
     }
 
     @Override

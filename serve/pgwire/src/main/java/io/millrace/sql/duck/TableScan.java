@@ -1,9 +1,10 @@
 package io.millrace.sql.duck;
 
-import io.millrace.serve.table.StoredRow;
+import io.millrace.serve.store.ChunkReader;
+import io.millrace.serve.store.UnreadableRowsException;
+import io.millrace.serve.store.ValueType;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
-import io.millrace.sql.table.JsonFields;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.Token;
@@ -26,8 +27,8 @@ import org.duckdb.DuckDBTableFunctionInitInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The table function behind the view of each served table. It hands DuckDB the columns that a query needs, as text and a chunk at a
- * time; the view casts them. DuckDB binds a query on the thread that prepares it, which is how a scan learns what moment to read.
+ * The table function behind the view of each served table. It hands DuckDB the columns that a query needs, a chunk at a time and in
+ * their own types, except what the driver has no typed vector for: the view converts times of day, bytes and nested values. DuckDB binds a query on the thread that prepares it, which is how a scan learns what moment to read.
  */
 final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.Position, Object> {
     private static final String NAME = "millrace_rows";
@@ -39,7 +40,7 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
     static final class Reading implements AutoCloseable {
         private final Function<String, TableMoment> tables;
         private final Runnable betweenChunks;
-        private @Nullable SqlFailure failure;
+        private volatile @Nullable SqlFailure failure;
 
         /** @param tables by {@link #signature} */
         Reading(Function<String, TableMoment> tables, Runnable betweenChunks) {
@@ -53,6 +54,11 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
             READING.remove();
         }
 
+        SqlFailure fail(SqlFailure cause) {
+            failure = cause;
+            return cause;
+        }
+
         /** What kept a table from being read; DuckDB keeps only a text of it. */
         @Nullable
         SqlFailure failure() {
@@ -60,16 +66,14 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
         }
     }
 
-    record Bound(TableMoment table, Runnable betweenChunks) {}
+    record Bound(TableMoment table, Reading reading) {}
 
     static final class Position {
-        private final JsonFields fields;
-        private final int columns;
-        private int next;
+        private final int[] columns;
+        private @Nullable ChunkReader chunks;
 
-        Position(List<ResultColumn> needed) {
-            fields = new JsonFields(needed);
-            columns = needed.size();
+        Position(int[] columns) {
+            this.columns = columns;
         }
     }
 
@@ -95,10 +99,17 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
         List<ResultColumn> columns = SqlTable.columns(table);
         for (int i = 0; i < columns.size(); i++) {
             SqlType type = columns.get(i).type();
-            String text = "stored.c" + i;
-            String value = type.base() == BaseType.BYTEA
-                    ? "from_base64(" + text + ")"
-                    : text + (type.isArray() ? "::JSON::" : "::") + type.duckName();
+            String stored = "stored.c" + i;
+            String value;
+            if (type.isArray()) {
+                value = stored + "::JSON::" + type.duckName();
+            } else if (type.base() == BaseType.BYTEA) {
+                value = "from_base64(" + stored + ")";
+            } else if (type.base() == BaseType.TIME) {
+                value = "TIME '00:00:00' + to_microseconds(" + stored + ")";
+            } else {
+                value = stored + "::" + type.duckName();
+            }
             items.add(value + " AS " + Token.name(columns.get(i).name()));
         }
         return items.toString();
@@ -110,48 +121,47 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
         try {
             TableMoment table = reading.tables.apply(info.getParameter(0).getString());
             for (int i = 0; i < table.descriptor().columns().size(); i++) {
-                info.addResultColumn("c" + i, String.class);
+                DuckVectors.declare(
+                        info, "c" + i, table.columns().layout().types().get(i));
             }
-            info.setCardinality(table.rows().size(), true);
-            return new Bound(table, reading.betweenChunks);
+            info.setCardinality(table.size(), true);
+            return new Bound(table, reading);
         } catch (SqlFailure e) {
-            reading.failure = e;
-            throw e;
+            throw reading.fail(e);
         }
     }
 
     @Override
     public Position init(DuckDBTableFunctionInitInfo info) {
-        Bound bound = info.getBindData();
-        List<ResultColumn> all = SqlTable.columns(bound.table().descriptor());
         info.setMaxThreads(1);
         return new Position(IntStream.range(0, (int) info.getColumnCount())
-                .mapToObj(i -> all.get((int) info.getColumnIndex(i)))
-                .toList());
+                .map(i -> (int) info.getColumnIndex(i))
+                .toArray());
     }
 
     @Override
     public long apply(DuckDBTableFunctionCallInfo info, DuckDBDataChunkWriter chunk) {
         Bound bound = info.getBindData();
         Position position = info.getInitData();
-        bound.betweenChunks().run();
-        List<StoredRow> rows = bound.table().rows();
-        int count = (int) Math.min(chunk.capacity(), rows.size() - position.next);
-        // Rows lie all over the heap. A loop that only fetches them lets the processor wait for many at once.
-        byte[][] json = new byte[count][];
-        for (int row = 0; row < count; row++) {
-            json[row] = rows.get(position.next++).json();
+        bound.reading().betweenChunks.run();
+        TableMoment table = bound.table();
+        if (position.chunks == null) {
+            position.chunks = table.columns().chunks((int) chunk.capacity());
         }
-        byte[][][] columns = new byte[position.columns][count][];
-        byte[][] values = new byte[position.columns][];
-        for (int row = 0; row < count; row++) {
-            position.fields.read(json[row], values);
-            for (int column = 0; column < values.length; column++) {
-                columns[column][row] = values[column];
+        int count = position.chunks.next();
+        table.noteVisited(count);
+        try {
+            for (int i = 0; count > 0 && i < position.columns.length; i++) {
+                int column = position.columns[i];
+                ValueType type = table.columns().layout().types().get(column);
+                if (!DuckVectors.fill(chunk.vector(i), position.chunks, count, column, type)) {
+                    throw bound.reading()
+                            .fail(SqlTable.notOfType(
+                                    SqlTable.columns(table.descriptor()).get(column)));
+                }
             }
-        }
-        for (int column = 0; count > 0 && column < columns.length; column++) {
-            chunk.vector(column).setStringUtf8Batch(0, columns[column]);
+        } catch (UnreadableRowsException e) {
+            throw bound.reading().fail(SqlTable.unreadable(e));
         }
         return count;
     }

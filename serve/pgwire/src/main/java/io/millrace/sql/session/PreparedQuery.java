@@ -2,6 +2,7 @@ package io.millrace.sql.session;
 
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.sql.duck.Arguments;
+import io.millrace.sql.table.IndexScan;
 import io.millrace.sql.table.KeyLookup;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.Token;
@@ -76,6 +77,15 @@ final class PreparedQuery implements Prepared {
                 : byKey.run(point, types, arguments, session.settings().zone());
         return found != null
                 ? found
-                : session.database().run(Arguments.bind(tokens, types, arguments), session.context(point));
+                : session.database()
+                        .run(
+                                Arguments.bind(tokens, types, arguments),
+                                session.context(
+                                        point,
+                                        new IndexScan(
+                                                tokens,
+                                                types,
+                                                arguments,
+                                                session.settings().zone())));
     }
 }

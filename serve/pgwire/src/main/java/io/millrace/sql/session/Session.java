@@ -6,6 +6,7 @@ import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
 import io.millrace.sql.table.Cancellation;
+import io.millrace.sql.table.IndexScan;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.table.Subscription;
@@ -114,7 +115,8 @@ public final class Session implements AutoCloseable {
             return new PreparedQuery(this, statement, declared);
         } else if (tokens.take("subscribe")) {
             Supplier<Subscription.Request> request = () -> Subscription.Request.of(statement, tables);
-            return Prepared.giving(() -> request.get().columns(), () -> new Subscription(request.get(), cancellation));
+            return Prepared.giving(
+                    () -> request.get().columns(), () -> new Subscription(request.get(), cancellation, warnings::add));
         } else if (tokens.peek().isOneOf(WRITING)) {
             throw SqlFailure.readOnly(verb);
         } else if (tokens.peek().isOneOf(FOREIGN)) {
@@ -165,7 +167,7 @@ public final class Session implements AutoCloseable {
         ReadPoint point = transaction.keepsMoment()
                 ? pointOfTransaction(query)
                 : tables.read(query, false, settings().readsYourWrites());
-        warnings.addAll(point.warnings());
+        warnings.addAll(point.warningsFor(table -> SqlTables.isNamed(table, query)));
         return point;
     }
 
@@ -173,9 +175,9 @@ public final class Session implements AutoCloseable {
         return transaction.point(() -> tables.read(query, true, settings().readsYourWrites()));
     }
 
-    /** For a query that runs at this point. */
-    QueryContext context(ReadPoint point) {
-        return context(transaction.keepsMoment() ? point.moments() : tables.withOthers(point));
+    /** For a query that runs at this point, with a table narrowed by an index if one serves the query. */
+    QueryContext context(ReadPoint point, IndexScan scan) {
+        return context(scan.narrow(transaction.keepsMoment() ? point.moments() : tables.withOthers(point)));
     }
 
     /** For a query that is only described. */

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts the values of some columns out of stored rows. A scan does that millions of times, and the table has checked that each row is a
+ * Cuts the values of some columns out of the rows of look-ups and subscriptions. The table has checked that each row is a
  * JSON object, so this only looks for where values end. Immutable.
  */
 public final class JsonFields {

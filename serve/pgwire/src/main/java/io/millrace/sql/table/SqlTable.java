@@ -1,5 +1,6 @@
 package io.millrace.sql.table;
 
+import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableState;
@@ -71,6 +72,17 @@ public final class SqlTable {
         }
     }
 
+    public static SqlFailure unreadable(UnreadableRowsException cause) {
+        return new SqlFailure(SqlState.SQL_UNAVAILABLE, cause.getMessage(), cause.hint());
+    }
+
+    public static SqlFailure notOfType(ResultColumn column) {
+        return new SqlFailure(
+                SqlState.BAD_TEXT,
+                "a value of column \"" + column.name() + "\" is not of type "
+                        + column.type().sqlName());
+    }
+
     /** Waits a little for tables that are being loaded. */
     static void awaitLoaded(List<ServedTable> tables) {
         long deadline = System.nanoTime() + LOAD_PATIENCE.toNanos();
@@ -88,10 +100,7 @@ public final class SqlTable {
             try {
                 values[i] = value(texts[wanted[i]], column.type());
             } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-                throw new SqlFailure(
-                        SqlState.BAD_TEXT,
-                        "a value of column \"" + column.name() + "\" is not of type "
-                                + column.type().sqlName());
+                throw notOfType(column);
             }
         }
         return values;

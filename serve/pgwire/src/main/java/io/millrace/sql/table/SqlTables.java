@@ -63,10 +63,10 @@ public final class SqlTables {
      * @param withAll whether to read the other tables at the same point, for later statements of a transaction
      */
     public ReadPoint read(List<Token> statement, boolean withAll, boolean includeAcknowledged) {
-        List<ServedTable> named = named(statement);
         boolean asksForEpoch = statement.stream().anyMatch(token -> token.is("millrace_epoch"));
-        SqlTable.awaitLoaded(asksForEpoch ? served.all() : named);
-        return read(withAll ? served.all() : named, includeAcknowledged);
+        SqlTable.awaitLoaded(asksForEpoch ? served.all() : named(statement));
+        // A table may have been replaced during the wait.
+        return read(withAll ? served.all() : named(statement), includeAcknowledged);
     }
 
     private ReadPoint read(List<ServedTable> wanted, boolean includeAcknowledged) {

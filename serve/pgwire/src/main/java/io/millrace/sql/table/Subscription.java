@@ -1,8 +1,10 @@
 package io.millrace.sql.table;
 
+import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableChange;
+import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
@@ -19,6 +21,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,15 +94,18 @@ public final class Subscription implements Rows {
         }
     }
 
-    public Subscription(Request request, Cancellation cancellation) {
+    public Subscription(Request request, Cancellation cancellation, Consumer<String> warn) {
         this.request = request;
         this.served = request.table().served();
         this.allColumns = IntStream.range(0, request.table().columns().size()).toArray();
         this.cancellation = cancellation;
         request.table().requireReadable();
         served.atOnce(() -> {
-            List<StoredRow> rows = served.listen(listener).rows();
-            snapshot = request.hasSnapshot() ? rows.iterator() : Collections.emptyIterator();
+            TableMoment moment = served.listen(listener).moment();
+            if (request.hasSnapshot()) {
+                snapshot = moment.rows().iterator();
+                moment.warnings().forEach(warn);
+            }
             snapshotEpoch = served.epoch();
         });
     }
@@ -123,13 +129,13 @@ public final class Subscription implements Rows {
 
     @Override
     public boolean wouldWait() {
-        return !snapshot.hasNext() && waiting.isEmpty();
+        return !hasSnapshotRow() && waiting.isEmpty();
     }
 
     @Override
     public @Nullable Object[] next() {
         check();
-        Change change = snapshot.hasNext() ? Change.of(snapshotEpoch, "snapshot", snapshot.next()) : awaitChange();
+        Change change = hasSnapshotRow() ? Change.of(snapshotEpoch, "snapshot", snapshot.next()) : awaitChange();
         int first = change.opaqueKey() == null ? 2 : 3;
         Object[] row = new Object[first + allColumns.length];
         row[0] = change.epoch();
@@ -137,6 +143,14 @@ public final class Subscription implements Rows {
         row[2] = change.opaqueKey();
         System.arraycopy(request.table().values(change.json(), allColumns), 0, row, first, allColumns.length);
         return row;
+    }
+
+    private boolean hasSnapshotRow() {
+        try {
+            return snapshot.hasNext();
+        } catch (UnreadableRowsException e) {
+            throw SqlTable.unreadable(e);
+        }
     }
 
     private Change awaitChange() {
@@ -168,7 +182,7 @@ public final class Subscription implements Rows {
         } else if (served.hasEnded()) {
             throw new SqlFailure(
                     SqlState.TABLE_CHANGED,
-                    "table \"" + served.descriptor().name() + "\" was removed, or has other columns now",
+                    "table \"" + served.descriptor().name() + "\" was removed or rebuilt, or has other columns now",
                     "Subscribe again.");
         }
         request.table().requireReadable();

@@ -4,45 +4,136 @@ import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import io.millrace.kafka.TopicFollower;
+import io.millrace.serve.store.TableFolder;
+import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableRecord;
 import io.millrace.serve.table.TableTopics;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Served tables over the topics that a follower reads. */
-public final class FollowedTables implements TableTopics {
+public final class FollowedTables implements TableTopics, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowedTables.class);
+    private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(30);
 
     private final TopicFollower follower;
     private final WholeEpochs epochs;
     private final Alerts alerts;
+    private final LogClients clients;
+    private final Map<String, Sink> sinks = new ConcurrentHashMap<>();
+    private volatile @Nullable Checkpointer checkpointer;
 
-    public FollowedTables(TopicFollower follower, Alerts alerts) {
+    public FollowedTables(TopicFollower follower, LogClients clients, Alerts alerts) {
         this.follower = follower;
+        this.clients = clients;
         this.epochs = new WholeEpochs(
                 follower::current, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run));
         this.alerts = alerts;
+        follower.setMetadataListener(this::checkTopicIds);
     }
 
-    private final class Sink implements TopicFollower.RecordSink {
+    /**
+     * Keeps checkpoints, and the older rows of append-only tables, in a folder. Call it before any table is followed. If the folder
+     * cannot be used, tables live in memory only.
+     *
+     * @param maxHeapBytes how much memory a restored table may take
+     */
+    public void keepFilesIn(Path folder, long maxHeapBytes) {
+        keepFilesIn(folder, maxHeapBytes, CHECKPOINT_INTERVAL);
+    }
+
+    void keepFilesIn(Path folder, long maxHeapBytes, Duration interval) {
+        try {
+            checkpointer = new Checkpointer(folder, clients, interval, maxHeapBytes);
+        } catch (IOException e) {
+            LOG.warn("Served tables are kept in memory only, because {} cannot be used: {}", folder, e.toString());
+        }
+    }
+
+    private final class Sink implements TopicFollower.RecordSink, Checkpointer.Source {
         private final ServedTable table;
+        private final String topic;
+
+        /** Done when the follower has the topic, or never will. */
+        private final CompletableFuture<Void> started = new CompletableFuture<>();
+
+        private volatile Map<Integer, Long> startOffsets = Map.of();
+        private volatile @Nullable String topicId;
         private byte @Nullable [] lastHeader;
         private @Nullable EpochHeader lastMark;
 
         Sink(ServedTable table) {
             this.table = table;
+            this.topic = table.descriptor().topic();
+        }
+
+        @Override
+        public void start(TableFolder.@Nullable Restored restored, List<EpochHeader> marks) {
+            synchronized (sinks) {
+                if (equals(sinks.get(topic))) {
+                    if (restored != null) {
+                        resume(restored, marks);
+                    }
+                    follower.follow(topic, this);
+                    var unused = follower.current(List.of(topic)).thenRun(() -> epochs.loaded(table));
+                }
+            }
+            started.complete(null);
+        }
+
+        private void resume(TableFolder.Restored restored, List<EpochHeader> marks) {
+            Map<Integer, Long> offsets = new HashMap<>();
+            restored.checkpoint().lastRecords().forEach((partition, last) -> offsets.put(partition, last.offset() + 1));
+            startOffsets = offsets;
+            topicId = restored.checkpoint().topicId();
+            epochs.restore(table, restored, offsets, marks);
+        }
+
+        @Override
+        public ServedTable table() {
+            return table;
+        }
+
+        @Override
+        public @Nullable String topicId() {
+            return topicId;
+        }
+
+        @Override
+        public CompletableFuture<Map<Integer, Long>> catchUp() {
+            return follower.ends(topic).thenCombine(current(List.of(topic)), (ends, done) -> ends);
+        }
+
+        @Override
+        public Map<Integer, Long> startOffsets() {
+            return startOffsets;
+        }
+
+        @Override
+        public boolean watchesMetadata() {
+            return true;
         }
 
         @Override
@@ -72,7 +163,40 @@ public final class FollowedTables implements TableTopics {
 
         @Override
         public void dropped(int partition, long firstOffset) {
-            epochs.drop(table, partition, firstOffset);
+            if (firstOffset == Long.MAX_VALUE) {
+                reload("was truncated or recreated");
+                return;
+            }
+            try {
+                epochs.drop(table, partition, firstOffset);
+            } catch (UnreadableRowsException e) {
+                reload("has dropped rows whose file cannot be read");
+            }
+        }
+
+        void reload(String reason) {
+            LOG.info(
+                    "Table '{}' is rebuilt, because its topic {}.",
+                    table.descriptor().name(),
+                    reason);
+            table.reload();
+        }
+    }
+
+    /** A topic with another id is another topic, whatever its offsets are. */
+    private void checkTopicIds(Set<String> topics) {
+        Map<String, String> ids = clients.topicIds(topics);
+        for (String topic : topics) {
+            Sink sink = sinks.get(topic);
+            if (sink == null) {
+                continue;
+            }
+            String id = ids.get(topic);
+            if (sink.topicId == null) {
+                sink.topicId = id;
+            } else if (!Objects.equals(id, sink.topicId)) {
+                sink.reload("was deleted");
+            }
         }
     }
 
@@ -81,39 +205,79 @@ public final class FollowedTables implements TableTopics {
         if (table.descriptor().alert()) {
             alerts.watch(table);
         }
-        String topic = table.descriptor().topic();
+        Sink sink = new Sink(table);
         epochs.add(table);
-        follower.follow(topic, new Sink(table));
-        var unused = follower.current(List.of(topic)).thenRun(() -> epochs.loaded(table));
+        sinks.put(sink.topic, sink);
+        Checkpointer files = checkpointer;
+        if (files == null) {
+            sink.start(null, List.of());
+        } else {
+            files.add(sink);
+        }
     }
 
     @Override
     public void unfollow(ServedTable table) {
-        follower.unfollow(table.descriptor().topic());
+        synchronized (sinks) {
+            sinks.remove(table.descriptor().topic());
+            follower.unfollow(table.descriptor().topic());
+        }
         epochs.remove(table);
+    }
+
+    /** Asks the follower once it has these topics; it gets a topic only when the table's checkpoint has been read. */
+    private <T> CompletableFuture<T> onceStarted(Collection<String> topics, Supplier<CompletableFuture<T>> question) {
+        CompletableFuture<?>[] starting = topics.stream()
+                .map(sinks::get)
+                .filter(Objects::nonNull)
+                .map(sink -> sink.started)
+                .filter(started -> !started.isDone())
+                .toArray(CompletableFuture<?>[]::new);
+        return starting.length == 0
+                ? question.get()
+                : CompletableFuture.allOf(starting).thenCompose(started -> onceStarted(topics, question));
     }
 
     @Override
     public CompletableFuture<Void> current(Collection<String> topics) {
-        return epochs.current(topics);
+        List<Sink> asked =
+                topics.stream().map(sinks::get).filter(Objects::nonNull).toList();
+        // A table that was rebuilt meanwhile is not current just because the old one is no longer followed.
+        return onceStarted(topics, () -> epochs.current(topics))
+                .thenCompose(done -> asked.stream().allMatch(sink -> sink.equals(sinks.get(sink.topic)))
+                        ? CompletableFuture.completedFuture(done)
+                        : current(topics));
     }
 
     @Override
     public CompletableFuture<TableMoment> momentAt(ServedTable table, Map<Integer, Long> endOffsets) {
         String topic = table.descriptor().topic();
         return epochs.momentAt(
-                table, endOffsets, (partition, end) -> follower.reached(new TopicPartition(topic, partition), end));
+                table,
+                endOffsets,
+                (partition, end) ->
+                        onceStarted(List.of(topic), () -> follower.reached(new TopicPartition(topic, partition), end)));
     }
 
     @Override
     public @Nullable Map<Integer, Long> ends(String topic, Duration timeout) {
         try {
-            return follower.ends(topic).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return onceStarted(List.of(topic), () -> follower.ends(topic)).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
             return null;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return null;
+        }
+    }
+
+    /** Writes the last checkpoints. */
+    @Override
+    public void close() {
+        Checkpointer files = checkpointer;
+        checkpointer = null;
+        if (files != null) {
+            files.close();
         }
     }
 }

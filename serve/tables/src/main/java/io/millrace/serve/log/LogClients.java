@@ -2,10 +2,14 @@ package io.millrace.serve.log;
 
 import io.millrace.kafka.TopicFollower;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
 
 /** Opens clients of the log; each call may take as long as loading the Kafka classes, a few hundred milliseconds. */
 public interface LogClients extends AutoCloseable {
@@ -36,6 +40,24 @@ public interface LogClients extends AutoCloseable {
      * @throws LogUnavailableException when the broker does not answer in time
      */
     Set<String> topicNames(Duration timeout);
+
+    /**
+     * The ids of those of the topics that exist.
+     *
+     * @throws KafkaException when the broker does not say
+     */
+    default Map<String, String> topicIds(Collection<String> topics) {
+        return TopicFacts.ids(admin(), topics);
+    }
+
+    /**
+     * How long compaction leaves a tombstone in a topic at least; null if the topic is not compacted.
+     *
+     * @throws KafkaException when the broker does not say
+     */
+    default @Nullable Duration tombstoneRetention(String topic) {
+        return TopicFacts.tombstoneRetention(admin(), topic);
+    }
 
     /** Where the log is, for messages. */
     String address();

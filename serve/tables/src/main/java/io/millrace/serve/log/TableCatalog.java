@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.Json;
+import io.millrace.data.MillraceException;
 import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.ServedIndex;
 import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
@@ -29,6 +31,8 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * {"topic": "millrace.served.revenue", "columns": [{"name": "country", "type": "STRING"}, …], "primaryKey": ["country"], "alert": false}
  * </pre>
+ *
+ * A table with indexes also has {@code "indexes"}, written as its option is.
  */
 public final class TableCatalog {
     public static final String TOPIC = InternalTopics.TABLES;
@@ -52,6 +56,9 @@ public final class TableCatalog {
                 .forEach(
                         column -> columns.addObject().put("name", column.name()).put("type", column.type()));
         table.primaryKey().forEach(value.putArray("primaryKey")::add);
+        if (!table.indexes().isEmpty()) {
+            value.put(ServedIndex.OPTION, ServedIndex.option(table.indexes()));
+        }
         return new ProducerRecord<>(
                 TOPIC, table.name(), value.put("alert", table.alert()).toString());
     }
@@ -80,7 +87,7 @@ public final class TableCatalog {
         newest.forEach((name, value) -> {
             try {
                 serve(descriptor(name, Json.mapper().readTree(value)));
-            } catch (IOException | IllegalArgumentException e) {
+            } catch (IOException | IllegalArgumentException | MillraceException e) {
                 LOG.warn("Table '{}' is not served as topic {} describes it: {}", name, TOPIC, e.getMessage());
             }
         });
@@ -109,6 +116,7 @@ public final class TableCatalog {
         TableDescriptor table = key.isEmpty()
                 ? TableDescriptor.appendOnly(name, columns, topic)
                 : TableDescriptor.keyed(name, columns, key, topic);
+        table = table.indexedBy(value.path(ServedIndex.OPTION).asText());
         return value.path("alert").asBoolean() ? table.asAlerts() : table;
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import io.millrace.kafka.ServedFormat.TopicCount;
+import io.millrace.serve.store.TableFolder;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableRecord;
@@ -150,13 +151,31 @@ final class WholeEpochs {
         return followed != null && followed.table == table ? followed : null;
     }
 
+    /**
+     * Starts a table from its checkpoint.
+     *
+     * @param offsets by partition, where the checkpoint ends
+     * @param marks the headers of its last records
+     */
+    synchronized void restore(
+            ServedTable table, TableFolder.Restored restored, Map<Integer, Long> offsets, List<EpochHeader> marks) {
+        Followed followed = followed(table);
+        if (followed != null) {
+            table.restore(restored.checkpoint(), restored.rows());
+            followed.read.putAll(offsets);
+            followed.applied.putAll(offsets);
+            marks.forEach(mark -> notePassed(followed, mark));
+            resume();
+        }
+    }
+
     /** The table has what its topic had at first. It may have a part of later epochs, whose rest is read next. */
     synchronized void loaded(ServedTable table) {
         Followed followed = followed(table);
-        table.loaded();
         if (followed == null) {
             return;
         }
+        table.loaded();
         followed.isLoading = false;
         EpochHeader newest = newestByTopic.get(table.descriptor().topic());
         table.setEpoch(newest == null ? null : newest.epoch());
@@ -345,10 +364,6 @@ final class WholeEpochs {
         Followed followed = followed(table);
         if (followed != null && followed.partitions.containsKey(partition)) {
             applyUpTo(followed, partition, firstOffset - 1);
-            if (firstOffset == Long.MAX_VALUE) {
-                followed.read.remove(partition);
-                followed.applied.remove(partition);
-            }
         }
         table.drop(partition, firstOffset);
         resume();

@@ -30,6 +30,13 @@ final class RecentChanges {
         }
     }
 
+    /** The changes up to this one are not known. */
+    void skipTo(long sequence) {
+        changes.clear();
+        bytes = 0;
+        allSince = sequence;
+    }
+
     /** All changes after one, oldest first; null if they are not all known any more, or the table never had that one. */
     @Nullable
     List<TableChange> after(long sequence, long newest) {

@@ -1,5 +1,8 @@
 package io.millrace.serve.table;
 
+import io.millrace.serve.store.DecodedRow;
+import io.millrace.serve.store.RowKey;
+import io.millrace.serve.table.RecordDecoder.Write;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,20 +14,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class Refill {
 
-    private static final int OVERHEAD_BYTES = 180;
+    private static final int OVERHEAD_BYTES = 300;
 
     private final @Nullable String pipeline;
     private final long sinceMillis;
     private final Map<Integer, Long> ends;
-    private final Map<RowKey, Written> changes;
+    private final Map<RowKey, Write> changes;
     private long bytes;
 
     /** How many records of the change are still to come. */
     private long missing;
-
-    /** @param row null if it was deleted */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Written(byte @Nullable [] key, @Nullable StoredRow row) {}
 
     /**
      * @param pipeline what fills the table
@@ -41,7 +40,7 @@ final class Refill {
         return change;
     }
 
-    private Refill(@Nullable String pipeline, long sinceMillis, Map<Integer, Long> ends, Map<RowKey, Written> changes) {
+    private Refill(@Nullable String pipeline, long sinceMillis, Map<Integer, Long> ends, Map<RowKey, Write> changes) {
         this.pipeline = pipeline;
         this.sinceMillis = sinceMillis;
         this.ends = ends;
@@ -67,17 +66,17 @@ final class Refill {
         return pipeline == null && missing <= 0;
     }
 
-    void put(RowKey key, Written written) {
-        Written before = changes.put(key, written);
+    void put(RowKey key, Write written) {
+        Write before = changes.put(key, written);
         bytes += bytes(written) - (before == null ? 0 : bytes(before));
     }
 
-    private static long bytes(Written written) {
-        StoredRow row = written.row();
-        return OVERHEAD_BYTES + (row == null ? 0L : row.json().length);
+    private static long bytes(Write written) {
+        DecodedRow row = written.row();
+        return OVERHEAD_BYTES + (row == null ? 0L : 2L * row.json().length + 24L * row.cells().length);
     }
 
-    Map<RowKey, Written> changes() {
+    Map<RowKey, Write> changes() {
         return changes;
     }
 

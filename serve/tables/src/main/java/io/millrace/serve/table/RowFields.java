@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads chosen fields out of a JSON object without building a tree.
  *
- * <p>Rows stay encoded in memory; this is the one place that looks inside them. Immutable, safe to share.
+ * <p>Immutable, safe to share.
  */
 public final class RowFields {
 

@@ -1,5 +1,7 @@
 package io.millrace.serve.table;
 
+import io.millrace.serve.store.Selection;
+import io.millrace.serve.store.ValueType;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -44,28 +46,42 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
         }
     }
 
-    /** Whether a value passes; a null passes only {@code .null=true}, as in SQL. */
-    boolean accepts(@Nullable String text) {
-        if (comparison == Comparison.NULL) {
-            return value.equals("true") == (text == null);
-        }
-        if (text == null) {
-            return false;
-        }
-        return switch (comparison) {
-            case CONTAINS -> text.toLowerCase(Locale.ROOT).contains(value.toLowerCase(Locale.ROOT));
-            case EQ -> order(text) == 0;
-            case NE -> order(text) != 0;
-            case GT -> order(text) > 0;
-            case GTE -> order(text) >= 0;
-            case LT -> order(text) < 0;
-            case LTE -> order(text) <= 0;
-            case NULL -> throw new IllegalStateException("answered above");
-        };
+    /** The value as a cell of the column; null if no cell is exactly this value, as for half a timestamp or a third decimal place. */
+    @Nullable
+    Object cell(ValueType type) {
+        Object cell = type.kind() == ValueType.Kind.JSON ? null : type.parse(value);
+        return cell != null && RowOrder.compareValues(column.kind(), type.text(cell), value) == 0 ? cell : null;
     }
 
-    private int order(String text) {
-        return RowOrder.compareValues(column.kind(), text, value);
+    /** A null passes only {@code .null=true}, as in SQL. */
+    Selection.Test test(ValueType type) {
+        if (comparison == Comparison.NULL) {
+            boolean wantsNull = value.equals("true");
+            return cell -> wantsNull == (cell == null);
+        }
+        if (comparison == Comparison.CONTAINS) {
+            String part = value.toLowerCase(Locale.ROOT);
+            return cell ->
+                    cell != null && type.text(cell).toLowerCase(Locale.ROOT).contains(part);
+        }
+        Object other = cell(type);
+        return cell -> cell != null
+                && accepts(
+                        other != null
+                                ? type.compare(cell, other)
+                                : RowOrder.compareValues(column.kind(), type.text(cell), value));
+    }
+
+    private boolean accepts(int order) {
+        return switch (comparison) {
+            case EQ -> order == 0;
+            case NE -> order != 0;
+            case GT -> order > 0;
+            case GTE -> order >= 0;
+            case LT -> order < 0;
+            case LTE -> order <= 0;
+            case CONTAINS, NULL -> throw new IllegalStateException("not a comparison of order: " + comparison);
+        };
     }
 
     private static boolean isNumber(String text) {

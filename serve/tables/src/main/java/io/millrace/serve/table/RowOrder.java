@@ -37,14 +37,6 @@ public record RowOrder(TableColumn column, boolean descending) {
         return (descending ? "-" : "") + column.name();
     }
 
-    int compare(@Nullable String left, @Nullable String right) {
-        if (left == null || right == null) {
-            return Boolean.compare(left == null, right == null);
-        }
-        int order = compareValues(column.kind(), left, right);
-        return descending ? -order : order;
-    }
-
     /** Compares two non-null values as the column's kind does. Text that is no number sorts as text. */
     static int compareValues(TableColumn.Kind kind, String left, String right) {
         return switch (kind) {

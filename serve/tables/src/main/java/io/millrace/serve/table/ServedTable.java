@@ -1,52 +1,90 @@
 package io.millrace.serve.table;
 
 import io.millrace.data.MillraceException;
+import io.millrace.serve.store.Checkpoint;
+import io.millrace.serve.store.DecodedRow;
+import io.millrace.serve.store.Row;
+import io.millrace.serve.store.RowCodec;
+import io.millrace.serve.store.RowKey;
+import io.millrace.serve.store.RowOrigin;
+import io.millrace.serve.store.RowSnapshot;
+import io.millrace.serve.store.RowTable;
+import io.millrace.serve.table.RecordDecoder.Write;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The materialised copy of one topic.
  *
- * <p>One thread, the follower's, calls {@link #apply}; any thread reads. Readers copy references under the lock and do
+ * <p>One thread, the follower's, calls {@link #apply}; any thread reads. Readers take a snapshot under the lock and do
  * everything slow outside it, so a large query does not hold up the follower. All tables of a process have the same lock, so that an
  * epoch changes them at one moment.
  */
 public final class ServedTable {
+    private static final int RESTORED_CHANGES = 1000;
 
     private final TableDescriptor descriptor;
-    private final RowFields keyFields;
+    private final RowCodec codec;
+    private final RecordDecoder decoder;
+    private final Consumer<ServedTable> reload;
     private final long registeredMillis = System.currentTimeMillis();
     private final CompletableFuture<Void> loaded = new CompletableFuture<>();
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
     private final TableTopics topics;
     private final Object lock;
-    private final RowStore rows;
+    private final LongAdder visited = new LongAdder();
     private final List<TableChange.Listener> listeners = new ArrayList<>();
     private final RecentChanges recent;
-    private final long firstSequence;
+
+    /** By partition, the last record that was applied; where there is none, the last that the checkpoint had. */
+    private final Map<Integer, TableRecord> lastApplied = new HashMap<>();
+
+    private Map<Integer, Checkpoint.LastRecord> lastRestored = Map.of();
+
+    /** The partitions whose older rows the topic still has, and this table does not. */
+    private final Set<Integer> incomplete = new HashSet<>();
+
+    private RowTable rows;
+    private long firstSequence;
     private long sequence;
     private long malformed;
     private @Nullable String lastMalformed;
     private @Nullable Refill refill;
     private @Nullable TableState stopped;
     private volatile boolean hasEnded;
+    private volatile boolean spills;
+
+    /** It ended while it was loading, so it has only some of its rows. */
+    private volatile boolean endedEarly;
+
     private volatile @Nullable Long epoch;
 
-    ServedTable(TableDescriptor descriptor, Object lock, TableTopics topics) {
+    ServedTable(TableDescriptor descriptor, Object lock, TableTopics topics, Consumer<ServedTable> reload) {
+        this.reload = reload;
         this.topics = topics;
         this.lock = lock;
         this.descriptor = descriptor;
-        this.keyFields = new RowFields(descriptor.primaryKey());
-        this.rows = descriptor.appendOnly() ? new NewestRows(descriptor.retainedRows()) : new KeyedRows();
+        this.codec = new RowCodec(descriptor.layout());
+        this.decoder = new RecordDecoder(descriptor, codec);
+        this.rows = new RowTable(codec);
         // Numbers go on rising over restarts, so that a reader who comes back cannot take one change for another.
         this.firstSequence = registeredMillis * 1000;
         this.sequence = firstSequence;
@@ -55,7 +93,7 @@ public final class ServedTable {
 
     /** A table's numbers at one moment. */
     public record Counts(
-            int rows,
+            long rows,
             long bytes,
             long heapBytes,
             long changes,
@@ -67,14 +105,22 @@ public final class ServedTable {
      *
      * @param missed the changes after the one that the listener knew last; null if they are not known any more
      */
-    public record Snapshot(
-            List<StoredRow> rows, long sequence, @Nullable List<TableChange> missed) {}
+    public record Snapshot(TableMoment moment, @Nullable List<TableChange> missed) {}
+
+    /** What a checkpoint stores. */
+    public record Contents(Checkpoint checkpoint, RowSnapshot rows) {}
 
     /** It is served no longer. */
     void end() {
         hasEnded = true;
+        endedEarly = !settled.isDone();
         settled();
         loaded.complete(null);
+    }
+
+    /** Replaces this table with an empty one that reads the topic again. Do not call it within {@link #atOnce}. */
+    public void reload() {
+        reload.accept(this);
     }
 
     /** Whether it will never change again, since it is served no longer; streams of its changes end then. */
@@ -96,25 +142,12 @@ public final class ServedTable {
 
     /** Does the slow part of {@link #apply}, and returns the rest. */
     public Runnable prepare(TableRecord record) {
-        byte[] key = record.key();
-        byte[] value = record.value();
-        RowKey rowKey = null;
         try {
-            if (!descriptor.appendOnly()) {
-                rowKey = RowKey.ofRecord(keyFields, descriptor.primaryKey(), key);
-                RowFields.checkObject(key);
-            }
-            if (value != null) {
-                RowFields.checkObject(value);
-                value = descriptor.hiddenColumns().isEmpty() ? value : RowFields.withoutHidden(value);
-            }
+            Write write = decoder.decode(record);
+            return () -> apply(write);
         } catch (IOException e) {
-            return () -> reject(e);
+            return () -> reject(record, e);
         }
-        RowKey checked = rowKey;
-        byte[] visible = value;
-        String opaqueKey = rowKey != null && descriptor.hasHiddenKey() ? rowKey.opaque() : null;
-        return () -> applyChecked(record, checked, visible, opaqueKey);
     }
 
     /** Changes this table and others so that no reader sees a part of it. */
@@ -124,65 +157,92 @@ public final class ServedTable {
         }
     }
 
-    private void applyChecked(
-            TableRecord record, @Nullable RowKey rowKey, byte @Nullable [] value, @Nullable String opaqueKey) {
-        byte[] key = opaqueKey == null ? record.key() : opaqueKeyJson(opaqueKey);
+    private void apply(Write write) {
+        TableRecord record = write.record();
         synchronized (lock) {
             if (stopped != null) {
                 return;
             }
-            StoredRow row = value == null
-                    ? null
-                    : new StoredRow(
-                            value,
-                            record.timestampMillis(),
-                            record.partition(),
-                            record.offset(),
-                            sequence + 1,
-                            opaqueKey);
+            lastApplied.put(record.partition(), record);
             if (refill == null && record.changeSize() > 0 && loaded.isDone()) {
                 refill = Refill.ofVersion(record.changeSize(), System.currentTimeMillis());
             }
-            if (refill != null && rowKey != null && refill.holds(record)) {
-                refill.put(rowKey, new Refill.Written(key, row));
+            if (refill != null && write.key() != null && refill.holds(record)) {
+                refill.put(write.key(), write);
                 if (refill.isCompleteWith(record)) {
                     endRefill(refill.sinceMillis());
                 }
             } else {
-                write(rowKey, key, row, record.timestampMillis());
+                write(write);
             }
         }
     }
 
-    private void write(@Nullable RowKey rowKey, byte @Nullable [] key, @Nullable StoredRow row, long timestampMillis) {
-        StoredRow affected = rowKey == null || !descriptor.hasHiddenKey() ? null : row != null ? row : rows.get(rowKey);
-        TableChange.Operation operation = rows.put(rowKey, row);
-        if (operation != null) {
-            tell(
-                    operation,
-                    descriptor.appendOnly() ? null : key,
-                    row == null ? null : row.json(),
-                    timestampMillis,
-                    affected);
+    private void write(Write write) {
+        RowKey key = write.key();
+        DecodedRow row = write.row();
+        if (row != null) {
+            RowOrigin origin = origin(write.record(), sequence + 1);
+            TableChange.Operation operation =
+                    rows.put(row, origin) ? TableChange.Operation.UPDATE : TableChange.Operation.INSERT;
+            if (!skipChange()) {
+                tell(
+                        operation,
+                        write,
+                        row.json(),
+                        key != null && descriptor.hasHiddenKey()
+                                ? StoredRow.of(row.json(), origin, key.opaque())
+                                : null);
+            }
+        } else if (key != null) {
+            Row old = descriptor.hasHiddenKey() ? rows.get(key) : null;
+            StoredRow affected = old == null ? null : StoredRow.of(old, descriptor);
+            if (rows.remove(key) && !skipChange()) {
+                tell(TableChange.Operation.DELETE, write, null, affected);
+            }
         }
     }
 
+    private static RowOrigin origin(TableRecord record, long sequence) {
+        return new RowOrigin(record.timestampMillis(), record.partition(), record.offset(), sequence);
+    }
+
+    /** Only counts a change of the first load, unless somebody listens; whether it did. */
+    private boolean skipChange() {
+        if (loaded.isDone() || !listeners.isEmpty()) {
+            return false;
+        }
+        recent.skipTo(++sequence);
+        return true;
+    }
+
     private void tell(
-            TableChange.Operation operation,
-            byte @Nullable [] key,
-            byte @Nullable [] row,
-            long timestampMillis,
-            @Nullable StoredRow affected) {
-        sequence++;
-        TableChange change = new TableChange(sequence, operation, key, row, timestampMillis, affected);
+            TableChange.Operation operation, Write write, byte @Nullable [] row, @Nullable StoredRow affected) {
+        byte[] recordKey = descriptor.appendOnly() ? null : write.record().key();
+        byte[] key = affected != null ? keyOf(affected) : recordKey == null ? null : RecordDecoder.oneLine(recordKey);
+        tell(new TableChange(++sequence, operation, key, row, write.record().timestampMillis(), affected));
+    }
+
+    private void tell(TableChange.Operation operation, StoredRow row, long timestampMillis) {
+        tell(new TableChange(
+                ++sequence,
+                operation,
+                descriptor.appendOnly() ? null : keyOf(row),
+                operation == TableChange.Operation.DELETE ? null : row.json(),
+                timestampMillis,
+                descriptor.hasHiddenKey() ? row : null));
+    }
+
+    private void tell(TableChange change) {
         recent.add(change);
         for (TableChange.Listener listener : listeners) {
             listener.changed(change);
         }
     }
 
-    private void reject(IOException cause) {
+    private void reject(TableRecord record, IOException cause) {
         synchronized (lock) {
+            lastApplied.put(record.partition(), record);
             malformed++;
             String message = String.valueOf(cause.getMessage());
             int end = message.indexOf('\n');
@@ -192,18 +252,93 @@ public final class ServedTable {
 
     /**
      * The topic has dropped all records of a partition before an offset, as its retention says: so does the table. Readers of
-     * its changes see them deleted, but for an append-only table, which keeps the newest rows only anyway.
+     * its changes see them deleted, unless the table is append-only.
      */
     public void drop(int partition, long firstOffset) {
         synchronized (lock) {
-            List<StoredRow> dropped = rows.removeIf(row -> row.partition() == partition && row.offset() < firstOffset);
-            if (descriptor.appendOnly()) {
-                sequence += dropped.isEmpty() ? 0 : 1;
-                return;
-            }
             long now = System.currentTimeMillis();
-            dropped.forEach(row ->
-                    tell(TableChange.Operation.DELETE, keyOf(row), null, now, descriptor.hasHiddenKey() ? row : null));
+            long dropped = rows.removeBefore(partition, firstOffset, row -> {
+                if (!descriptor.appendOnly()) {
+                    tell(TableChange.Operation.DELETE, StoredRow.of(row, descriptor), now);
+                }
+            });
+            TableRecord last = lastApplied.get(partition);
+            // Rows that were let go for lack of room are older than all others.
+            boolean isWhole =
+                    (dropped > 0 || (last != null && last.offset() < firstOffset)) && incomplete.remove(partition);
+            if (descriptor.appendOnly() && (dropped > 0 || isWhole)) {
+                sequence++;
+            }
+        }
+    }
+
+    /**
+     * Makes an append-only table let its oldest rows go until it fits into so much memory. Every answer then says that rows are missing.
+     *
+     * @return whether any rows went
+     */
+    public boolean trim(long maxHeapBytes) {
+        synchronized (lock) {
+            Set<Integer> partitions = descriptor.appendOnly() ? rows.trim(maxHeapBytes) : Set.of();
+            incomplete.addAll(partitions);
+            sequence += partitions.isEmpty() ? 0 : 1;
+            return !partitions.isEmpty();
+        }
+    }
+
+    /** Whether its older rows move to disk. */
+    public boolean spills() {
+        return spills;
+    }
+
+    public void setSpills(boolean hasDisk) {
+        spills = hasDisk && descriptor.appendOnly();
+    }
+
+    /** How its rows are decoded and stored. */
+    public RowCodec codec() {
+        return codec;
+    }
+
+    /**
+     * The table for a checkpoint; null while it is not exactly the result of whole transactions of its topic.
+     *
+     * @see Checkpoint for the parameters
+     */
+    public @Nullable Contents contents(String topicId, long currentAtMillis, Map<Integer, Long> endOffsets) {
+        synchronized (lock) {
+            if (!settled.isDone() || hasEnded || stopped != null || refill != null || !incomplete.isEmpty()) {
+                return null;
+            }
+            Map<Integer, Checkpoint.LastRecord> last = new TreeMap<>(lastRestored);
+            lastApplied.forEach((partition, record) -> last.put(
+                    partition,
+                    Checkpoint.LastRecord.of(record.offset(), record.timestampMillis(), record.key(), record.value())));
+            return new Contents(
+                    new Checkpoint(topicId, last, currentAtMillis, endOffsets, sequence, malformed, lastMalformed),
+                    rows.snapshot());
+        }
+    }
+
+    /** Starts from a checkpoint, before any record is applied. Listeners get its newest rows as inserts. */
+    public void restore(Checkpoint checkpoint, RowTable restored) {
+        synchronized (lock) {
+            rows = restored;
+            lastRestored = checkpoint.lastRecords();
+            malformed = checkpoint.malformedRecords();
+            lastMalformed = checkpoint.lastMalformedRecord();
+            sequence = Math.max(sequence, checkpoint.sequence());
+            firstSequence = sequence;
+            recent.skipTo(sequence);
+            if (!listeners.isEmpty()) {
+                List<Row> newest = new ArrayList<>();
+                rows.snapshot().newest(RESTORED_CHANGES).forEach(newest::add);
+                newest.sort(Comparator.comparingLong(row -> row.origin().sequence()));
+                newest.forEach(row -> tell(
+                        TableChange.Operation.INSERT,
+                        StoredRow.of(row, descriptor),
+                        row.origin().timestampMillis()));
+            }
         }
     }
 
@@ -239,7 +374,12 @@ public final class ServedTable {
     /** The table as it is now. No row is copied. */
     public TableMoment moment() {
         synchronized (lock) {
-            return new TableMoment(this, rows.copy(), sequence, epoch, state(), settled.isDone());
+            return new TableMoment(
+                    this,
+                    rows,
+                    rows.snapshot(),
+                    new TableMoment.Status(
+                            sequence, epoch, state(), settled.isDone() && !endedEarly, incomplete.isEmpty()));
         }
     }
 
@@ -296,14 +436,13 @@ public final class ServedTable {
                 return;
             }
             refill = null;
-            done.changes().forEach((rowKey, written) -> {
-                StoredRow row = written.row();
-                StoredRow before = rows.get(rowKey);
+            done.changes().forEach((key, write) -> {
+                DecodedRow row = write.row();
+                Row before = row == null ? null : rows.get(key);
                 if (row != null && before != null && Arrays.equals(row.json(), before.json())) {
-                    rows.put(rowKey, row.withSequence(before.sequence()));
+                    rows.put(row, origin(write.record(), before.origin().sequence()));
                 } else {
-                    StoredRow next = row == null ? null : row.withSequence(sequence + 1);
-                    write(rowKey, written.key(), next, row == null ? done.sinceMillis() : row.timestampMillis());
+                    write(write);
                 }
             });
         }
@@ -323,7 +462,7 @@ public final class ServedTable {
         synchronized (lock) {
             stopped = new TableState(TableState.Word.TOO_LARGE, System.currentTimeMillis(), null, problem);
             refill = null;
-            rows.removeIf(row -> true);
+            rows = new RowTable(codec);
             sequence++;
         }
         loaded.complete(null);
@@ -345,10 +484,26 @@ public final class ServedTable {
 
     /** The row with these key values, given as text in the order of the primary key. */
     public @Nullable StoredRow get(List<String> keyParts) {
-        RowKey key = RowKey.ofTexts(keyParts);
+        RowKey key = RowKey.of(keyParts);
         synchronized (lock) {
-            return rows.get(key);
+            Row row = rows.get(key);
+            return row == null ? null : StoredRow.of(row, descriptor);
         }
+    }
+
+    Supplier<Optional<Row>> lookUp(RowTable store, RowKey key, RowSnapshot earlier) {
+        synchronized (lock) {
+            return store.lookUp(key, earlier);
+        }
+    }
+
+    /** How many rows filters, orders and SQL scans have looked at. An index keeps it low. */
+    public long rowsVisited() {
+        return visited.sum();
+    }
+
+    void noteVisited(long count) {
+        visited.add(count);
     }
 
     /** Rows by filter and order, see {@link TableQuery}. */
@@ -365,7 +520,7 @@ public final class ServedTable {
     public Snapshot listen(TableChange.Listener listener, long known) {
         synchronized (lock) {
             listeners.add(listener);
-            return new Snapshot(rows.copy(), sequence, recent.after(known, sequence));
+            return new Snapshot(moment(), recent.after(known, sequence));
         }
     }
 
@@ -379,7 +534,7 @@ public final class ServedTable {
         synchronized (lock) {
             return new Counts(
                     rows.size(),
-                    rows.bytes(),
+                    rows.jsonBytes(),
                     rows.heapBytes() + (refill == null ? 0 : refill.heapBytes()),
                     sequence - firstSequence,
                     malformed,
@@ -394,29 +549,8 @@ public final class ServedTable {
         }
     }
 
-    private static byte[] opaqueKeyJson(String opaqueKey) {
-        return new JsonBytes().ascii("{\"_key\":").quoted(opaqueKey).ascii("}").toByteArray();
-    }
-
     /** The key of a row as {@link TableChange#key} has it. */
     public byte[] keyOf(StoredRow row) {
-        if (row.opaqueKey() != null) {
-            return opaqueKeyJson(row.opaqueKey());
-        }
-        try {
-            byte @Nullable [][] slices = keyFields.slices(row.json());
-            JsonBytes json = new JsonBytes();
-            json.ascii("{");
-            for (int i = 0; i < slices.length; i++) {
-                json.ascii(i == 0 ? "" : ",")
-                        .quoted(descriptor.primaryKey().get(i))
-                        .ascii(":");
-                byte[] slice = slices[i];
-                json.raw(slice == null ? JsonBytes.NULL : slice);
-            }
-            return json.ascii("}").toByteArray();
-        } catch (IOException e) {
-            throw new IllegalStateException("A stored row is no JSON object although it was checked when stored.", e);
-        }
+        return decoder.keyOf(row);
     }
 }

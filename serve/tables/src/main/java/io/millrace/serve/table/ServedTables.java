@@ -75,10 +75,20 @@ public final class ServedTables {
                         + ". Give the new table its own name and topic.");
             }
         }
-        ServedTable table = new ServedTable(descriptor, rowsLock, topics);
+        ServedTable table = new ServedTable(descriptor, rowsLock, topics, this::reload);
         tables.put(descriptor.name(), table);
         topics.follow(table);
         return table;
+    }
+
+    /** Readers that hold the old table keep its rows, and their streams end. The name is served throughout. */
+    private synchronized void reload(ServedTable old) {
+        ServedTable table = new ServedTable(old.descriptor(), rowsLock, topics, this::reload);
+        if (tables.replace(old.descriptor().name(), old, table)) {
+            old.end();
+            topics.unfollow(old);
+            topics.follow(table);
+        }
     }
 
     /** Serves a table no longer; its topic keeps its rows. Does nothing for an unknown name. */

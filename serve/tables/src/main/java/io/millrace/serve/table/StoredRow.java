@@ -1,10 +1,11 @@
 package io.millrace.serve.table;
 
+import io.millrace.serve.store.Row;
+import io.millrace.serve.store.RowOrigin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row as the table holds it: its JSON bytes, never parsed until a reader needs a column. The bytes are shared with
- * readers and must not be changed.
+ * A row as readers get it. Its JSON has the visible columns, and must not be changed.
  *
  * @param timestampMillis the record's timestamp in the log
  * @param partition where the record stands in the table's topic
@@ -20,7 +21,12 @@ public record StoredRow(
         long sequence,
         @Nullable String opaqueKey) {
 
-    StoredRow withSequence(long newSequence) {
-        return new StoredRow(json, timestampMillis, partition, offset, newSequence, opaqueKey);
+    static StoredRow of(Row row, TableDescriptor table) {
+        return of(row.json(), row.origin(), table.hasHiddenKey() ? row.key().opaque() : null);
+    }
+
+    static StoredRow of(byte[] json, RowOrigin origin, @Nullable String opaqueKey) {
+        return new StoredRow(
+                json, origin.timestampMillis(), origin.partition(), origin.offset(), origin.sequence(), opaqueKey);
     }
 }

@@ -1,6 +1,11 @@
 package io.millrace.serve.table;
 
+import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.kafka.ServedIndex;
+import io.millrace.serve.store.RowLayout;
+import io.millrace.serve.store.SortKey;
+import io.millrace.serve.store.ValueType;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -11,13 +16,13 @@ import java.util.stream.Stream;
  *
  * <p>With a primary key the topic is read as a changelog of upserts: the record key is a JSON object of the key
  * columns, the value a JSON object of the whole row, a null value deletes the row. Without one every record appends a
- * row and the newest {@code retainedRows} are kept.
+ * row.
  *
  * @param columns those that readers see; the constructor moves {@linkplain ServedFormat#isHidden hidden} ones to {@code hiddenColumns}
  * @param primaryKey names of key columns in order, hidden ones included; empty for an append-only table
  * @param alert whether each row that appears is an alert, shown in the page's feed
  * @param order the order in which rows are shown when a reader asks for none, as {@link RowOrder} writes it
- * @param retainedRows how many rows an append-only table keeps in memory; keyed tables keep all
+ * @param retainedRows how many of the newest rows of an append-only table alerts and the snapshot of a change stream look at
  */
 public record TableDescriptor(
         String name,
@@ -27,7 +32,8 @@ public record TableDescriptor(
         boolean alert,
         List<String> order,
         int retainedRows,
-        List<TableColumn> hiddenColumns) {
+        List<TableColumn> hiddenColumns,
+        List<ServedIndex> indexes) {
 
     public static final int DEFAULT_RETAINED_ROWS = 10_000;
 
@@ -42,6 +48,7 @@ public record TableDescriptor(
                 .toList();
         primaryKey = List.copyOf(primaryKey);
         order = List.copyOf(order);
+        indexes = List.copyOf(indexes);
         if (name.isEmpty() || topic.isEmpty() || columns.isEmpty()) {
             throw new IllegalArgumentException("A served table needs a name, a topic and columns: name=" + name
                     + " topic=" + topic + " columns=" + columns.size());
@@ -73,7 +80,7 @@ public record TableDescriptor(
             boolean alert,
             List<String> order,
             int retainedRows) {
-        this(name, columns, primaryKey, topic, alert, order, retainedRows, List.of());
+        this(name, columns, primaryKey, topic, alert, order, retainedRows, List.of(), List.of());
     }
 
     /** A table of upserts by {@code primaryKey}. */
@@ -91,18 +98,46 @@ public record TableDescriptor(
 
     /** The same table, its rows shown as alerts. */
     public TableDescriptor asAlerts() {
-        return new TableDescriptor(name, columns, primaryKey, topic, true, order, retainedRows, hiddenColumns);
+        return new TableDescriptor(name, columns, primaryKey, topic, true, order, retainedRows, hiddenColumns, indexes);
     }
 
     /** The same table, shown in this order when a reader asks for none: {@code "-window_start", "rank"}. */
     public TableDescriptor orderedBy(String... terms) {
         return new TableDescriptor(
-                name, columns, primaryKey, topic, alert, List.of(terms), retainedRows, hiddenColumns);
+                name, columns, primaryKey, topic, alert, List.of(terms), retainedRows, hiddenColumns, indexes);
     }
 
-    /** The same table, keeping the newest {@code rows} if it is append-only. */
+    /** The same table, with another number of {@code retainedRows}. */
     public TableDescriptor retaining(int rows) {
-        return new TableDescriptor(name, columns, primaryKey, topic, alert, order, rows, hiddenColumns);
+        return new TableDescriptor(name, columns, primaryKey, topic, alert, order, rows, hiddenColumns, indexes);
+    }
+
+    /**
+     * The same table with the indexes of the option {@code indexes}.
+     *
+     * @throws MillraceException if the option does not fit the table
+     */
+    public TableDescriptor indexedBy(String option) {
+        List<ServedIndex> parsed = ServedIndex.parse(
+                option, name, columns.stream().map(TableColumn::name).toList());
+        return new TableDescriptor(name, columns, primaryKey, topic, alert, order, retainedRows, hiddenColumns, parsed);
+    }
+
+    /** How its rows are stored. */
+    RowLayout layout() {
+        List<String> names = storedColumns().stream().map(TableColumn::name).toList();
+        return new RowLayout(
+                names,
+                storedColumns().stream()
+                        .map(column -> ValueType.of(column.type()))
+                        .toList(),
+                columns.size(),
+                primaryKey.stream().map(names::indexOf).toList(),
+                indexes.stream()
+                        .map(index -> index.terms().stream()
+                                .map(term -> new SortKey(names.indexOf(term.column()), term.descending(), false))
+                                .toList())
+                        .toList());
     }
 
     public boolean appendOnly() {

@@ -1,82 +1,147 @@
 package io.millrace.serve.table;
 
-import java.io.IOException;
-import java.util.Arrays;
+import io.millrace.serve.store.Row;
+import io.millrace.serve.store.RowKey;
+import io.millrace.serve.store.RowSnapshot;
+import io.millrace.serve.store.RowTable;
+import io.millrace.serve.store.Search;
+import io.millrace.serve.store.Selection;
+import io.millrace.serve.store.UnreadableRowsException;
+import java.util.AbstractCollection;
+import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A table as it was at one moment. It never changes, and shares its rows with the table. */
+/**
+ * A table as it was at one moment. It never changes, and shares its rows with the table. Reading rows that are on disk may throw an
+ * {@link UnreadableRowsException}.
+ */
 public final class TableMoment {
     private final ServedTable table;
-    private final List<StoredRow> rows;
-    private final long sequence;
-    private final @Nullable Long epoch;
-    private final TableState state;
-    private final boolean isSettled;
+    private final RowTable store;
+    private final RowSnapshot rows;
+    private final Status status;
 
-    TableMoment(
-            ServedTable table,
-            List<StoredRow> rows,
-            long sequence,
-            @Nullable Long epoch,
-            TableState state,
-            boolean isSettled) {
+    /** @param isComplete whether the table has all rows of its topic */
+    record Status(long sequence, @Nullable Long epoch, TableState state, boolean isSettled, boolean isComplete) {}
+
+    TableMoment(ServedTable table, RowTable store, RowSnapshot rows, Status status) {
         this.table = table;
+        this.store = store;
         this.rows = rows;
-        this.sequence = sequence;
-        this.epoch = epoch;
-        this.state = state;
-        this.isSettled = isSettled;
+        this.status = status;
     }
 
     public TableDescriptor descriptor() {
         return table.descriptor();
     }
 
-    public List<StoredRow> rows() {
+    public long size() {
+        return rows.size();
+    }
+
+    /** All rows; those of an append-only table oldest first. The JSON of each is made when it is reached. */
+    public Collection<StoredRow> rows() {
+        return new AbstractCollection<>() {
+            @Override
+            public Iterator<StoredRow> iterator() {
+                return StreamSupport.stream(rows.spliterator(), false)
+                        .map(TableMoment.this::stored)
+                        .iterator();
+            }
+
+            @Override
+            public int size() {
+                return (int) Math.min(rows.size(), Integer.MAX_VALUE);
+            }
+        };
+    }
+
+    /** All rows of a keyed table, and the {@linkplain TableDescriptor#retainedRows newest} of an append-only one. */
+    public TableMoment recent() {
+        return descriptor().appendOnly() ? with(rows.newest(descriptor().retainedRows())) : this;
+    }
+
+    /** The rows in typed columns. */
+    public RowSnapshot columns() {
         return rows;
+    }
+
+    /** Reports that a scan of {@link #columns} has read so many rows. */
+    public void noteVisited(long count) {
+        table.noteVisited(count);
     }
 
     /** The number of the table's newest change. */
     public long sequence() {
-        return sequence;
+        return status.sequence();
     }
 
     /** See {@link ServedTable#epoch}. */
     public @Nullable Long epoch() {
-        return epoch;
+        return status.epoch();
     }
 
     public TableState state() {
-        return state;
+        return status.state();
     }
 
     /** See {@link ServedTable#awaitSettled}. */
     public boolean isSettled() {
-        return isSettled;
+        return status.isSettled();
+    }
+
+    /** Whether it has all rows of its topic. An append-only table drops its oldest when it has no room for them. */
+    public boolean isComplete() {
+        return status.isComplete();
+    }
+
+    /** What every answer from these rows has to say. */
+    public List<String> warnings() {
+        if (isComplete()) {
+            return List.of();
+        }
+        return List.of(String.format(
+                Locale.ROOT,
+                "Table '%s' has only its newest %,d rows here: the older ones did not fit into memory and could not be kept on disk, so counts"
+                        + " and sums leave them out. They are in topic '%s'. Give Millrace a folder with free space and restart it, or set 'retention'.",
+                descriptor().name(),
+                size(),
+                descriptor().topic()));
     }
 
     /** The row with these key values, given as text in the order of the primary key. */
     public @Nullable StoredRow get(List<String> keyParts) {
-        StoredRow present = table.get(keyParts);
-        if (present == null ? table.sequence() == sequence : present.sequence() <= sequence) {
-            return present;
-        }
-        RowFields key = new RowFields(descriptor().primaryKey());
-        try {
-            for (StoredRow row : rows) {
-                if (Arrays.asList(key.texts(row.json())).equals(keyParts)) {
-                    return row;
-                }
-            }
-            return null;
-        } catch (IOException e) {
-            throw new IllegalStateException("A stored row is no JSON object although it was checked when stored.", e);
-        }
+        return table.lookUp(store, RowKey.of(keyParts), rows)
+                .get()
+                .map(this::stored)
+                .orElse(null);
     }
 
     /** Rows by filter and order, see {@link TableQuery}. */
     public QueryResult query(TableQuery query) {
-        return new TopRows(query).select(rows, sequence);
+        Search search = new Search(rows, query.selection(rows.layout()));
+        List<StoredRow> found = search.top(this::stored);
+        noteVisited(search.visited());
+        return new QueryResult(found, search.matched(), size(), sequence());
+    }
+
+    /** For a scan: the same without rows that an index proves to be outside a selection. It does not serve look-ups by key. */
+    public TableMoment narrowedTo(Selection selection) {
+        Search search = new Search(rows, selection);
+        RowSnapshot fewer = search.narrow();
+        noteVisited(search.visited());
+        return with(fewer);
+    }
+
+    private TableMoment with(RowSnapshot fewer) {
+        return new TableMoment(table, store, fewer, status);
+    }
+
+    private StoredRow stored(Row row) {
+        return StoredRow.of(row, descriptor());
     }
 }

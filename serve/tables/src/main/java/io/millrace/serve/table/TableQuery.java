@@ -1,7 +1,12 @@
 package io.millrace.serve.table;
 
 import io.millrace.data.NearestName;
+import io.millrace.serve.store.RowLayout;
+import io.millrace.serve.store.Selection;
+import io.millrace.serve.store.SortKey;
+import io.millrace.serve.store.ValueType;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,6 +56,24 @@ public record TableQuery(List<RowFilter> filters, List<RowOrder> orders, int lim
             }
         }
         return new TableQuery(filters, orders.isEmpty() ? defaultOrders(table) : orders, limit);
+    }
+
+    /** The same in terms of the table's stored columns. */
+    Selection selection(RowLayout layout) {
+        Map<Integer, Object> equalities = new HashMap<>();
+        List<Selection.Condition> conditions = new ArrayList<>();
+        for (RowFilter filter : filters) {
+            int column = layout.names().indexOf(filter.column().name());
+            ValueType type = layout.types().get(column);
+            Object cell = filter.comparison() == RowFilter.Comparison.EQ ? filter.cell(type) : null;
+            if (cell == null || equalities.putIfAbsent(column, cell) != null) {
+                conditions.add(new Selection.Condition(column, filter.test(type)));
+            }
+        }
+        List<SortKey> order = orders.stream()
+                .map(term -> new SortKey(layout.names().indexOf(term.column().name()), term.descending(), false))
+                .toList();
+        return new Selection(equalities, conditions, order, limit);
     }
 
     private static List<RowOrder> parseOrders(TableDescriptor table, String value) {

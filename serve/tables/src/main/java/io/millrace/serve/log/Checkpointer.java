@@ -1,0 +1,272 @@
+package io.millrace.serve.log;
+
+import io.millrace.base.FileTrees;
+import io.millrace.base.Threads;
+import io.millrace.kafka.ServedFormat.EpochHeader;
+import io.millrace.serve.store.Checkpoint;
+import io.millrace.serve.store.RowSnapshot;
+import io.millrace.serve.store.TableFolder;
+import io.millrace.serve.table.ServedTable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the files of served tables, on one thread: it restores tables, moves the sealed segments of append-only tables to disk, and
+ * writes checkpoints. A failure here costs time at the next start, or memory; it never changes an answer silently.
+ */
+final class Checkpointer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
+    private static final long TICK_MILLIS = 50;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** An unchanged checkpoint is renewed too, because its age decides whether it can be used. */
+    private static final long RENEWAL_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+    /** How long the files of a table outlast it: it may not be planned yet, or come back. */
+    private static final long ORPHAN_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private static final long CLOSE_MILLIS = 2_000;
+
+    private final CheckpointDirectory directory;
+    private final LogClients clients;
+    private final long maxHeapBytes;
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Threads.daemonFactory("millrace-serve-checkpoints"));
+    private volatile boolean isClosed;
+
+    // The thread's own.
+    private final Map<Path, Kept> tables = new HashMap<>();
+    private final Map<Path, Long> orphanedNanos = new HashMap<>();
+
+    /** A table and its topic. */
+    interface Source {
+        ServedTable table();
+
+        /** Null until the topic exists. */
+        @Nullable
+        String topicId();
+
+        /** The topic's end offsets now; done when the table has all records below them. */
+        CompletableFuture<Map<Integer, Long>> catchUp();
+
+        /** Starts to follow the topic, from the checkpoint if there is one. */
+        void start(TableFolder.@Nullable Restored restored, List<EpochHeader> marks);
+    }
+
+    /** A time, and the end offsets that the table has reached since. */
+    private record Current(long atMillis, Map<Integer, Long> endOffsets) {}
+
+    private static final class Kept {
+        final Source source;
+        final TableFolder folder;
+        CompletableFuture<Void> catchingUp = CompletableFuture.completedFuture(null);
+
+        /** At first the time before loading, which ends before any checkpoint is written. */
+        volatile Current current = new Current(System.currentTimeMillis(), Map.of());
+
+        @Nullable
+        Checkpoint saved;
+
+        boolean isSaveDue;
+        boolean isFailing;
+        long retryNanos = System.nanoTime();
+
+        Kept(Source source, TableFolder folder) {
+            this.source = source;
+            this.folder = folder;
+        }
+    }
+
+    /** @param maxHeapBytes how much memory a restored table may take */
+    Checkpointer(Path root, LogClients clients, Duration interval, long maxHeapBytes) throws IOException {
+        this.directory = CheckpointDirectory.claim(root);
+        this.clients = clients;
+        this.maxHeapBytes = maxHeapBytes;
+        var unused = thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        var alsoUnused = thread.scheduleWithFixedDelay(
+                this::beginCheckpoints, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Restores a table in the background, and then starts it. */
+    void add(Source source) {
+        try {
+            thread.execute(() -> restore(source));
+        } catch (RejectedExecutionException e) {
+            source.start(null, List.of());
+        }
+    }
+
+    private void restore(Source source) {
+        ServedTable table = source.table();
+        String topic = table.descriptor().topic();
+        if (table.hasEnded() || isClosed) {
+            source.start(null, List.of());
+            return;
+        }
+        Path path = directory.folderOf(topic);
+        Kept kept = new Kept(source, new TableFolder(path, table.codec()));
+        tables.put(path, kept);
+        table.setSpills(true);
+        CheckpointValidator validator = new CheckpointValidator(clients, topic, System.currentTimeMillis());
+        try {
+            TableFolder.Restored restored = kept.folder.restore(validator, maxHeapBytes);
+            source.start(restored, validator.marks());
+            kept.saved = restored == null ? null : restored.checkpoint();
+        } catch (IOException | RuntimeException e) {
+            LOG.info(
+                    "Table '{}' is rebuilt from its topic. Its checkpoint cannot be used: {}",
+                    table.descriptor().name(),
+                    e.getMessage());
+            attempt(kept, kept.folder::clear);
+            source.start(null, List.of());
+        }
+    }
+
+    private void beginCheckpoints() {
+        for (Kept kept : tables.values()) {
+            if (kept.catchingUp.isDone()) {
+                beginCheckpoint(kept);
+            }
+        }
+        try {
+            deleteOrphans();
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Cannot list the folders of served tables.", e);
+        }
+    }
+
+    private static void beginCheckpoint(Kept kept) {
+        long now = System.currentTimeMillis();
+        kept.catchingUp = kept.source.catchUp().thenAccept(ends -> kept.current = new Current(now, ends));
+        kept.isSaveDue = true;
+    }
+
+    private void tick() {
+        tables.values().removeIf(kept -> kept.source.table().hasEnded());
+        for (Kept kept : tables.values()) {
+            if (System.nanoTime() - kept.retryNanos >= 0) {
+                attempt(kept, () -> maintain(kept));
+            }
+        }
+    }
+
+    private void maintain(Kept kept) throws IOException {
+        ServedTable table = kept.source.table();
+        if (table.descriptor().appendOnly()) {
+            RowSnapshot rows = table.moment().columns();
+            if (TableFolder.isDamaged(rows)) {
+                LOG.warn(
+                        "Table '{}' is rebuilt from its topic, because one of its files is damaged.",
+                        table.descriptor().name());
+                try {
+                    kept.folder.clear();
+                } finally {
+                    table.reload();
+                }
+                return;
+            }
+            kept.folder.spill(rows);
+            table.setSpills(true);
+        }
+        if (isClosed || (kept.isSaveDue && kept.catchingUp.isDone())) {
+            kept.isSaveDue = false;
+            save(kept);
+        }
+    }
+
+    private void save(Kept kept) throws IOException {
+        ServedTable table = kept.source.table();
+        String topicId = kept.source.topicId();
+        Current current = kept.current;
+        ServedTable.Contents contents =
+                topicId == null ? null : table.contents(topicId, current.atMillis(), current.endOffsets());
+        if (contents == null || !isNewer(contents.checkpoint(), kept.saved)) {
+            kept.folder.deleteUnused(table.moment().columns());
+            return;
+        }
+        kept.folder.save(contents.checkpoint(), contents.rows());
+        directory.markUsed();
+        kept.saved = contents.checkpoint();
+        kept.isFailing = false;
+    }
+
+    private static boolean isNewer(Checkpoint now, @Nullable Checkpoint saved) {
+        return saved == null
+                || now.sequence() != saved.sequence()
+                || !now.lastRecords().equals(saved.lastRecords())
+                || (!now.endOffsets().isEmpty() && !now.endOffsets().equals(saved.endOffsets()))
+                || now.currentAtMillis() - saved.currentAtMillis() > RENEWAL_MILLIS;
+    }
+
+    @FunctionalInterface
+    private interface FileWork {
+        void run() throws IOException;
+    }
+
+    private static void attempt(Kept kept, FileWork work) {
+        try {
+            work.run();
+        } catch (IOException | RuntimeException e) {
+            ServedTable table = kept.source.table();
+            table.setSpills(false);
+            kept.retryNanos = System.nanoTime() + RETRY_NANOS;
+            if (!kept.isFailing) {
+                LOG.warn(
+                        "The files of table '{}' cannot be written; retrying. Check the free space and the permissions: {}",
+                        table.descriptor().name(),
+                        e.toString());
+            }
+            kept.isFailing = true;
+        }
+    }
+
+    private void deleteOrphans() throws IOException {
+        orphanedNanos.keySet().removeAll(tables.keySet());
+        long now = System.nanoTime();
+        for (Path folder : directory.folders()) {
+            if (!tables.containsKey(folder)
+                    && now - orphanedNanos.computeIfAbsent(folder, first -> now) > ORPHAN_NANOS) {
+                FileTrees.deleteQuietly(folder);
+                orphanedNanos.remove(folder);
+            }
+        }
+    }
+
+    /** Writes a last checkpoint of each table, and waits two seconds at most. */
+    @Override
+    public void close() {
+        isClosed = true;
+        thread.execute(this::finish);
+        thread.shutdown();
+        try {
+            if (!thread.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS)) {
+                LOG.info(
+                        "The last checkpoints of served tables are unfinished; the next start reads more of their topics.");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void finish() {
+        tables.values().removeIf(kept -> kept.source.table().hasEnded());
+        tables.values().forEach(kept -> attempt(kept, () -> maintain(kept)));
+        try {
+            directory.close();
+        } catch (IOException e) {
+            LOG.debug("Cannot release the folder of served tables.", e);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.millrace.serve.store;
+
+import java.util.function.IntPredicate;
+
+/** A hash table from key hashes to row locations, with linear probing. It holds no keys: the caller compares the rows. */
+final class KeyIndex {
+    private static final int MIN_CAPACITY = 16;
+
+    /** The hash in the upper half, the location plus one in the lower; 0 where there is no entry. */
+    private long[] entries = new long[MIN_CAPACITY];
+
+    private int size;
+
+    /** The first location with this hash that the caller accepts; -1 if there is none. */
+    int find(int hash, IntPredicate isKey) {
+        int mask = entries.length - 1;
+        for (int at = hash & mask; entries[at] != 0; at = (at + 1) & mask) {
+            if (hash(entries[at]) == hash && isKey.test((int) entries[at] - 1)) {
+                return (int) entries[at] - 1;
+            }
+        }
+        return -1;
+    }
+
+    void add(int hash, int location) {
+        if (++size > entries.length / 4 * 3) {
+            resize(2 * entries.length);
+        }
+        place(entry(hash, location));
+    }
+
+    void move(int hash, int from, int to) {
+        entries[position(hash, from)] = entry(hash, to);
+    }
+
+    void remove(int hash, int location) {
+        int mask = entries.length - 1;
+        int gap = position(hash, location);
+        // Entries behind the gap move into it unless that would put them before their home position.
+        for (int at = (gap + 1) & mask; entries[at] != 0; at = (at + 1) & mask) {
+            if (((at - hash(entries[at])) & mask) >= ((at - gap) & mask)) {
+                entries[gap] = entries[at];
+                gap = at;
+            }
+        }
+        entries[gap] = 0;
+        if (--size < entries.length / 8 && entries.length > MIN_CAPACITY) {
+            resize(entries.length / 2);
+        }
+    }
+
+    long heapBytes() {
+        return size == 0 ? 0 : (long) Long.BYTES * entries.length;
+    }
+
+    private int position(int hash, int location) {
+        int mask = entries.length - 1;
+        int at = hash & mask;
+        while (entries[at] != entry(hash, location)) {
+            if (entries[at] == 0) {
+                throw new IllegalStateException("A stored row is missing from the key index: location=" + location);
+            }
+            at = (at + 1) & mask;
+        }
+        return at;
+    }
+
+    private void resize(int capacity) {
+        long[] old = entries;
+        entries = new long[capacity];
+        for (long entry : old) {
+            if (entry != 0) {
+                place(entry);
+            }
+        }
+    }
+
+    private void place(long entry) {
+        int mask = entries.length - 1;
+        int at = hash(entry) & mask;
+        while (entries[at] != 0) {
+            at = (at + 1) & mask;
+        }
+        entries[at] = entry;
+    }
+
+    private static long entry(int hash, int location) {
+        return (long) hash << 32 | (location + 1L);
+    }
+
+    private static int hash(long entry) {
+        return (int) (entry >>> 32);
+    }
+}

@@ -1,0 +1,177 @@
+package io.millrace.serve.store;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import io.millrace.base.Json;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the JSON of a row into cells, and back. Decoding writes the cells out again and compares: a row that would come back with other
+ * bytes, such as one from another producer, is marked so that its JSON is stored too. Thread-safe.
+ */
+public final class RowCodec {
+    private static final byte[] NULL = "null".getBytes(US_ASCII);
+
+    private final RowLayout layout;
+    private final ValueType[] types;
+    private final int[] visible;
+    private final int[] key;
+    private final Map<String, Integer> columns = new HashMap<>();
+
+    /** For each column {@code "name":}. */
+    private final byte[][] labels;
+
+    /** Removes the hidden fields and line breaks from a row that is stored verbatim. */
+    @FunctionalInterface
+    public interface Cleaner {
+        byte[] clean(byte[] json) throws IOException;
+    }
+
+    public RowCodec(RowLayout layout) {
+        this.layout = layout;
+        this.types = layout.types().toArray(new ValueType[0]);
+        this.visible = IntStream.range(0, layout.visibleColumns()).toArray();
+        this.key = layout.key().stream().mapToInt(Integer::intValue).toArray();
+        this.labels = new byte[types.length][];
+        for (int i = 0; i < types.length; i++) {
+            columns.put(layout.names().get(i), i);
+            labels[i] = new JsonOutput(16)
+                    .quoted(layout.names().get(i).getBytes(UTF_8))
+                    .put(':')
+                    .toByteArray();
+        }
+    }
+
+    public RowLayout layout() {
+        return layout;
+    }
+
+    /**
+     * Decodes a row. Its key is the one that its cells give.
+     *
+     * @throws IOException if the bytes are not exactly one JSON object
+     */
+    public DecodedRow decode(byte[] json, Cleaner cleaner) throws IOException {
+        @Nullable Object[] cells = new Object[types.length];
+        int[] order = new int[types.length];
+        int fields = 0;
+        int nextVisible = 0;
+        boolean isRegular = true;
+        try (JsonParser parser = Json.factory().createParser(json)) {
+            if (parser.nextToken() != JsonToken.START_OBJECT) {
+                throw new IOException("not a JSON object");
+            }
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                Integer column = columns.get(name);
+                parser.nextToken();
+                if (column == null) {
+                    parser.skipChildren();
+                    isRegular = false;
+                    continue;
+                }
+                cells[column] = cell(parser, json, types[column]);
+                isRegular &= fields < order.length && (column >= visible.length || column == nextVisible++);
+                if (isRegular) {
+                    order[fields++] = column;
+                }
+            }
+            if (parser.nextToken() != null) {
+                throw new IOException("text after the JSON object");
+            }
+        }
+        isRegular = isRegular
+                && fields == order.length
+                && nextVisible == visible.length
+                && write(order, column -> cells[column], json.length).matches(json);
+        byte[] shown = !isRegular
+                ? cleaner.clean(json)
+                : visible.length == types.length ? json : json(column -> cells[column], json.length);
+        return new DecodedRow(cells, shown, !isRegular, key.length == 0 ? null : key(column -> cells[column]), false);
+    }
+
+    private static @Nullable Object cell(JsonParser parser, byte[] json, ValueType type) throws IOException {
+        JsonToken token = parser.currentToken();
+        Object cell;
+        if (token == JsonToken.VALUE_NULL) {
+            return null;
+        } else if (type.kind() == ValueType.Kind.JSON || !token.isScalarValue()) {
+            int start = (int) parser.currentTokenLocation().getByteOffset();
+            parser.finishToken();
+            parser.skipChildren();
+            int end = (int) parser.currentLocation().getByteOffset();
+            if (start < 0) {
+                throw new IOException("not UTF-8");
+            }
+            cell = type.parse(new String(json, start, end - start, UTF_8)
+                    .replace('\n', ' ')
+                    .replace('\r', ' '));
+        } else if (token == JsonToken.VALUE_NUMBER_INT
+                && type.kind() == ValueType.Kind.INTEGER
+                && parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
+            cell = type.fit(parser.getLongValue());
+        } else {
+            cell = type.parse(parser.getText());
+        }
+        return cell == null ? ValueType.INVALID : cell;
+    }
+
+    /** Whether a record's key is exactly what a pipeline writes for this row, so that it need not be parsed. */
+    public boolean isKeyOf(DecodedRow row, byte[] recordKey) {
+        return !row.isVerbatim()
+                && write(key, column -> row.cells()[column], recordKey.length).matches(recordKey)
+                && !hasQuotedJsonKey(row);
+    }
+
+    /** The text of a string in a JSON column has no quotes, unlike its cell. */
+    private boolean hasQuotedJsonKey(DecodedRow row) {
+        for (int column : key) {
+            if (types[column].kind() == ValueType.Kind.JSON
+                    && row.cells()[column] instanceof byte[] json
+                    && json[0] == '"') {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Where the cells of one row come from. */
+    @FunctionalInterface
+    interface Cells {
+        @Nullable
+        Object of(int column);
+    }
+
+    byte[] json(Cells cells, int expectedBytes) {
+        return write(visible, cells, expectedBytes).toByteArray();
+    }
+
+    private JsonOutput write(int[] order, Cells cells, int expectedBytes) {
+        JsonOutput out = new JsonOutput(expectedBytes);
+        for (int i = 0; i < order.length; i++) {
+            out.put(i == 0 ? '{' : ',').put(labels[order[i]]);
+            Object cell = cells.of(order[i]);
+            if (cell instanceof Long || cell instanceof byte[]) {
+                types[order[i]].writeJson(cell, out);
+            } else {
+                out.put(NULL);
+            }
+        }
+        return out.put('}');
+    }
+
+    RowKey key(Cells cells) {
+        JsonOutput joined = new JsonOutput(32);
+        for (int column : key) {
+            Object cell = cells.of(column);
+            RowKey.add(joined, cell instanceof Long || cell instanceof byte[] ? types[column].utf8(cell) : null);
+        }
+        return new RowKey(joined.toByteArray());
+    }
+}

@@ -1,0 +1,70 @@
+package io.millrace.serve.store;
+
+import java.util.List;
+import java.util.StringJoiner;
+
+/**
+ * The vectors of a table's segments: its columns, then the {@linkplain Field fields} that every row has, then one for each index.
+ *
+ * @param names the visible columns, then the hidden ones
+ * @param key the columns of the primary key; none in an append-only table
+ * @param indexes their terms; nulls come last in each
+ */
+public record RowLayout(
+        List<String> names, List<ValueType> types, int visibleColumns, List<Integer> key, List<List<SortKey>> indexes) {
+    private static final int FIELDS = Field.values().length;
+
+    /** What is stored about a row besides its columns. */
+    enum Field {
+        TIMESTAMP,
+        PARTITION,
+        OFFSET,
+        SEQUENCE,
+        JSON_LENGTH,
+        KEY_HASH,
+        /** The row's JSON if its cells would give other bytes; otherwise empty. */
+        VERBATIM,
+        /** The row's key if its cells would give another; otherwise empty. */
+        KEY
+    }
+
+    public boolean isAppendOnly() {
+        return key.isEmpty();
+    }
+
+    int vector(Field field) {
+        return names.size() + field.ordinal();
+    }
+
+    int indexVector(int index) {
+        return names.size() + FIELDS + index;
+    }
+
+    int vectorCount() {
+        return indexVector(indexes.size());
+    }
+
+    boolean hasBytes(int vector) {
+        return vector < names.size()
+                ? types.get(vector).hasBytes()
+                : vector == vector(Field.VERBATIM) || vector == vector(Field.KEY);
+    }
+
+    /** Differs between any two layouts whose files do not fit each other. */
+    String signature() {
+        StringJoiner parts = new StringJoiner(" ");
+        for (int i = 0; i < names.size(); i++) {
+            ValueType type = types.get(i);
+            parts.add(names.get(i).length() + ":" + names.get(i) + ":" + type.kind() + ":" + type.precision() + ":"
+                    + type.scale());
+        }
+        parts.add("key" + key);
+        for (List<SortKey> index : indexes) {
+            parts.add("index"
+                    + index.stream()
+                            .map(term -> (term.descending() ? "-" : "+") + term.column())
+                            .toList());
+        }
+        return parts.toString();
+    }
+}

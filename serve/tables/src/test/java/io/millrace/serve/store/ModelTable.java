@@ -1,0 +1,127 @@
+package io.millrace.serve.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A table with tiny segments, and a plain map that says what it should hold. */
+final class ModelTable {
+    static final int SEGMENT_ROWS = 32;
+    static final List<List<SortKey>> INDEXES = List.of(
+            List.of(new SortKey(1, false, false)),
+            List.of(new SortKey(2, true, false), new SortKey(3, false, false)),
+            List.of(new SortKey(3, false, false), new SortKey(2, true, false), new SortKey(1, false, false)));
+
+    final RowCodec codec;
+    final RowTable rows;
+
+    /** By id. */
+    final Map<Long, Expected> model = new HashMap<>();
+
+    private final Random random;
+    private long sequence;
+
+    /** @param values the id, a country, a revenue and a rank */
+    record Expected(List<@Nullable Object> values, RowOrigin origin) {
+        String json() {
+            return "{\"id\":%s,\"country\":%s,\"revenue\":%s,\"rank\":%s}"
+                    .formatted(
+                            values.get(0),
+                            values.get(1) == null ? null : "\"" + values.get(1) + "\"",
+                            values.get(2),
+                            values.get(3));
+        }
+    }
+
+    ModelTable(long seed, boolean isKeyed, List<List<SortKey>> indexes, int segmentRows) {
+        this.random = new Random(seed);
+        this.codec = codec(isKeyed, indexes);
+        this.rows = new RowTable(codec, segmentRows);
+    }
+
+    static RowCodec codec(boolean isKeyed, List<List<SortKey>> indexes) {
+        return new RowCodec(new RowLayout(
+                List.of("id", "country", "revenue", "rank"),
+                Stream.of("BIGINT", "STRING", "DECIMAL(38, 2)", "INT")
+                        .map(ValueType::of)
+                        .toList(),
+                4,
+                isKeyed ? List.of(0) : List.of(),
+                indexes));
+    }
+
+    /** A value of a column other than the id, with many ties. */
+    @Nullable
+    Object value(int column, int range) {
+        if (random.nextInt(12) == 0) {
+            return null;
+        }
+        int number = random.nextInt(range) - range / 2;
+        return column == 1
+                ? "c" + number
+                : column == 2 ? BigDecimal.valueOf(number * 7_919L, 2) : (Object) (long) number;
+    }
+
+    void put(long id, int range) throws IOException {
+        sequence++;
+        Expected row = new Expected(
+                Arrays.asList(id, value(1, range), value(2, range), value(3, range)),
+                new RowOrigin(1_000 + sequence, (int) (id % 3), sequence, sequence));
+        boolean hasReplaced = rows.put(codec.decode(row.json().getBytes(UTF_8), json -> json), row.origin());
+        assertThat(hasReplaced).isEqualTo(model.put(id, row) != null);
+    }
+
+    /** Inserts, updates, deletes and retention. */
+    void change(int count) throws IOException {
+        boolean isKeyed = !codec.layout().isAppendOnly();
+        for (int i = 0; i < count; i++) {
+            long id = isKeyed ? random.nextInt(1 + random.nextInt(400)) : sequence;
+            int choice = random.nextInt(200);
+            if (choice == 0) {
+                int partition = random.nextInt(3);
+                long first = sequence - random.nextInt(400);
+                int before = model.size();
+                model.values()
+                        .removeIf(row -> row.origin().partition() == partition
+                                && row.origin().offset() < first);
+                assertThat(rows.removeBefore(partition, first, row -> {})).isEqualTo(before - model.size());
+            } else if (isKeyed && choice < 40) {
+                assertThat(rows.remove(key(id))).isEqualTo(model.remove(id) != null);
+            } else {
+                put(id, 6);
+            }
+        }
+    }
+
+    static RowKey key(long id) {
+        return RowKey.of(List.of(Long.toString(id)));
+    }
+
+    List<String> expected() {
+        return model.values().stream()
+                .map(row -> row.json() + row.origin())
+                .sorted()
+                .toList();
+    }
+
+    static List<String> contents(RowSnapshot snapshot) {
+        List<String> rows = new ArrayList<>();
+        snapshot.forEach(row -> rows.add(json(row) + row.origin()));
+        assertThat(snapshot.size()).isEqualTo(rows.size());
+        return rows.stream().sorted().toList();
+    }
+
+    static String json(Row row) {
+        return new String(row.json(), UTF_8);
+    }
+}

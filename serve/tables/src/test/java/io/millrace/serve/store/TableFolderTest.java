@@ -1,0 +1,181 @@
+package io.millrace.serve.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checkpoint files through crashes and damage. */
+class TableFolderTest {
+    private static final TableFolder.Validator ANY = checkpoint -> {};
+
+    @TempDir
+    private Path root;
+
+    private static Checkpoint checkpoint(long sequence) {
+        return new Checkpoint(
+                "id",
+                Map.of(0, new Checkpoint.LastRecord(7, 8, 9, 10)),
+                11,
+                Map.of(0, 9L),
+                sequence,
+                1,
+                "not a JSON object");
+    }
+
+    @Test
+    void aKillAtAnyStepLeavesTheOldCheckpointOrTheNewOne() throws IOException {
+        for (boolean isKeyed : List.of(true, false)) {
+            ModelTable table = new ModelTable(3, isKeyed, ModelTable.INDEXES, ModelTable.SEGMENT_ROWS);
+            Path path = root.resolve("keyed-" + isKeyed);
+            Map<Long, List<String>> expected = new HashMap<>();
+            long[] newest = {-1};
+            int[] kills = {0};
+            TableFolder folder = new TableFolder(path, table.codec, () -> {
+                kills[0]++;
+                TableFolder.Restored restored = restoreCopy(path, table.codec);
+                long sequence = restored == null ? -1 : restored.checkpoint().sequence();
+                assertThat(sequence).isBetween(newest[0], newest[0] + 1);
+                newest[0] = sequence;
+                if (restored != null) {
+                    assertThat(ModelTable.contents(restored.rows().snapshot())).isEqualTo(expected.get(sequence));
+                }
+            });
+            for (long round = 0; round < 5; round++) {
+                table.change(130);
+                if (!isKeyed) {
+                    folder.spill(table.rows.snapshot());
+                }
+                expected.put(round, table.expected());
+                folder.save(checkpoint(round), table.rows.snapshot());
+                assertThat(newest[0]).isEqualTo(round);
+            }
+            assertThat(kills[0]).isGreaterThan(25);
+        }
+    }
+
+    /** What the next process would find, with half-written files beside it. */
+    private TableFolder.@Nullable Restored restoreCopy(Path path, RowCodec codec) {
+        try {
+            Path copy = Files.createTempDirectory(root, "copy");
+            for (Path file : files(path)) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+            Files.writeString(copy.resolve("torn.segment"), "MRSG");
+            TableFolder.Restored restored = new TableFolder(copy, codec).restore(ANY, Long.MAX_VALUE);
+            assertThat(copy.resolve("torn.segment")).doesNotExist();
+            return restored;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void aRestoredTableTakesChangesAndWritesOnlyNewSegments() throws IOException {
+        ModelTable table = new ModelTable(4, true, ModelTable.INDEXES, ModelTable.SEGMENT_ROWS);
+        table.change(900);
+        new TableFolder(root, table.codec).save(checkpoint(1), table.rows.snapshot());
+        TableFolder folder = new TableFolder(root, table.codec);
+        TableFolder.Restored restored = folder.restore(ANY, Long.MAX_VALUE);
+        assertThat(restored.checkpoint()).isEqualTo(checkpoint(1));
+        List<Path> before = files(root);
+        folder.save(checkpoint(2), restored.rows().snapshot());
+        assertThat(files(root))
+                .hasSameSizeAs(before)
+                .filteredOn(file -> !before.contains(file))
+                .hasSize(1);
+        for (long id : table.model.keySet()) {
+            assertThat(ModelTable.json(restored.rows().get(ModelTable.key(id))))
+                    .isEqualTo(table.model.get(id).json());
+            assertThat(restored.rows().remove(ModelTable.key(id))).isTrue();
+        }
+        folder.save(checkpoint(3), restored.rows().snapshot());
+        assertThat(files(root)).containsExactly(root.resolve("manifest"));
+    }
+
+    @Test
+    void damageToAnyFileIsNoticed() throws IOException {
+        ModelTable table = new ModelTable(5, true, ModelTable.INDEXES, ModelTable.SEGMENT_ROWS);
+        table.change(200);
+        new TableFolder(root, table.codec).save(checkpoint(1), table.rows.snapshot());
+        Random random = new Random(5);
+        for (Path file : files(root)) {
+            byte[] intact = Files.readAllBytes(file);
+            for (int attempt = 0; attempt < 30; attempt++) {
+                byte[] damaged =
+                        attempt % 5 == 0 ? Arrays.copyOf(intact, random.nextInt(intact.length)) : intact.clone();
+                if (damaged.length == intact.length) {
+                    damaged[random.nextInt(attempt % 2 == 0 ? 16 : damaged.length)] ^= (byte) (1 << random.nextInt(8));
+                }
+                Files.write(file, damaged);
+                assertThatThrownBy(() -> new TableFolder(root, table.codec).restore(ANY, Long.MAX_VALUE))
+                        .isInstanceOf(IOException.class);
+            }
+            Files.write(file, intact);
+        }
+        assertThatThrownBy(() -> new TableFolder(root, table.codec).restore(ANY, 100))
+                .hasMessageContaining("memory");
+        assertThatThrownBy(() ->
+                        new TableFolder(root, ModelTable.codec(false, ModelTable.INDEXES)).restore(ANY, Long.MAX_VALUE))
+                .hasMessageContaining("another key");
+    }
+
+    @Test
+    void anAppendOnlyTableKeepsItsOlderRowsOnDiskOnly() throws IOException {
+        ModelTable table = new ModelTable(6, false, List.of(), 1_000);
+        TableFolder folder = new TableFolder(root, table.codec);
+        for (long id = 0; id < 20_001; id++) {
+            table.put(id, 1_000);
+        }
+        long inMemory = table.rows.heapBytes();
+        RowSnapshot snapshot = table.rows.snapshot();
+        List<String> expected = table.expected();
+        folder.spill(snapshot);
+        assertThat(table.rows.heapBytes()).isLessThan(inMemory / 8);
+
+        IntStream.range(0, 3).forEach(partition -> table.rows.removeBefore(partition, 10_001, row -> {}));
+        folder.save(checkpoint(1), table.rows.snapshot());
+        assertThat(table.rows.size()).isEqualTo(10_001);
+        assertThat(ModelTable.contents(snapshot))
+                .as("a running query keeps its files")
+                .isEqualTo(expected);
+
+        Files.write(table.rows.snapshot().parts().get(0).segment().file().path(), new byte[9]);
+        assertThatThrownBy(() -> ModelTable.contents(table.rows.snapshot()))
+                .isInstanceOf(UnreadableRowsException.class);
+        assertThat(TableFolder.isDamaged(table.rows.snapshot())).isTrue();
+    }
+
+    @Test
+    void formatVersion1StillOpens() throws Exception {
+        RowCodec codec = ModelTable.codec(true, ModelTable.INDEXES);
+        RowTable rows = restoreCopy(
+                        Path.of(getClass().getResource("checkpoint-1").toURI()), codec)
+                .rows();
+        assertThat(rows.size()).isEqualTo(3);
+        assertThat(ModelTable.json(rows.get(ModelTable.key(2))))
+                .isEqualTo("{\"id\":2,\"country\":\"Perú\",\"revenue\":-20.50,\"rank\":null}");
+        Selection best = new Selection(Map.of(), List.of(), List.of(new SortKey(2, true, false)), 1);
+        assertThat(new Search(rows.snapshot(), best).top(ModelTable::json))
+                .containsExactly("{\"revenue\": 99, \"id\": 3}");
+    }
+
+    private static List<Path> files(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        }
+    }
+}
