@@ -12,9 +12,12 @@ import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlStatement;
+import io.millrace.planner.SqlWarning;
 import io.millrace.planner.StatementKind;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -135,6 +138,83 @@ class MaintainedTablePlansTest {
                 .containsExactly("n", "m");
         assertThat(MaintainedTables.declaration(reader.sources().get(0))).contains("PRIMARY KEY (`$row`)");
         assertThatThrownBy(() -> read(declaration, "SELECT `$row` FROM t")).hasMessageContaining("$row");
+    }
+
+    @Test
+    void aReaderCompletesTombstonesBeforeItComputesWithThem() {
+        String counts = declaration("CREATE TABLE t" + WITH + "AS SELECT country, COUNT(*) AS n FROM sales GROUP BY country");
+
+        assertThat(nodes(plan(counts + "; CREATE TABLE copy" + WITH + "AS SELECT country, n + 1 AS m FROM t")))
+                .contains("stream-exec-changelog-normalize");
+    }
+
+    @Test
+    void aLaterStatementDoesNotSeeHiddenColumns() {
+        PlannedScript planned = plan("CREATE TABLE t" + WITH + "AS SELECT COUNT(*) AS n FROM sales; CREATE TABLE u" + WITH
+                + "AS SELECT * FROM t");
+
+        assertThat(planned.sinks()).hasSize(2).allSatisfy(table -> {
+            assertThat(table.columns()).extracting(PlannedTable.Column::name).containsExactly("n", "$row");
+            assertThat(table.primaryKey()).containsExactly("$row");
+        });
+    }
+
+    @Test
+    void aDeclaredKeyNeedsNoConflictClauseIfItIsUnique() {
+        String head = "CREATE MATERIALIZED TABLE t (PRIMARY KEY (id) NOT ENFORCED)" + WITH;
+        String newest = "(SELECT id, MAX(country) AS country FROM sales GROUP BY id) s";
+        assertThat(plan(head + "AS SELECT id, revenue FROM " + newest + " JOIN (" + REVENUE + ") r USING (country)")
+                        .sinks()
+                        .get(0)
+                        .primaryKey())
+                .containsExactly("id");
+        assertThatThrownBy(() -> plan(head + "AS SELECT id, COUNT(*) AS n FROM sales GROUP BY id, country"))
+                .isInstanceOfSatisfying(
+                        SqlError.class, e -> assertThat(e.hint()).startsWith("Remove the PRIMARY KEY"));
+    }
+
+    @Test
+    void rowsThatCouldNotBeRetractedAreRefused() {
+        String statement = "CREATE TABLE t" + WITH + "AS SELECT COUNT(*) AS n, UUID() AS u FROM sales GROUP BY id";
+        assertThatThrownBy(() -> plan(statement))
+                .hasMessageStartingWith("t.sql:2:" + (statement.indexOf("UUID") + 1) + ": UUID has another value");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            INTEGER_AVERAGE | AVG(amount)  | SELECT AVG(amount * 1.0) AS a, AVG(amount) AS b FROM sales
+            INTEGER_AVERAGE | AVG(id)      | SELECT AVG(id) OVER (ORDER BY ts) AS a FROM sales
+            CLOCK           | NOW() AS     | SELECT id, NOW() AS seen FROM sales WHERE ts > NOW() - INTERVAL '1' HOUR
+            CLOCK           | NOW()) =     | SELECT id FROM sales WHERE ts > NOW() - INTERVAL '1' DAY AND HOUR(NOW()) = amount
+            CLOCK           | CURRENT_DATE | SELECT COUNT(*) AS n FROM TUMBLE(TABLE today, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start, window_end
+            UNBOUNDED_STATE | JOIN sales   | SELECT a.id FROM sales a JOIN sales b ON a.id = b.amount
+            UNBOUNDED_STATE | DISTINCT id  | SELECT country, COUNT(DISTINCT id) AS n FROM sales GROUP BY country
+            UNBOUNDED_STATE | DISTINCT cou | SELECT DISTINCT country FROM sales
+            UNBOUNDED_STATE | ROW_NUMBER   | SELECT id, amount FROM sales QUALIFY ROW_NUMBER() OVER (PARTITION BY id ORDER BY ts) = 1
+                            |              | SELECT country, AVG(CAST(amount AS DOUBLE)) AS a FROM sales GROUP BY country
+                            |              | SELECT DISTINCT country FROM today
+                            |              | SELECT /*+ STATE_TTL('a' = '1d', 'b' = '1d') */ a.id FROM sales a JOIN sales b ON a.id = b.amount
+                            |              | SELECT DISTINCT n FROM few
+            """)
+    void warningsAreAtTheirPlace(SqlWarning.Kind kind, String place, String query) {
+        String line = "CREATE VIEW today AS SELECT * FROM sales WHERE ts >= CURRENT_DATE;"
+                + " CREATE TABLE few (n INT) WITH ('connector' = 'datagen', 'number-of-rows' = '3');"
+                + " CREATE MATERIALIZED VIEW t" + WITH + "AS " + query;
+
+        assertThat(plan(line).warnings().stream().map(warning -> warning.kind() + " " + warning.position()))
+                .isEqualTo(kind == null ? List.of() : List.of(kind + " t.sql:2:" + (line.indexOf(place) + 1)));
+    }
+
+    @Test
+    void warningsAndEventTimeComeBackFromThePlanCache(@TempDir Path cache) {
+        Script script = Script.of(
+                "t.sql", SALES + "CREATE TABLE t" + WITH + "AS SELECT ts, AVG(id) OVER (ORDER BY ts) AS a FROM sales");
+        PlannerOptions options = PlannerOptions.defaults().withCacheDirectory(cache);
+        PlannedScript first = Planner.plan(script, options);
+
+        assertThat(first.warnings()).hasSize(1);
+        assertThat(first.sinks().get(0).eventTime()).isEqualTo("ts");
+        assertThat(Planner.plan(script, options)).isEqualTo(first);
     }
 
     private static String declaration(String sql) {

@@ -45,6 +45,11 @@ class UpgradeTest {
             RunningFolder.until(
                     "the open window has closed", () -> !newWindows().isEmpty());
             assertThat(newWindows()).containsExactly("{\"sold_on\":\"2024-05-02\",\"total\":2}");
+
+            up.post("/api/topics/sales", Map.of("amount", 7, "sold_at", "2024-05-03 10:00:00"));
+            RunningFolder.until(
+                    "a sale without a country makes a group, though the stored plan's key is NOT NULL",
+                    () -> up.text("/api/tables/totals").contains("{\"country\":null,\"total\":7}"));
         }
     }
 

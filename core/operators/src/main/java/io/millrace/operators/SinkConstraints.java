@@ -50,11 +50,17 @@ public final class SinkConstraints {
      */
     public static List<OperatorFactory> operators(
             RowType physicalType, ReadableConfig config, ExpressionCompiler compiler) {
+        return operators(physicalType, config, compiler, false);
+    }
+
+    /** @param keepsNullCheck whether the NOT NULL check is there even if it has no column to check */
+    public static List<OperatorFactory> operators(
+            RowType physicalType, ReadableConfig config, ExpressionCompiler compiler, boolean keepsNullCheck) {
         if (config.get(NESTED) != NestedEnforcer.IGNORE) {
             return NestedConstraintOperator.factories(physicalType, config, compiler);
         }
         List<OperatorFactory> operators = new ArrayList<>();
-        if (physicalType.getChildren().stream().anyMatch(type -> !type.isNullable())) {
+        if (keepsNullCheck || physicalType.getChildren().stream().anyMatch(type -> !type.isNullable())) {
             operators.add(NotNullEnforcerOperator.factory(
                     physicalType, config.get(NOT_NULL) == NotNullEnforcer.DROP, compiler));
         }

@@ -42,6 +42,17 @@ public record Plan(String flinkVersion, List<PlanNode> nodes) {
         return edges().stream().filter(edge -> edge.source() == node.id()).toList();
     }
 
+    /** A node and all nodes that it reads, directly or not, in plan order. */
+    public List<PlanNode> upstream(PlanNode node) {
+        Set<Integer> needed = new HashSet<>(Set.of(node.id()));
+        for (int i = nodes.size() - 1; i >= 0; i--) {
+            if (needed.contains(nodes.get(i).id())) {
+                nodes.get(i).inputs().forEach(input -> needed.add(input.sourceId()));
+            }
+        }
+        return nodes.stream().filter(other -> needed.contains(other.id())).toList();
+    }
+
     /** An id above those of all nodes. */
     public int freeId() {
         return nodes.stream().mapToInt(PlanNode::id).max().orElse(0) + 1;

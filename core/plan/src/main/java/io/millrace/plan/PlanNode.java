@@ -51,6 +51,8 @@ public sealed interface PlanNode
                 MultiJoin,
                 Match,
                 ProcessTableFunction,
+                RowOrdinals,
+                TemporalFilter,
                 Sink,
                 UnknownNode {
 

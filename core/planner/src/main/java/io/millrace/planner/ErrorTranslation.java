@@ -146,6 +146,10 @@ final class ErrorTranslation {
                         "Put all columns into the key that tell the rows apart, such as those of GROUP BY; or say at the"
                                 + " end of the INSERT which row stays: ON CONFLICT DO DEDUPLICATE (the last), DO NOTHING (the first)"
                                 + " or DO ERROR.";
+                if (statement.kind() == StatementKind.CREATE_TABLE_AS
+                        && statement.optionKey("connector").isEmpty()) {
+                    hint = "Remove the PRIMARY KEY: the table then gets a key that is unique.";
+                }
                 return Optional.of(at(statement, target(statement), reason, hint, failure));
             }
             Matcher noTarget = NO_TARGET.matcher(message);

@@ -23,7 +23,7 @@ import java.util.Map;
  *     {@code `catalog`.`database`.`name`}, or the name alone of a system function
  * @param files the text of the inserts, to find the places that messages are about; empty for a query
  * @param sql all statements with the values of variables, without comments: what was asked for, however it is planned
- * @param warnings what the script's author should know, in the script's order
+ * @param warnings what the script's author should know, by file and position
  */
 public record PlannedScript(
         String planJson,
@@ -59,6 +59,10 @@ public record PlannedScript(
         return new PlannedScript(planJson, configuration, tables, inserts, jars, functions, files, newSql, warnings);
     }
 
+    PlannedScript with(List<SqlWarning> newWarnings) {
+        return new PlannedScript(planJson, configuration, tables, inserts, jars, functions, files, sql, newWarnings);
+    }
+
     /**
      * One INSERT.
      *
@@ -72,6 +76,10 @@ public record PlannedScript(
      * @throws MillraceException where a jar's path makes no URL
      */
     public ClassLoader classLoader(ClassLoader parent) {
+        return classLoader(jars, parent);
+    }
+
+    static ClassLoader classLoader(List<String> jars, ClassLoader parent) {
         if (jars.isEmpty()) {
             return parent;
         }

@@ -1,6 +1,7 @@
 package io.millrace.planner;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,14 +40,21 @@ final class PlannedTables {
             addUse(CompiledPlanJson.sourceTable(node), sources);
             addUse(CompiledPlanJson.lookupTable(node), sources);
             addUse(CompiledPlanJson.sinkTable(node), sinks);
-            JsonNode written = CompiledPlanJson.sinkTable(node).path("identifier");
-            if (written.isTextual()) {
-                eventTimes.merge(
-                        String.join(".", SerializedIdentifier.parts(written.asText())),
-                        eventTimeOf(plan.inputs(node).get(0)),
-                        (one, other) -> one.equals(other) ? one : -1);
+            String written = identifier(CompiledPlanJson.sinkTable(node));
+            if (!written.isEmpty()) {
+                // A temporal filter admits rows long after the watermark has passed them.
+                int position = SinkMarker.TEMPORAL_FILTERS.isOn(node)
+                        ? -1
+                        : eventTimeOf(plan.inputs(node).get(0));
+                eventTimes.merge(written, position, (one, other) -> one.equals(other) ? one : -1);
             }
         }
+    }
+
+    /** {@code catalog.database.name} of a table in a plan; empty if there is no table. */
+    static String identifier(JsonNode table) {
+        String serialized = table.path("identifier").asText("");
+        return serialized.isEmpty() ? "" : String.join(".", SerializedIdentifier.parts(serialized));
     }
 
     private static int eventTimeOf(JsonNode node) {
@@ -69,9 +77,9 @@ final class PlannedTables {
     }
 
     private static void addUse(JsonNode table, Set<String> uses) {
-        String identifier = table.path("identifier").asText("");
+        String identifier = identifier(table);
         if (!identifier.isEmpty()) {
-            uses.add(String.join(".", SerializedIdentifier.parts(identifier)));
+            uses.add(identifier);
         }
     }
 

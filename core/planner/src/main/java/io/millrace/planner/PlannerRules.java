@@ -22,11 +22,22 @@ final class PlannerRules {
     /** How {@code INTERSECT ALL} and {@code EXCEPT ALL} appear in a plan. */
     private static final String COMPARES_ROWS = "$REPLICATE_ROWS$";
 
+    /** How planning fails if the cast of a time attribute was moved into {@code INTERSECT ALL} or {@code EXCEPT ALL}. */
+    private static final Pattern FAILED_COMPARISON = Pattern.compile("Rewrite(Minus|Intersect)AllRule");
+
     private PlannerRules() {}
 
     /** The plan of statements as JSON; throws what Flink's planner throws. */
     static String plan(TableEnvironment environment, Supplier<CompiledPlan> compile) {
-        String plan = plan(environment, null, compile);
+        String plan;
+        try {
+            plan = plan(environment, null, compile);
+        } catch (RuntimeException e) {
+            if (!FAILED_COMPARISON.matcher(String.valueOf(e.getMessage())).find()) {
+                throw e;
+            }
+            plan = plan(environment, Pattern.compile(COLUMNS_BEFORE_COMPARISON), compile);
+        }
         Pattern rules = doubtful(plan);
         return rules == null ? plan : plan(environment, rules, compile);
     }

@@ -1,18 +1,22 @@
 package io.millrace.planner;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.data.Secrets;
+import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.StatementSet;
 import org.apache.flink.table.api.TableEnvironment;
-import org.apache.flink.table.api.TablePipeline;
 import org.apache.flink.table.api.TableResult;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.catalog.GenericInMemoryCatalog;
@@ -41,6 +45,10 @@ final class PlanningEnvironment {
     private final TableAsQuery tablesAsQueries;
     /** The tables that {@link #inserts} create. */
     private final Set<String> created = new LinkedHashSet<>();
+    /** The maintained tables among them. */
+    private final Map<String, RowIdentity> maintained = new LinkedHashMap<>();
+
+    private final PlanAnalysis analysis;
     /** All inserts that were validated so far; parsing them again for the plan would double its time. */
     private StatementSet inserts;
 
@@ -51,7 +59,9 @@ final class PlanningEnvironment {
         this.functions = new TemporaryFunctions(environment);
         this.files = new NamedFiles(environment, options.files());
         this.served = new ServedCatalog(environment);
-        this.tablesAsQueries = new TableAsQuery(environment, served);
+        this.analysis = new PlanAnalysis(
+                environment, served, () -> PlannedScript.classLoader(List.copyOf(jars), options.classLoader()));
+        this.tablesAsQueries = new TableAsQuery(environment, served, analysis);
         this.inserts = environment.createStatementSet();
     }
 
@@ -178,6 +188,7 @@ final class PlanningEnvironment {
     /** Forgets the inserts that were validated so far. */
     void beginInserts() {
         created.clear();
+        maintained.clear();
         inserts = environment.createStatementSet();
     }
 
@@ -207,7 +218,11 @@ final class PlanningEnvironment {
                             "Table '" + statement.definedName().orElseThrow() + "' is defined twice",
                             "Keep one definition; to change the table, edit its query.");
                 }
-                inserts.add(createTable(statement));
+                TableAsQuery.Insert insert = createTable(statement);
+                inserts.add(insert.pipeline());
+                if (insert.identity() != null) {
+                    maintained.put(target(statement), insert.identity());
+                }
             } else {
                 inserts.addInsertSql(StatementText.of(environment, statement));
             }
@@ -225,11 +240,11 @@ final class PlanningEnvironment {
         }
     }
 
-    private TablePipeline createTable(SqlStatement statement) throws Exception {
+    private TableAsQuery.Insert createTable(SqlStatement statement) throws Exception {
         served.forgetDropped();
-        TablePipeline pipeline = tablesAsQueries.create(statement);
+        TableAsQuery.Insert insert = tablesAsQueries.create(statement);
         declarations.put(target(statement), statement);
-        return pipeline;
+        return insert;
     }
 
     /** The table that an insert fills, as {@code catalog.database.name}. */
@@ -245,7 +260,7 @@ final class PlanningEnvironment {
     PlannedScript compile(List<SqlStatement> statements) {
         String json;
         try {
-            json = PlanNumbering.fromOne(WindowKeys.compile(environment, configuration(), inserts));
+            json = PlanNumbering.fromOne(adjusted(WindowKeys.compile(environment, configuration(), inserts)));
         } catch (Exception | LinkageError e) { // Flink lets a checked exception of its JSON library through.
             throw blame(statements, e);
         }
@@ -256,7 +271,43 @@ final class PlanningEnvironment {
         return planned(
                 json,
                 places,
-                statements.stream().map(SqlStatement::file).distinct().toList());
+                statements.stream().map(SqlStatement::file).distinct().toList())
+                .with(warnings(statements, json));
+    }
+
+    private List<SqlWarning> warnings(List<SqlStatement> statements, String planJson) {
+        Optional<PlanWarnings> ofPlan =
+                analysis.asRun(planJson).map(plan -> new PlanWarnings(plan, analysis));
+        Set<SqlStatement> checked = new HashSet<>();
+        Map<String, SqlWarning> warnings = new LinkedHashMap<>();
+        for (SqlStatement statement : statements) {
+            QueryText text = new QueryText(statement, declarations.values());
+            List<SqlWarning> found = new ArrayList<>();
+            text.statements().stream()
+                    .filter(checked::add)
+                    .forEach(part -> found.addAll(IntegerAverages.in(environment, part)));
+            String table = target(statement);
+            ofPlan.ifPresent(plan -> found.addAll(plan.of(table, maintained.containsKey(table), text)));
+            found.forEach(warning -> warnings.putIfAbsent(warning.position() + " " + warning.kind(), warning));
+        }
+        return warnings.values().stream()
+                .sorted(Comparator.comparing((SqlWarning warning) -> warning.position().file())
+                        .thenComparingInt(warning -> warning.position().offset()))
+                .toList();
+    }
+
+    private String adjusted(String planJson) {
+        if (maintained.values().stream().noneMatch(RowIdentity::changesPlan)) {
+            return planJson;
+        }
+        CompiledPlanJson plan = CompiledPlanJson.parseExact(planJson);
+        for (ObjectNode node : plan.nodes()) {
+            RowIdentity identity = maintained.get(PlannedTables.identifier(CompiledPlanJson.sinkTable(node)));
+            if (identity != null) {
+                identity.adjust(node);
+            }
+        }
+        return plan.toJson();
     }
 
     PlannedScript planned(String compiled, List<PlannedScript.Insert> places, List<SqlFile> files) {

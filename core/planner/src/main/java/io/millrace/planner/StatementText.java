@@ -18,7 +18,13 @@ final class StatementText {
         List<SqlToken> tokens = statement.tokens();
         int from = startOfQuery(statement);
         boolean hasQualify = tokens.stream().anyMatch(token -> token.isWord("QUALIFY"));
-        if (from < 0 || !(hasQualify || hasSubqueryAndGroups(tokens))) {
+        if (from < 0) {
+            return statement.text();
+        }
+        Optional<SqlStatement> comparable = withComparableDates(environment, statement);
+        if (comparable.isPresent()) {
+            return of(environment, comparable.get());
+        } else if (!hasQualify && !hasSubqueryAndGroups(tokens)) {
             return statement.text();
         }
         int end = endOfQuery(tokens);
@@ -43,6 +49,60 @@ final class StatementText {
         }
         check(environment, asked, statement);
         return before + asked + behind;
+    }
+
+    /**
+     * Flink compares a date with a timestamp, but not with a time attribute. This is the statement with {@code CURRENT_DATE} as a timestamp
+     * where it is compared; empty unless that makes an invalid query valid.
+     */
+    private static Optional<SqlStatement> withComparableDates(
+            TableEnvironmentInternal environment, SqlStatement statement) {
+        List<SqlToken> tokens = statement.tokens();
+        StringBuilder text = new StringBuilder(statement.text());
+        for (int i = tokens.size() - 1; i > 0; i--) {
+            SqlToken token = tokens.get(i);
+            if (token.isWord("CURRENT_DATE") && isCompared(tokens, i)) {
+                int start = token.start() - statement.start();
+                text.replace(start, start + token.text().length(), "CAST(CURRENT_DATE AS TIMESTAMP(3))");
+            }
+        }
+        if (text.length() == statement.text().length() || isValid(environment, statement)) {
+            return Optional.empty();
+        }
+        SourceText source = new SourceText(statement.file(), text.toString(), List.of());
+        return Optional.of(new SqlStatement(statement.kind(), source, SqlLexer.tokens(source.text(), 0), List.of()))
+                .filter(rewritten -> isValid(environment, rewritten));
+    }
+
+    /** Whether a token begins one side of a comparison; {@code - INTERVAL '1' DAY} may follow it. */
+    private static boolean isCompared(List<SqlToken> tokens, int at) {
+        int next = at + 2 < tokens.size() && tokens.get(at + 2).isWord("INTERVAL") ? at + 5 : at + 1;
+        SqlToken before = tokens.get(at - (tokens.get(at - 1).isSymbol("(") && at > 1 ? 2 : 1));
+        return isComparison(before)
+                || before.isWord("BETWEEN")
+                || before.isWord("AND")
+                || (next < tokens.size() && isComparison(tokens.get(next)));
+    }
+
+    private static boolean isComparison(SqlToken token) {
+        return token.isSymbol("<") || token.isSymbol(">") || token.isSymbol("=");
+    }
+
+    private static boolean isValid(TableEnvironmentInternal environment, SqlStatement statement) {
+        return queryInPlace(statement)
+                .flatMap(query -> ValidatedQuery.text(environment, query))
+                .isPresent();
+    }
+
+    /** The text of a statement with blanks in place of all but its query, which keeps its lines and columns; empty if it has none. */
+    static Optional<String> queryInPlace(SqlStatement statement) {
+        int from = statement.kind() == StatementKind.CREATE_TABLE ? -1 : startOfQuery(statement);
+        if (from < 0) {
+            return Optional.empty();
+        }
+        int start = statement.tokens().get(from).start();
+        return Optional.of(text(statement, statement.start(), start).replaceAll("[^\n]", " ")
+                + text(statement, start, endOfQuery(statement.tokens())));
     }
 
     /** Empty if no clause needs it, or if the query is invalid: planning the original text then reports the error at its position. */

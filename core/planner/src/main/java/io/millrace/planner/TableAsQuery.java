@@ -1,12 +1,20 @@
 package io.millrace.planner;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.changelog.UniqueKeys;
 import io.millrace.planner.collect.CollectTableFactory;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import org.apache.flink.table.api.ApiExpression;
+import org.apache.flink.table.api.DataTypes;
+import org.apache.flink.table.api.Expressions;
+import org.apache.flink.table.api.InsertConflictStrategy;
 import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TablePipeline;
@@ -16,12 +24,14 @@ import org.apache.flink.table.catalog.CatalogTable;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
-import org.apache.flink.table.catalog.UniqueConstraint;
+import org.apache.flink.table.expressions.Expression;
 import org.apache.flink.table.operations.CreateTableASOperation;
 import org.apache.flink.table.operations.Operation;
 import org.apache.flink.table.operations.ddl.CreateTableOperation;
 import org.apache.flink.table.types.DataType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.table.types.utils.DataTypeUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code CREATE TABLE ... AS}, {@code CREATE MATERIALIZED TABLE} and {@code CREATE MATERIALIZED VIEW}: the table has the columns of the
@@ -34,14 +44,23 @@ final class TableAsQuery {
 
     private final TableEnvironmentInternal flink;
     private final ServedCatalog served;
+    private final PlanAnalysis analysis;
 
-    TableAsQuery(TableEnvironmentInternal flink, ServedCatalog served) {
+    /**
+     * What fills a table.
+     *
+     * @param identity null unless it is a maintained table
+     */
+    record Insert(TablePipeline pipeline, @Nullable RowIdentity identity) {}
+
+    TableAsQuery(TableEnvironmentInternal flink, ServedCatalog served, PlanAnalysis analysis) {
+        this.analysis = analysis;
         this.flink = flink;
         this.served = served;
     }
 
     /** Creates the table; what is given back fills it. */
-    TablePipeline create(SqlStatement given) throws Exception {
+    Insert create(SqlStatement given) throws Exception {
         MaterializedSyntax syntax = given.isMaterialized() ? new MaterializedSyntax(given) : null;
         SqlStatement statement = syntax == null ? given : syntax.asCreateTable();
         Operation operation =
@@ -59,7 +78,7 @@ final class TableAsQuery {
         String connector = create.getCatalogTable().getOptions().get(CONNECTOR);
         if (syntax == null && connector != null) {
             flink.executeInternal(create);
-            return query.insertInto(identifier.asSerializableString());
+            return new Insert(query.insertInto(identifier.asSerializableString()), null);
         } else if (connector != null && !connector.equals(SERVED)) {
             throw SqlError.in(
                     statement,
@@ -75,7 +94,7 @@ final class TableAsQuery {
                 served.forgetDropped();
             }
         }
-        return maintained(create, query, names, syntax != null);
+        return maintained(create, query, names, given);
     }
 
     /** As in PostgreSQL, the list may name only the first columns. */
@@ -99,55 +118,110 @@ final class TableAsQuery {
         return names;
     }
 
-    private TablePipeline maintained(CreateTableOperation create, Table query, List<String> names, boolean hasComment)
+    private Insert maintained(CreateTableOperation create, Table query, List<String> names, SqlStatement statement)
             throws Exception {
-        ResolvedCatalogTable table = create.getCatalogTable();
-        List<String> key = table.getResolvedSchema()
-                .getPrimaryKey()
-                .map(UniqueConstraint::getColumns)
-                .orElse(List.of());
-        if (key.isEmpty()) {
-            key = keyOf(query, names);
+        ObjectIdentifier identifier = create.getTableIdentifier();
+        String path = identifier.asSerializableString();
+        if (create.isIgnoreIfExists() && served.table(identifier).isPresent()) {
+            return new Insert(query.insertInto(path), null);
         }
-        Schema.Builder schema = Schema.newBuilder();
-        List<String> nullable = new ArrayList<>();
-        List<Column> columns = table.getResolvedSchema().getColumns();
-        for (int i = 0; i < columns.size(); i++) {
-            DataType type = DataTypeUtils.removeTimeAttribute(columns.get(i).getDataType());
-            schema.column(names.get(i), key.contains(names.get(i)) ? type.notNull() : type);
-            if (type.getLogicalType().isNullable()) {
-                nullable.add(names.get(i));
+        ResolvedCatalogTable table = create.getCatalogTable();
+        List<Integer> declaredKey =
+                Arrays.stream(table.getResolvedSchema().getPrimaryKeyIndexes()).boxed().toList();
+        String trial = trialPlan(query);
+        RowIdentity identity = RowIdentity.of(trial, declaredKey, statement, analysis);
+        boolean hasGrandTotal = SoundPlan.hasGrandTotal(analysis.read(trial));
+
+        Map<String, DataType> columns = new LinkedHashMap<>();
+        for (Column column : table.getResolvedSchema().getColumns()) {
+            DataType type = DataTypeUtils.removeTimeAttribute(column.getDataType());
+            boolean isRelaxed = hasGrandTotal && !declaredKey.contains(columns.size());
+            columns.put(names.get(columns.size()), isRelaxed ? type.nullable() : type);
+        }
+        List<String> key = new ArrayList<>(identity.key().stream().map(names::get).toList());
+        Table rows = query;
+        if (identity.kind() == RowIdentity.Kind.SINGLE_ROW) {
+            addHidden(UniqueKeys.SINGLE_ROW, DataTypes.INT(), columns, key, statement);
+            rows = query.addColumns(Expressions.lit(0).as(UniqueKeys.SINGLE_ROW));
+        } else if (identity.kind() == RowIdentity.Kind.ORDINALS) {
+            addHidden(RowOrdinalsFunction.COLUMN, DataTypes.BIGINT(), columns, key, statement);
+            rows = withOrdinals(query, path);
+        }
+        register(identifier, table, columns, key, statement.isMaterialized());
+        TablePipeline pipeline = identity.needsConflictClause()
+                ? rows.insertInto(path, InsertConflictStrategy.deduplicate())
+                : rows.insertInto(path);
+        if (rows != query) {
+            served.hideColumns(identifier);
+        }
+        return new Insert(pipeline, identity);
+    }
+
+    private static void addHidden(
+            String name, DataType type, Map<String, DataType> columns, List<String> key, SqlStatement statement) {
+        for (String column : columns.keySet()) {
+            if (column.equals(name) || (key.contains(column) && MaintainedTables.isHidden(column))) {
+                throw SqlError.in(
+                        statement,
+                        statement.identifier(column).orElse(statement.tokens().get(0)),
+                        "The name of column '" + column + "' starts with $, which is reserved for hidden key columns",
+                        "Give it another name with AS.");
             }
         }
+        columns.put(name, type.notNull());
+        key.add(name);
+    }
+
+    /** The rows of a query, each with its ordinal among equal rows. */
+    private static Table withOrdinals(Table query, String table) {
+        List<Column> columns = query.getResolvedSchema().getColumns();
+        Expression[] values = new Expression[columns.size()];
+        Expression[] names = new Expression[columns.size()];
+        for (int i = 0; i < values.length; i++) {
+            Column column = columns.get(i);
+            DataType type = DataTypeUtils.removeTimeAttribute(column.getDataType());
+            ApiExpression value = Expressions.$(column.getName());
+            boolean isTime = LogicalTypeChecks.canBeTimeAttributeType(type.getLogicalType())
+                    && LogicalTypeChecks.isTimeAttribute(column.getDataType().getLogicalType());
+            values[i] = isTime ? value.cast(type).as(column.getName()) : value;
+            names[i] = value;
+        }
+        String uid = "ordinals-" + UUID.nameUUIDFromBytes(table.getBytes(StandardCharsets.UTF_8));
+        return query.select(values)
+                .partitionBy(names)
+                .process(RowOrdinalsFunction.class, Expressions.lit(uid).asArgument("uid"));
+    }
+
+    private void register(
+            ObjectIdentifier identifier,
+            ResolvedCatalogTable declared,
+            Map<String, DataType> columns,
+            List<String> key,
+            boolean keepsComment) {
+        Schema.Builder schema = Schema.newBuilder();
+        columns.forEach((name, type) -> schema.column(name, key.contains(name) ? type.notNull() : type));
         if (!key.isEmpty()) {
             schema.primaryKey(key);
         }
-        Map<String, String> options = new HashMap<>(table.getOptions());
+        Map<String, String> options = new HashMap<>(declared.getOptions());
         options.put(CONNECTOR, SERVED);
-        CatalogTable definition = CatalogTable.newBuilder()
+        String comment = declared.getComment();
+        CatalogTable table = CatalogTable.newBuilder()
                 .schema(schema.build())
                 .options(options)
-                .comment(hasComment && !table.getComment().isEmpty() ? table.getComment() : null)
+                .comment(keepsComment && !comment.isEmpty() ? comment : null)
                 .build();
-        ObjectIdentifier identifier = create.getTableIdentifier();
-        served.create(
-                identifier,
-                flink.getCatalogManager().resolveCatalogTable(definition),
-                nullable,
-                create.isIgnoreIfExists());
-        return query.insertInto(identifier.asSerializableString());
+        List<String> nullable = columns.keySet().stream()
+                .filter(name -> columns.get(name).getLogicalType().isNullable())
+                .toList();
+        served.create(identifier, flink.getCatalogManager().resolveCatalogTable(table), nullable, false);
     }
 
-    /** The columns that tell the rows of a query apart, as far as the planner knows them. */
-    private List<String> keyOf(Table query, List<String> names) throws Exception {
+    /** The plan of a query into a sink that takes all changes. */
+    private String trialPlan(Table query) throws Exception {
         flink.createTable(TRIAL, CollectTableFactory.table(query.getResolvedSchema(), TRIAL));
         try {
-            String json = PlannerRules.plan(flink, () -> query.insertInto(TRIAL).compilePlan());
-            List<String> key = new ArrayList<>();
-            for (JsonNode node : CompiledPlanJson.parse(json).nodes()) {
-                node.path("inputUpsertKey").forEach(index -> key.add(names.get(index.asInt())));
-            }
-            return key;
+            return PlannerRules.plan(flink, () -> query.insertInto(TRIAL).compilePlan());
         } finally {
             flink.dropTable(TRIAL, true);
         }

@@ -1,5 +1,7 @@
 package io.millrace.conformance;
 
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkRequest;
@@ -51,6 +53,10 @@ public abstract class StreamRun {
 
         @Override
         public final Sink createSink(SinkRequest request) {
+            boolean isServed = "served".equals(request.table().options().get("connector"));
+            if (isServed && request.table().primaryKey().isEmpty() && !request.insertOnly()) {
+                throw new MillraceException(ErrorCode.SQL, "A served table without a key takes only inserts", null, null);
+            }
             sink = new RowSink(request.consumedType());
             return sink;
         }
@@ -62,6 +68,11 @@ public abstract class StreamRun {
     /** Whether the state is taken out and restored into a new dataflow after the epoch that has just ended. */
     protected abstract boolean restores();
 
+    /** The processing time of an epoch, counted from 0. */
+    protected long clockMillis(long epoch, boolean isLast) {
+        return START_MILLIS + epoch;
+    }
+
     /** Changes of a stream, from one to before another, for every scan of its table. */
     protected abstract List<Dataflow.Input> inputs(int stream, int from, int to);
 
@@ -72,16 +83,16 @@ public abstract class StreamRun {
      */
     protected final void run(int[] sizes) throws Exception {
         try {
-            runEpoch(openSources());
+            runEpoch(openSources(), false);
             int[] next = new int[sizes.length];
             int left = IntStream.of(sizes).sum();
             while (left > 0) {
                 int rows = Math.min(left, epochRows(left));
-                runEpoch(take(next, sizes, rows));
+                runEpoch(take(next, sizes, rows), false);
                 left -= rows;
             }
             dataflow.endInput();
-            runEpoch(List.of());
+            runEpoch(List.of(), true);
         } finally {
             dataflow.close();
         }
@@ -120,8 +131,8 @@ public abstract class StreamRun {
         return inputs;
     }
 
-    private void runEpoch(List<Dataflow.Input> inputs) throws Exception {
-        dataflow.runEpoch(START_MILLIS + dataflow.epoch(), inputs);
+    private void runEpoch(List<Dataflow.Input> inputs, boolean isLast) throws Exception {
+        dataflow.runEpoch(clockMillis(dataflow.epoch(), isLast), inputs);
         if (restores()) {
             dataflow.restart();
         }

@@ -80,12 +80,15 @@ final class ExplainCommand implements Callable<Integer> {
     }
 
     private static void explain(PlannedScript planned, PipelineRuntime runtime) {
-        Plan plan = PlanReader.read(planned.planJson());
         Map<Integer, NodeCoverage> byNode = new HashMap<>();
         List<NodeCoverage> coverage = runtime.coverage(planned);
         coverage.forEach(node -> byNode.put(node.node().id(), node));
+        Plan plan = new Plan(
+                PlanReader.read(planned.planJson()).flinkVersion(),
+                coverage.stream().map(NodeCoverage::node).toList());
         System.out.println(Explain.text(plan, node -> annotation(byNode.get(node.id()))));
         System.out.println(verdict(coverage));
+        planned.warnings().forEach(warning -> System.out.println(warning.render()));
     }
 
     private static String annotation(NodeCoverage coverage) {

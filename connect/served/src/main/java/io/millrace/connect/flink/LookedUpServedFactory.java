@@ -1,5 +1,6 @@
 package io.millrace.connect.flink;
 
+import io.javalin.http.Context;
 import io.millrace.connect.kafka.ServedConnector;
 import io.millrace.connect.kafka.ServedTableFactory;
 import java.util.List;
@@ -9,6 +10,7 @@ import org.apache.flink.streaming.connectors.kafka.table.KafkaDynamicSource;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.connector.source.LookupTableSource;
+import org.apache.flink.table.connector.source.LookupTableSource.LookupRuntimeProvider;
 import org.apache.flink.table.connector.source.ScanTableSource;
 import org.apache.flink.table.connector.source.abilities.SupportsReadingMetadata;
 import org.apache.flink.table.connector.source.abilities.SupportsWatermarkPushDown;
@@ -90,9 +92,12 @@ public final class LookedUpServedFactory extends ServedTableFactory {
             return ConnectorLookups.provider(table, context);
         }
 
+        /** A tombstone has only the key. Unless the planner knows that, it passes NULL on for columns that are NOT NULL. */
         @Override
         public ChangelogMode getChangelogMode() {
-            return kafka.getChangelogMode();
+            ChangelogMode.Builder mode = ChangelogMode.newBuilder().keyOnlyDeletes(true);
+            kafka.getChangelogMode().getContainedKinds().forEach(mode::addContainedKind);
+            return mode.build();
         }
 
         @Override

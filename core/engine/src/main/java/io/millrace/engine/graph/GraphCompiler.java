@@ -115,6 +115,11 @@ public final class GraphCompiler implements AutoCloseable {
         }
     }
 
+    /** The plan as it runs, which has the nodes of {@link #coverage}. */
+    public Plan plan() {
+        return plan;
+    }
+
     /** Says for every node whether the engine runs it. */
     public List<NodeCoverage> coverage() {
         return List.copyOf(coverage);

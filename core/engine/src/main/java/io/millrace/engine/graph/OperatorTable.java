@@ -11,6 +11,7 @@ import io.millrace.operators.CompactingMaterializeOperator;
 import io.millrace.operators.DropUpdateBeforeOperator;
 import io.millrace.operators.EachChangeOperator;
 import io.millrace.operators.ExpandOperator;
+import io.millrace.operators.RowOrdinalsOperator;
 import io.millrace.operators.SinkConstraints;
 import io.millrace.operators.UpsertMaterializeOperator;
 import io.millrace.operators.WatermarkAssignerOperator;
@@ -39,6 +40,7 @@ import io.millrace.operators.rank.RankOperator;
 import io.millrace.operators.rank.WindowRankOperator;
 import io.millrace.operators.sort.SortOperator;
 import io.millrace.operators.sort.TemporalSortOperator;
+import io.millrace.operators.temporal.TemporalFilterOperator;
 import io.millrace.operators.window.GlobalWindowAggregateOperator;
 import io.millrace.operators.window.GroupWindowAggregateOperator;
 import io.millrace.operators.window.LocalWindowAggregateOperator;
@@ -71,9 +73,12 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.ProcessTableFunction;
 import io.millrace.plan.Rank;
+import io.millrace.plan.RowOrdinals;
 import io.millrace.plan.Sink;
+import io.millrace.plan.SinkMarker;
 import io.millrace.plan.Sort;
 import io.millrace.plan.TableSourceScan;
+import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.TemporalJoin;
 import io.millrace.plan.TemporalSort;
 import io.millrace.plan.UnknownNode;
@@ -159,8 +164,12 @@ final class OperatorTable {
         return List.of(new NamedFactory(node.getClass().getSimpleName(), factory, routing(node)));
     }
 
-    /** How a node wants its rows although the plan has no exchange before it. */
+    /** How a node wants its rows where the plan has no exchange before it, or another one. */
     private @Nullable Routing routing(PlanNode node) {
+        if (node instanceof RowOrdinals ordinals) {
+            int[] key = RowOrdinalsOperator.shardKey(ordinals, input(ordinals, 0));
+            return key.length == 0 ? new Routing.Single() : new Routing.ByKey(key);
+        }
         return node instanceof LookupJoin join && join.requireUpsertMaterialize()
                 ? new Routing.ByKey(MaterializedLookupJoinOperator.upsertKey(join, input(join, 0)))
                 : null;
@@ -223,6 +232,10 @@ final class OperatorTable {
             return WindowRankOperator.factory(deduplicate, input(deduplicate, 0), sessionZone());
         } else if (node instanceof ProcessTableFunction function) {
             return processTableFunction(function);
+        } else if (node instanceof RowOrdinals ordinals) {
+            return RowOrdinalsOperator.factory(ordinals, input(ordinals, 0));
+        } else if (node instanceof TemporalFilter filter) {
+            return TemporalFilterOperator.factory(filter, expressions);
         } else if (node instanceof Match match) {
             return MatchOperator.factory(match, input(match, 0), expressions);
         } else if (node instanceof TemporalSort sort) {
@@ -310,7 +323,8 @@ final class OperatorTable {
         RowType physical = Tables.definition(sink.sink().table()).physicalType();
         Configuration settings = settings(sink);
         List<NamedFactory> operators = new ArrayList<>();
-        for (OperatorFactory constraint : SinkConstraints.operators(physical, settings, expressions)) {
+        boolean keepsNullCheck = SinkMarker.KEEPS_NULL_CHECK.isOn(sink);
+        for (OperatorFactory constraint : SinkConstraints.operators(physical, settings, expressions, keepsNullCheck)) {
             operators.add(NamedFactory.of("Constraint", constraint));
         }
         if (sink.requireUpsertMaterialize()) {

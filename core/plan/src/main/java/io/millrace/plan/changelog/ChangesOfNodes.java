@@ -15,8 +15,10 @@ import io.millrace.plan.OverAggregate;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.ProcessTableFunction;
 import io.millrace.plan.Rank;
+import io.millrace.plan.RowOrdinals;
 import io.millrace.plan.Sort;
 import io.millrace.plan.TableSourceScan;
+import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.TemporalJoin;
 import io.millrace.plan.TemporalSort;
 import io.millrace.plan.WindowAggregate;
@@ -81,6 +83,10 @@ final class ChangesOfNodes {
                     : new Changes(true, false, deduplicate.generateUpdateBefore());
         } else if (node instanceof ProcessTableFunction function) {
             return Changes.of(function.outputChangelogMode().getContainedKinds());
+        } else if (node instanceof RowOrdinals) {
+            return new Changes(false, true, true);
+        } else if (node instanceof TemporalFilter) {
+            return new Changes(input(node, 0).updates(), true, true);
         } else if (isInsertOnly(node)) {
             return Changes.INSERTS;
         }
@@ -136,6 +142,8 @@ final class ChangesOfNodes {
                 || node instanceof GroupWindowAggregate
                 || node instanceof Deduplicate
                 || node instanceof ChangelogNormalize
+                || node instanceof RowOrdinals
+                || node instanceof TemporalFilter
                 || node instanceof ProcessTableFunction);
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.plan.changelog;
 
 import io.millrace.plan.Calc;
+import io.millrace.plan.Exchange;
 import io.millrace.plan.GlobalGroupAggregate;
 import io.millrace.plan.GroupAggregate;
 import io.millrace.plan.Join;
@@ -57,6 +58,34 @@ final class RankUpsertKeys {
                 .map(node -> keys.edited(node, readers.contains(node.id())))
                 .toList();
         return readers.isEmpty() ? plan : new Plan(plan.flinkVersion(), nodes);
+    }
+
+    /** Whether a top-N, with only projections and filters behind it, updates a column by which a sink upserts. */
+    static boolean changesKeyOf(Plan plan, Sink sink) {
+        PlanNode node = sink;
+        do {
+            node = plan.node(node.inputs().get(0).sourceId());
+        } while (node instanceof Calc || node instanceof Exchange);
+        RankUpsertKeys keys = new RankUpsertKeys(plan);
+        return node instanceof Rank
+                && keyColumns(sink, 0).stream().anyMatch(column -> keys.rankThatChanges(sink, 0, column) != null);
+    }
+
+    /** A top-N whose updates change a column by which a node other than such a sink upserts; null if there is none. */
+    static @Nullable Rank changingOtherKeys(Plan plan) {
+        RankUpsertKeys keys = new RankUpsertKeys(plan);
+        for (PlanNode node : plan.nodes()) {
+            boolean isCorrectable = node instanceof Sink sink && changesKeyOf(plan, sink);
+            for (int input = 0; !isCorrectable && input < node.inputs().size(); input++) {
+                for (int column : keyColumns(node, input)) {
+                    Rank rank = keys.rankThatChanges(node, input, column);
+                    if (rank != null) {
+                        return rank;
+                    }
+                }
+            }
+        }
+        return null;
     }
 
     /** The columns of an input that a node expects to be the same before and after an update. */

@@ -8,8 +8,11 @@ import io.millrace.plan.OverAggregate;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Rank;
+import io.millrace.plan.RowOrdinals;
 import io.millrace.plan.Sink;
+import io.millrace.plan.SinkMarker;
 import io.millrace.plan.TableSourceScan;
+import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.TemporalJoin;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RankRange;
@@ -63,9 +66,14 @@ public final class SoundPlan {
         return new SoundPlan(new PlanEditor(soundRows(plan), sources, settings), takesUpdates);
     }
 
+    /** Whether a plan has the grand total of a {@code ROLLUP}, whose aggregates are NULL over no rows whatever their types say. */
+    public static boolean hasGrandTotal(Plan plan) {
+        return !GrandTotals.aside(plan).equals(plan);
+    }
+
     /** The plan with nodes that give the right rows. */
     private static Plan soundRows(Plan plan) {
-        Plan sound = RanksOfAll.writtenOut(VersionedViews.leaveOut(plan));
+        Plan sound = RanksOfAll.writtenOut(VersionedViews.leaveOut(TemporalFilters.inserted(plan)));
         sound = InOverNothing.isFalse(AnswersForNull.kept(sound));
         return RankUpsertKeys.honored(ScalarSubqueries.leftToWhoAsks(GrandTotals.aside(sound)));
     }
@@ -112,7 +120,10 @@ public final class SoundPlan {
             return input == 0
                     && (join.join().joinType() == JoinType.INNER || join.join().nonEquiCondition() != null);
         }
-        return node instanceof MultiJoin || (node instanceof OverAggregate over && !ChangesOfNodes.isByTime(over));
+        return node instanceof MultiJoin
+                || node instanceof RowOrdinals
+                || node instanceof TemporalFilter
+                || (node instanceof OverAggregate over && !ChangesOfNodes.isByTime(over));
     }
 
     /**
@@ -194,6 +205,9 @@ public final class SoundPlan {
         Changes input = input(node, 0);
         Set<RowKind> expected = node.inputChangelogMode().getContainedKinds();
         boolean isInsertOnly = !expected.contains(RowKind.UPDATE_AFTER) && !expected.contains(RowKind.DELETE);
+        if (SinkMarker.NEEDS_RETRACTIONS.isOn(node) && node.requireUpsertMaterialize()) {
+            plan.requireUpdateBefore(node, 0);
+        }
         if (input.isInsertOnly() || !isInsertOnly) {
             return node;
         }

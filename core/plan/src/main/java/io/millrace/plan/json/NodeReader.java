@@ -26,6 +26,7 @@ import io.millrace.plan.OverAggregate;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.ProcessTableFunction;
 import io.millrace.plan.Rank;
+import io.millrace.plan.RowOrdinals;
 import io.millrace.plan.Sink;
 import io.millrace.plan.Sort;
 import io.millrace.plan.TableSourceScan;
@@ -39,7 +40,10 @@ import io.millrace.plan.WindowDeduplicate;
 import io.millrace.plan.WindowJoin;
 import io.millrace.plan.WindowRank;
 import io.millrace.plan.WindowTableFunction;
+import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.FunctionIdentifier;
+import io.millrace.plan.expression.TableArgument;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RankType;
@@ -233,17 +237,25 @@ final class NodeReader {
             case "stream-exec-over-aggregate_1" -> overAggregate(header, json);
             case "stream-exec-sort_1" -> new Sort(header, PartReader.sort(json.get("orderBy")));
             case "stream-exec-temporal-sort_1" -> new TemporalSort(header, PartReader.sort(json.get("orderBy")));
-            case "stream-exec-process-table-function_1" ->
-                new ProcessTableFunction(
-                        header,
-                        json.optional("uid", Json::text),
-                        expressions.call(json.get("functionCall")),
-                        json.list("inputChangelogModes", PartReader::changelogMode),
-                        PartReader.changelogMode(json.get("outputChangelogMode")));
+            case "stream-exec-process-table-function_1" -> processTableFunction(header, json);
             case "stream-exec-match_1" -> match(header, json.get("matchSpec"));
             case "stream-exec-sink_1", "stream-exec-sink_2" -> sink(header, json);
             default -> calls.read(header, json);
         };
+    }
+
+    private PlanNode processTableFunction(NodeHeader header, Json json) {
+        Call call = expressions.call(json.get("functionCall"));
+        if (call.function().equals(new FunctionIdentifier.InlineFunction(RowOrdinals.FUNCTION))
+                && call.operands().get(0) instanceof TableArgument table) {
+            return new RowOrdinals(header, table.partitionKeys());
+        }
+        return new ProcessTableFunction(
+                header,
+                json.optional("uid", Json::text),
+                call,
+                json.list("inputChangelogModes", PartReader::changelogMode),
+                PartReader.changelogMode(json.get("outputChangelogMode")));
     }
 
     private static MiniBatchAssigner miniBatchAssigner(NodeHeader header, Json json) {

@@ -14,6 +14,8 @@ import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.PlannedQuery;
 import io.millrace.planner.PlannedScript;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -76,7 +78,19 @@ final class NativeQuery {
         return new Run(data, cut, seed).changes();
     }
 
-    private final class Run extends StreamRun {
+    /** The same while the clock goes from one time to another, which it reaches with the last epoch at the latest. */
+    List<Row> run(List<TableData> data, Cut cut, long seed, Instant start, Instant end) throws Exception {
+        long span = Duration.between(start, end).toMillis();
+        long epochs = cut == Cut.ROW_BY_ROW ? 100 : 20;
+        return new Run(data, cut, seed) {
+            @Override
+            protected long clockMillis(long epoch, boolean isLast) {
+                return start.toEpochMilli() + (isLast ? span : Math.min(span, span * epoch / epochs));
+            }
+        }.changes();
+    }
+
+    private class Run extends StreamRun {
         private final List<TableData> data;
         private final Cut cut;
         private final Random random;

@@ -12,10 +12,18 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.flink.job.PlanSecrets;
+import io.millrace.plan.Plan;
+import io.millrace.plan.PlanException;
+import io.millrace.plan.Sink;
+import io.millrace.plan.changelog.FlinkLimits;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.json.PlanReader;
+import io.millrace.plan.spec.CatalogTable;
 import io.millrace.planner.PlannedScript;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -53,8 +61,39 @@ public final class FlinkPlan {
         return of(script, FlinkLetters.onCluster(pipeline, bootstrapServers), workers, UnaryOperator.identity());
     }
 
+    /** @throws MillraceException naming what Flink cannot compute correctly in the script */
+    public static void check(PlannedScript script) {
+        List<String> limits = read(script).stream()
+                .flatMap(plan -> FlinkLimits.of(plan, FlinkPlan::isServed).stream())
+                .toList();
+        if (!limits.isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "This SQL cannot run on Flink: " + String.join("; ", limits),
+                    "Run it on the native engine; 'millrace explain' shows whether that covers the plan.",
+                    null);
+        }
+    }
+
+    /** Empty for a plan that only Flink can read, such as one with a class from lib/. */
+    private static Optional<Plan> read(PlannedScript script) {
+        try {
+            return Optional.of(PlanReader.read(
+                    script.planJson(), script.classLoader(Thread.currentThread().getContextClassLoader())));
+        } catch (PlanException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isServed(Sink sink) {
+        CatalogTable.Definition table = sink.sink().table().definition();
+        return table != null && ServedOptions.IDENTIFIER.equals(table.options().get(CONNECTOR));
+    }
+
     private static PlannedScript of(PlannedScript script, String letters, int workers, UnaryOperator<String> last) {
+        check(script);
         CompiledPlanJson plan = CompiledPlanJson.parse(script.planJson());
+        read(script).ifPresent(read -> FlinkLimits.correctTopN(read, plan, FlinkPlan::isServed));
         plan.resolvedTables().forEach(FlinkPlan::nameBroker);
         plan.options().forEach(FlinkPlan::logIn);
         for (JsonNode node : plan.nodes()) {

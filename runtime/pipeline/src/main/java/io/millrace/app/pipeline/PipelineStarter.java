@@ -1,5 +1,6 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.app.flink.FlinkPlan;
 import io.millrace.connect.file.FileLocation;
 import io.millrace.connect.kafka.ServedVersion;
 import io.millrace.data.ErrorCode;
@@ -17,6 +18,7 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
+import io.millrace.planner.SqlWarning;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,7 +68,7 @@ public final class PipelineStarter {
     /** What the native engine makes of every node of a script's plan. */
     public List<NodeCoverage> coverage(PlannedScript script) {
         FunctionClasses functions = functions(script);
-        Plan plan = PlanReader.read(script.planJson(), functions.classLoader());
+        Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
         try (GraphCompiler compiler = prepare(script, plan, functions, ServedVersion.alone())) {
             return compiler.coverage();
         }
@@ -95,12 +97,13 @@ public final class PipelineStarter {
                     + " goes on with the plan that its state belongs to; this release would plan it otherwise: 'millrace"
                     + " reset " + name + "', or --begin-anew with 'millrace run', begins anew with that.");
         }
+        SqlWarning.aboutResults(newest.warnings()).forEach(warning -> terminal.say(warning.render()));
         if (engine == EngineChoice.FLINK) {
             beforeFlink(name, script, states, place);
             return flink(name, script, workers, "asked for", deadLetters);
         }
         FunctionClasses functions = functions(script);
-        Plan plan = PlanReader.read(script.planJson(), functions.classLoader());
+        Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
         List<NodeCoverage> uncovered;
         ServedVersion version = place.isBeside() ? ServedVersion.besideAnother() : ServedVersion.alone();
         try (GraphCompiler compiler = prepare(script, plan, functions, version)) {
@@ -119,7 +122,7 @@ public final class PipelineStarter {
                                         : states.open(
                                                 name, script, RestartPolicy.of(script, traits), place.isBeside()));
                 GraphView view =
-                        new GraphView(graph, new NodeLabels(plan), new EventTimes(plan, script.configuration()));
+                        new GraphView(graph, new NodeLabels(compiler.plan()), new EventTimes(plan, script.configuration()));
                 return new NativeRun(name, graph, view, alertTables(script), settings, version);
             }
         }
@@ -141,13 +144,14 @@ public final class PipelineStarter {
     /** Follows the state that another process keeps in a folder. */
     Follower follow(String name, PlannedScript script, Path folder, int workers) throws IOException {
         FunctionClasses functions = functions(script);
-        Plan plan = PlanReader.read(script.planJson(), functions.classLoader());
+        Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
         try (GraphCompiler compiler = prepare(script, plan, functions, ServedVersion.alone())) {
             return Follower.start(name, compiler.link(), folder, workers);
         }
     }
 
     private static void beforeFlink(String name, PlannedScript script, @Nullable PipelineStates states, Place place) {
+        FlinkPlan.check(script);
         if (states != null) {
             states.beginOnFlink(name, script);
         }

@@ -1,12 +1,16 @@
 package io.millrace.app.pipeline;
 
 import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.engine.recovery.UnusableStateException;
+import io.millrace.plan.SinkMarker;
+import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +26,7 @@ import java.util.Optional;
 record StoredPlan(PlannedScript script, boolean isWhole) {
     private static final ObjectMapper JSON = Json.mapper();
     private static final String FILE = "plan.json";
+    private static final String NOT_NULL = " NOT NULL";
 
     static Optional<StoredPlan> load(Path folder, Addresses addresses) throws IOException {
         Path file = folder.resolve(FILE);
@@ -66,12 +71,54 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
         return new PlannedScript(
                 script.planJson(),
                 script.configuration(),
-                other.tables(),
+                other.tables().stream().map(this::asWritten).toList(),
                 other.inserts(),
                 script.jars(),
                 script.functions(),
                 other.files(),
                 other.sql(),
                 other.warnings());
+    }
+
+    /** A table whose key or columns this release would choose differently stays as this plan writes it. */
+    private PlannedTable asWritten(PlannedTable table) {
+        return script.sinks().stream()
+                .filter(stored -> stored.identifier().equals(table.identifier())
+                        && !(stored.primaryKey().equals(table.primaryKey())
+                                && stored.columns().size() == table.columns().size()))
+                .findFirst()
+                .orElse(table);
+    }
+
+    /**
+     * The plan of a script as it has to run. Earlier releases made the key of a maintained table NOT NULL, so the sink rejected the group
+     * of NULL. Such a column becomes nullable here, and not in the stored plan, whose text names the state.
+     */
+    static String withNullableKeys(PlannedScript script) {
+        if (script.sinks().stream().noneMatch(PlannedTable::isServed)) {
+            return script.planJson();
+        }
+        CompiledPlanJson plan = CompiledPlanJson.parseExact(script.planJson());
+        boolean isChanged = false;
+        for (ObjectNode node : plan.nodes()) {
+            JsonNode sink = CompiledPlanJson.sinkTable(node);
+            for (JsonNode column : sink.at("/resolvedTable/schema/columns")) {
+                String type = column.path("dataType").asText();
+                if (type.endsWith(NOT_NULL) && isNullable(script, sink, column.path("name").asText())) {
+                    ((ObjectNode) column).put("dataType", type.substring(0, type.length() - NOT_NULL.length()));
+                    SinkMarker.KEEPS_NULL_CHECK.set(node);
+                    isChanged = true;
+                }
+            }
+        }
+        return isChanged ? plan.toJson() : script.planJson();
+    }
+
+    private static boolean isNullable(PlannedScript script, JsonNode sink, String column) {
+        String identifier = sink.path("identifier").asText().replace("`", "");
+        return script.sinks().stream()
+                .filter(table -> table.isServed() && table.identifier().equals(identifier))
+                .flatMap(table -> table.columns().stream())
+                .anyMatch(planned -> planned.name().equals(column) && !planned.type().endsWith(NOT_NULL));
     }
 }

@@ -1,0 +1,77 @@
+package io.millrace.operators;
+
+import io.millrace.data.Batch;
+import io.millrace.data.Column;
+import io.millrace.data.Hashing;
+import io.millrace.data.IntColumn;
+import io.millrace.data.ObjectColumn;
+import io.millrace.state.KeyTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.ToIntFunction;
+import org.apache.flink.table.data.ArrayData;
+import org.apache.flink.table.data.MapData;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.runtime.typeutils.ArrayDataSerializer;
+import org.apache.flink.table.runtime.typeutils.InternalSerializers;
+import org.apache.flink.table.runtime.typeutils.MapDataSerializer;
+import org.apache.flink.table.runtime.typeutils.RowDataSerializer;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hashes for a {@link KeyTable} whose keys are whole rows. Equal arrays, maps and rows may be objects of different classes, such as one
+ * that was decoded and one that was restored, and then have different hash codes. They are hashed in Flink's binary format.
+ */
+public final class WholeRowHashes {
+    private final int[] columns;
+    /** By key column: how a structured value is hashed; null for other types. */
+    private final List<@Nullable ToIntFunction<Object>> hashers = new ArrayList<>();
+
+    /** @param types of the key columns */
+    public WholeRowHashes(int[] columns, List<LogicalType> types) {
+        this.columns = columns;
+        types.forEach(type -> hashers.add(isStructured(type) ? hasher(type) : null));
+    }
+
+    public static boolean isStructured(LogicalType type) {
+        return type.is(LogicalTypeFamily.CONSTRUCTED) || type.is(LogicalTypeRoot.STRUCTURED_TYPE);
+    }
+
+    private static ToIntFunction<Object> hasher(LogicalType type) {
+        Object serializer = InternalSerializers.create(type);
+        if (serializer instanceof ArrayDataSerializer arrays) {
+            return value -> arrays.toBinaryArray((ArrayData) value).hashCode();
+        } else if (serializer instanceof MapDataSerializer maps) {
+            return value -> maps.toBinaryMap((MapData) value).hashCode();
+        }
+        return value -> ((RowDataSerializer) serializer).toBinaryRow((RowData) value).hashCode();
+    }
+
+    /** The batch with the hashes of its keys, which a key table then uses instead of its own. */
+    public Batch attachedTo(Batch batch) {
+        if (hashers.stream().allMatch(Objects::isNull)) {
+            return batch;
+        }
+        int size = batch.size();
+        Column[] hashed = batch.columns().clone();
+        for (int i = 0; i < columns.length; i++) {
+            ToIntFunction<Object> hasher = hashers.get(i);
+            if (hasher != null) {
+                ObjectColumn values = (ObjectColumn) batch.column(columns[i]);
+                int[] codes = new int[size];
+                for (int row = 0; row < size; row++) {
+                    Object value = values.isNull(row) ? null : values.get(row);
+                    codes[row] = value == null ? 0 : hasher.applyAsInt(value);
+                }
+                hashed[columns[i]] = new IntColumn(codes, null, size);
+            }
+        }
+        int[] hashes = new int[size];
+        Hashing.hash(Batch.of(size, hashed), columns, hashes);
+        return batch.withKeyHashes(columns, hashes);
+    }
+}

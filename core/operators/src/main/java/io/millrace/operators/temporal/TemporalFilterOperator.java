@@ -1,0 +1,318 @@
+package io.millrace.operators.temporal;
+
+import io.millrace.data.Batch;
+import io.millrace.data.Limits;
+import io.millrace.dataflow.Operator;
+import io.millrace.dataflow.OperatorContext;
+import io.millrace.dataflow.OperatorFactory;
+import io.millrace.dataflow.Output;
+import io.millrace.expression.Compiled;
+import io.millrace.expression.CompiledCalc;
+import io.millrace.expression.ExpressionCompiler;
+import io.millrace.operators.SlotArrays;
+import io.millrace.operators.Snapshots;
+import io.millrace.operators.TimeQueue;
+import io.millrace.operators.WholeRowHashes;
+import io.millrace.plan.TemporalFilter;
+import io.millrace.state.KeyTable;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.apache.flink.table.types.logical.RowType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@link TemporalFilter}: passes each row from the time when it becomes valid until it expires, by the clock of the epoch.
+ *
+ * <p>The state has only rows that will still enter or leave the result. A retraction of any other row therefore passes exactly if that row
+ * stays in the result for ever. This does not depend on the present time, so it holds when local time is set back, too.
+ */
+public final class TemporalFilterOperator implements Operator {
+    private static final int VERSION = 1;
+    private static final long NEVER = ClockSearch.NEVER;
+    /** In place of the time at which a row enters the result. */
+    private static final long ENTERED = Long.MIN_VALUE;
+    /** In place of the time at which a row leaves: the slot has no row. */
+    private static final long FREE = Long.MIN_VALUE;
+
+    private static final int MIN_TIMERS_TO_COMPACT = 1024;
+
+    private final @Nullable ClockSearch begins;
+    private final @Nullable ClockSearch lasts;
+    private final int[] allColumns;
+    private final WholeRowHashes hashes;
+    private final KeyTable rows;
+    /** By slot: the number of copies of the row, which is 0 for a free slot; when it enters; when it leaves. */
+    private long[] copies = {};
+
+    private long[] enterMillis = {};
+    private long[] leaveMillis = {};
+
+    /** Also has the timers of rows that were retracted, until they are due or outnumber the others. */
+    private TimeQueue timers = new TimeQueue();
+
+    private int timerCount;
+    private long nowMillis = Long.MIN_VALUE;
+    private @Nullable OperatorContext context;
+
+    private final int[] dueSlots = new int[Limits.BATCH_ROWS];
+    private final byte[] dueKinds = new byte[Limits.BATCH_ROWS];
+    private int dueCount;
+
+    private TemporalFilterOperator(RowType type, @Nullable ClockSearch begins, @Nullable ClockSearch lasts) {
+        this.begins = begins;
+        this.lasts = lasts;
+        this.allColumns = IntStream.range(0, type.getFieldCount()).toArray();
+        this.hashes = new WholeRowHashes(allColumns, type.getChildren());
+        this.rows = new KeyTable(type.getChildren());
+    }
+
+    public static OperatorFactory factory(TemporalFilter node, ExpressionCompiler compiler) {
+        Compiled<CompiledCalc> begins =
+                node.begins() == null ? null : ClockSearch.compile(node, node.begins(), compiler);
+        Compiled<CompiledCalc> lasts = node.lasts() == null ? null : ClockSearch.compile(node, node.lasts(), compiler);
+        return OperatorFactory.withState(
+                "the rows that will enter or leave the result as time passes",
+                () -> new TemporalFilterOperator(
+                        node.outputType(),
+                        begins == null ? null : new ClockSearch(begins, true),
+                        lasts == null ? null : new ClockSearch(lasts, false)));
+    }
+
+    @Override
+    public void open(OperatorContext newContext) {
+        context = newContext;
+    }
+
+    @Override
+    public void process(int input, Batch batch, Output output) {
+        advanceClock(output);
+        int size = batch.size();
+        long[] enters = begins == null ? filled(size, nowMillis) : begins.changeTimes(batch, nowMillis);
+        long[] leaves = lasts == null ? filled(size, NEVER) : lasts.changeTimes(batch, nowMillis);
+        int[] slots = slotsOf(batch, enters, leaves);
+        boolean[] passes = new boolean[size];
+        for (int row = 0; row < size; row++) {
+            int slot = slots[row];
+            boolean isAddition = Batch.isAddition(batch.rowKind(row));
+            if (slot >= 0 && (isAddition || copies[slot] > 0)) {
+                copies[slot] += isAddition ? 1 : -1;
+                passes[row] = enterMillis[slot] == ENTERED;
+            } else {
+                passes[row] = enters[row] != NEVER && leaves[row] == NEVER;
+            }
+        }
+        for (int slot : slots) {
+            if (slot >= 0 && copies[slot] == 0 && leaveMillis[slot] != FREE) {
+                remove(slot);
+            }
+        }
+        emit(batch, passes, output);
+    }
+
+    /** By row: its slot, or -1. Additions have one if they will still enter or leave. */
+    private int[] slotsOf(Batch batch, long[] enters, long[] leaves) {
+        int size = batch.size();
+        int[] changing = IntStream.range(0, size)
+                .filter(row -> Batch.isAddition(batch.rowKind(row))
+                        && enters[row] < leaves[row]
+                        && (enters[row] > nowMillis || leaves[row] != NEVER))
+                .toArray();
+        int[] stored = new int[changing.length];
+        if (changing.length > 0) {
+            Batch added = changing.length == size ? batch : batch.gather(changing, changing.length);
+            rows.findOrInsert(hashes.attachedTo(added), allColumns, stored);
+            grow();
+        }
+        int[] slots = new int[size];
+        if (IntStream.range(0, size).anyMatch(row -> !Batch.isAddition(batch.rowKind(row)))) {
+            rows.find(hashes.attachedTo(batch), allColumns, slots);
+        }
+        for (int row = 0; row < size; row++) {
+            slots[row] = Batch.isAddition(batch.rowKind(row)) ? -1 : slots[row];
+        }
+        for (int i = 0; i < changing.length; i++) {
+            int row = changing[i];
+            int slot = stored[i];
+            slots[row] = slot;
+            if (leaveMillis[slot] == FREE) {
+                enterMillis[slot] = enters[row] > nowMillis ? enters[row] : ENTERED;
+                leaveMillis[slot] = leaves[row];
+                schedule(slot);
+            }
+        }
+        return slots;
+    }
+
+    /** Half of an update becomes an insert or a delete, since a reader may wait for the other half. */
+    private static void emit(Batch batch, boolean[] passes, Output output) {
+        int[] kept = IntStream.range(0, passes.length).filter(row -> passes[row]).toArray();
+        if (kept.length == 0) {
+            return;
+        }
+        byte[] kinds = new byte[kept.length];
+        boolean isInsertOnly = true;
+        for (int i = 0; i < kept.length; i++) {
+            int row = kept[i];
+            byte kind = batch.rowKind(row);
+            if (kind == Batch.UPDATE_BEFORE && !passesAs(batch, passes, row + 1, Batch.UPDATE_AFTER)) {
+                kind = Batch.DELETE;
+            } else if (kind == Batch.UPDATE_AFTER && !passesAs(batch, passes, row - 1, Batch.UPDATE_BEFORE)) {
+                kind = Batch.INSERT;
+            }
+            kinds[i] = kind;
+            isInsertOnly &= kind == Batch.INSERT;
+        }
+        Batch passed = kept.length == batch.size() ? batch : batch.gather(kept, kept.length);
+        output.emit(new Batch(passed.columns(), isInsertOnly ? null : kinds, kept.length));
+    }
+
+    private static boolean passesAs(Batch batch, boolean[] passes, int row, byte kind) {
+        return row >= 0 && row < passes.length && passes[row] && batch.rowKind(row) == kind;
+    }
+
+    @Override
+    public void advanceTime(long watermarkMillis, Output output) {
+        advanceClock(output);
+        if (timerCount > Math.max(MIN_TIMERS_TO_COMPACT, 2 * rows.size())) {
+            scheduleAll();
+        }
+    }
+
+    private void advanceClock(Output output) {
+        nowMillis = Math.max(
+                nowMillis, Objects.requireNonNull(context, "context").clock().processingTimeMillis());
+        while (!timers.isEmpty() && timers.firstTime() <= nowMillis) {
+            long time = timers.firstTime();
+            int slot = timers.removeFirst();
+            timerCount--;
+            if (copies[slot] > 0 && dueMillis(slot) == time) {
+                fire(slot, output);
+            }
+        }
+        flushDue(output);
+    }
+
+    private void fire(int slot, Output output) {
+        boolean hasEntered = enterMillis[slot] == ENTERED;
+        boolean isValid = leaveMillis[slot] > nowMillis;
+        if (hasEntered || isValid) {
+            for (long copy = 0; copy < copies[slot]; copy++) {
+                if (dueCount == dueSlots.length) {
+                    flushDue(output);
+                }
+                dueSlots[dueCount] = slot;
+                dueKinds[dueCount++] = isValid ? Batch.INSERT : Batch.DELETE;
+            }
+        }
+        enterMillis[slot] = ENTERED;
+        if (isValid && leaveMillis[slot] != NEVER) {
+            schedule(slot);
+        } else {
+            copies[slot] = 0;
+            if (!hasEntered && !isValid) {
+                remove(slot);
+            }
+        }
+    }
+
+    /** Emits the rows that timers have changed, and then frees those that are final. */
+    private void flushDue(Output output) {
+        if (dueCount == 0) {
+            return;
+        }
+        output.emit(new Batch(rows.gatherKeys(dueSlots, dueCount), Arrays.copyOf(dueKinds, dueCount), dueCount));
+        for (int i = 0; i < dueCount; i++) {
+            if (copies[dueSlots[i]] == 0 && leaveMillis[dueSlots[i]] != FREE) {
+                remove(dueSlots[i]);
+            }
+        }
+        dueCount = 0;
+    }
+
+    private long dueMillis(int slot) {
+        return enterMillis[slot] == ENTERED ? leaveMillis[slot] : enterMillis[slot];
+    }
+
+    private void schedule(int slot) {
+        timers.add(dueMillis(slot), slot);
+        timerCount++;
+    }
+
+    private void scheduleAll() {
+        timers = new TimeQueue();
+        timerCount = 0;
+        for (int slot = 0; slot < rows.slotLimit(); slot++) {
+            if (copies[slot] > 0) {
+                schedule(slot);
+            }
+        }
+    }
+
+    private void remove(int slot) {
+        rows.remove(slot);
+        leaveMillis[slot] = FREE;
+    }
+
+    private void grow() {
+        copies = SlotArrays.grow(copies, rows.slotLimit(), 0);
+        enterMillis = SlotArrays.grow(enterMillis, rows.slotLimit(), ENTERED);
+        leaveMillis = SlotArrays.grow(leaveMillis, rows.slotLimit(), FREE);
+    }
+
+    private static long[] filled(int size, long value) {
+        long[] values = new long[size];
+        Arrays.fill(values, value);
+        return values;
+    }
+
+    @Override
+    public long nextTimerMillis() {
+        return timers.isEmpty() ? Long.MAX_VALUE : timers.firstTime();
+    }
+
+    /** Bytes: version, the clock, the rows, then by slot the copies, the times of entering, and the times of leaving. */
+    @Override
+    public void snapshot(DataOutput out) throws IOException {
+        out.writeByte(VERSION);
+        out.writeLong(nowMillis);
+        rows.snapshot(out);
+        SlotArrays.write(copies, rows.slotLimit(), out);
+        SlotArrays.write(enterMillis, rows.slotLimit(), out);
+        SlotArrays.write(leaveMillis, rows.slotLimit(), out);
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        Snapshots.checkVersion(in, VERSION, "temporal filter");
+        nowMillis = in.readLong();
+        rows.restore(in);
+        copies = SlotArrays.readLongs(rows.slotLimit(), 0, in);
+        enterMillis = SlotArrays.readLongs(rows.slotLimit(), ENTERED, in);
+        leaveMillis = SlotArrays.readLongs(rows.slotLimit(), FREE, in);
+        scheduleAll();
+    }
+
+    @Override
+    public long stateRows() {
+        return rows.size();
+    }
+
+    @Override
+    public long stateBytes() {
+        return rows.sizeBytes() + timers.sizeBytes() + 3L * copies.length * Long.BYTES;
+    }
+
+    @Override
+    public void close() {
+        if (begins != null) {
+            begins.close();
+        }
+        if (lasts != null) {
+            lasts.close();
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package io.millrace.plan;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+/** What Millrace's planner notes in the configuration of a sink node. Stored plans contain these keys; Flink ignores them. */
+public enum SinkMarker {
+    /** The sink is a maintained table for which conditions on the clock are {@linkplain TemporalFilter temporal filters}. */
+    TEMPORAL_FILTERS("millrace.temporal-filters"),
+    /** The key is not Flink's upsert key, so the table is right only if every row that leaves the result is retracted. */
+    NEEDS_RETRACTIONS("millrace.needs-retractions"),
+    /** The state was written with a NOT NULL check before the sink, so the graph keeps that operator even if it has no column to check. */
+    KEEPS_NULL_CHECK("millrace.keeps-null-check");
+
+    private final String key;
+
+    SinkMarker(String key) {
+        this.key = key;
+    }
+
+    public boolean isOn(PlanNode node) {
+        return node instanceof Sink && node.configuration().containsKey(key);
+    }
+
+    /** The same for a node of a plan's JSON. */
+    public boolean isOn(JsonNode node) {
+        return node.path("configuration").has(key);
+    }
+
+    /** Marks a sink node of a plan's JSON. */
+    public void set(ObjectNode sink) {
+        sink.withObjectProperty("configuration").put(key, "true");
+    }
+}

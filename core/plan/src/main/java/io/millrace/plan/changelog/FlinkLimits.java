@@ -1,0 +1,108 @@
+package io.millrace.plan.changelog;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.plan.GroupAggregate;
+import io.millrace.plan.Plan;
+import io.millrace.plan.PlanNode;
+import io.millrace.plan.Rank;
+import io.millrace.plan.Sink;
+import io.millrace.plan.SinkMarker;
+import io.millrace.plan.json.CompiledPlanJson;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.types.RowKind;
+
+/** What differs when a plan runs on Flink, which has neither {@link SoundPlan} nor Millrace's own nodes. */
+public final class FlinkLimits {
+    private FlinkLimits() {}
+
+    /**
+     * What Flink cannot compute correctly in a plan, one sentence each without a full stop; empty if the plan can run there.
+     *
+     * @param isServed the sinks that have to equal their query; others keep Flink's behavior
+     */
+    public static List<String> of(Plan plan, Predicate<Sink> isServed) {
+        List<String> limits = new ArrayList<>();
+        for (PlanNode root : plan.roots()) {
+            if (!(root instanceof Sink sink) || !isServed.test(sink)) {
+                continue;
+            }
+            ObjectIdentifier identifier = sink.sink().table().identifier();
+            String table = "table '" + (identifier == null ? "" : identifier.getObjectName()) + "'";
+            Plan own = new Plan(plan.flinkVersion(), plan.upstream(sink));
+            Rank rank = RankUpsertKeys.changingOtherKeys(own);
+            if (SinkMarker.TEMPORAL_FILTERS.isOn(sink)) {
+                limits.add(table + " has a temporal filter (a condition on the clock, such as ts > NOW() - INTERVAL"
+                        + " '1' HOUR), and Flink does not retract rows as time passes");
+            } else if (rank != null) {
+                limits.add(table + " joins or ranks the rows of a top-N by their own key, and Flink loses the rows that"
+                        + " change their rank in " + rank.description());
+            } else if (SinkMarker.NEEDS_RETRACTIONS.isOn(sink)) {
+                missingRetractions(own)
+                        .ifPresent(node -> limits.add(
+                                table + " needs retractions that Flink does not plan for " + node.description()));
+            }
+        }
+        return limits;
+    }
+
+    /** A node that the native engine has to correct, even if all sources only insert. */
+    private static Optional<PlanNode> missingRetractions(Plan own) {
+        Plan sound = SoundPlan.of(own, scan -> Set.of(RowKind.INSERT), any -> true, Map.of())
+                .plan();
+        return own.nodes().stream()
+                .filter(node -> sound.nodes().stream().anyMatch(other -> isCorrected(node, other)))
+                .findFirst();
+    }
+
+    private static boolean isCorrected(PlanNode planned, PlanNode sound) {
+        if (planned.id() != sound.id()) {
+            return false;
+        } else if (planned instanceof Rank rank && sound instanceof Rank other) {
+            return rank.generateUpdateBefore() != other.generateUpdateBefore()
+                    || !rank.strategy().equals(other.strategy());
+        } else if (planned instanceof GroupAggregate aggregate && sound instanceof GroupAggregate other) {
+            return !aggregate.needRetractions().equals(other.needRetractions())
+                    || aggregate.needRetraction() != other.needRetraction();
+        }
+        return false;
+    }
+
+    /**
+     * Corrects the top-N whose updates change the key of a sink; see {@link RankUpsertKeys}. On Flink the top-N retracts each row that it
+     * replaces, and the sink keeps the rows of each key to put these changes in order.
+     *
+     * @param json the same plan, which is edited
+     * @param upserts whether a sink writes by its key even though it is given the rows before updates
+     */
+    public static void correctTopN(Plan plan, CompiledPlanJson json, Predicate<Sink> upserts) {
+        Map<Integer, ObjectNode> nodes = new HashMap<>();
+        json.nodes().forEach(node -> nodes.put(CompiledPlanJson.id(node), node));
+        for (PlanNode root : plan.roots()) {
+            if (root instanceof Sink sink
+                    && RankUpsertKeys.changesKeyOf(plan, sink)
+                    && (sink.requireUpsertMaterialize()
+                            || !sink.inputChangelogMode().contains(RowKind.UPDATE_BEFORE)
+                            || upserts.test(sink))) {
+                PlanNode rank = sink;
+                while (!(rank instanceof Rank)) {
+                    rank = plan.node(rank.inputs().get(0).sourceId());
+                }
+                Objects.requireNonNull(nodes.get(rank.id()), "rank").put("generateUpdateBefore", true);
+                ObjectNode node = Objects.requireNonNull(nodes.get(sink.id()), "sink");
+                node.put("requireUpsertMaterialize", true).remove("inputUpsertKey");
+                ArrayNode kinds = node.putArray("inputChangelogMode");
+                Stream.of(RowKind.values()).forEach(kind -> kinds.add(kind.name()));
+            }
+        }
+    }
+}
