@@ -41,6 +41,26 @@ public interface Sink extends AutoCloseable {
      */
     default void caughtUp() throws Exception {}
 
+    /**
+     * Asks the sink to answer {@link #endsAfter} from now on, so that other pipelines can take its epochs whole. Called once, after {@link
+     * #resume}.
+     *
+     * @return false if it cannot
+     */
+    default boolean trackEnds() throws Exception {
+        return false;
+    }
+
+    /**
+     * Where the rows of an acknowledged epoch, and of all before it, end at the destination. Epochs are asked for in ascending order, from
+     * any thread.
+     *
+     * @return null while readers do not see this sink's rows
+     */
+    default @Nullable LogEnds endsAfter(long epoch) {
+        return null;
+    }
+
     /** Of a {@link #commit} that is done when it returns. */
     CompletableFuture<Void> DELIVERED = CompletableFuture.completedFuture(null);
 

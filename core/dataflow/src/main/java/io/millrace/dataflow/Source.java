@@ -79,6 +79,20 @@ public interface Source extends AutoCloseable {
         return Map.of();
     }
 
+    /**
+     * Identifies the log that a split is a partition of, if every reader of that log finds the same events at the same positions under the
+     * same split name, and reads on without an end. The pipelines of a project then end their epochs at common positions. Null otherwise.
+     * From any thread.
+     */
+    default @Nullable String logId(String split) {
+        return null;
+    }
+
+    /** Where the splits with a {@link #logId} end now, including every event that a writer was told is safe. From any thread. */
+    default Map<String, Long> latest() throws Exception {
+        return Map.of();
+    }
+
     /** Events that are in the splits but have not been read yet, by split, as last seen; empty if not known. */
     default Map<String, Long> lag() {
         return Map.of();

@@ -1,5 +1,8 @@
 package io.millrace.dataflow;
 
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.IntStream;
 import io.millrace.data.Batch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetters the events that could not be decoded
  * @param firstTimestampMillis when the first event was written, for latency; Long.MIN_VALUE if not known
  * @param lastTimestampMillis when the last event was written
+ * @param rowPositions the position of each row's event, if {@link SplitOutput#wantsRowPositions asked for}; else null
  */
+@SuppressWarnings("ArrayRecordComponent") // handed over, never compared
 public record SourceBatch(
         String split,
         long from,
@@ -22,11 +27,24 @@ public record SourceBatch(
         @Nullable Batch rows,
         List<DeadLetter> deadLetters,
         long firstTimestampMillis,
-        long lastTimestampMillis) {
+        long lastTimestampMillis,
+        long @Nullable [] rowPositions) {
     public SourceBatch {
         if (to < from) {
             throw new IllegalArgumentException("split " + split + " goes back from " + from + " to " + to);
         }
+    }
+
+    /** Without the positions of its rows. */
+    public SourceBatch(
+            String split,
+            long from,
+            long to,
+            @Nullable Batch rows,
+            List<DeadLetter> deadLetters,
+            long firstTimestampMillis,
+            long lastTimestampMillis) {
+        this(split, from, to, rows, deadLetters, firstTimestampMillis, lastTimestampMillis, null);
     }
 
     public static SourceBatch of(String split, long from, long to, Batch rows) {
@@ -38,6 +56,32 @@ public record SourceBatch(
     }
 
     public long sizeBytes() {
-        return rows == null ? 0 : rows.sizeBytes();
+        return rows == null ? 0 : rows.sizeBytes() + (rowPositions == null ? 0 : (long) Long.BYTES * rows.size());
+    }
+
+    /** Whether it has a row or a dead letter. */
+    public boolean hasEvents() {
+        return rows != null || !deadLetters.isEmpty();
+    }
+
+    /** The events {@code [start, end)} of a batch that has {@link #rowPositions}. */
+    public SourceBatch slice(long start, long end) {
+        long[] positions = rows == null ? new long[0] : Objects.requireNonNull(rowPositions, "positions of rows");
+        int[] kept = IntStream.range(0, positions.length)
+                .filter(row -> positions[row] >= start && positions[row] < end)
+                .toArray();
+        // The dead letter for damaged events may name an offset outside of the batch.
+        List<DeadLetter> letters = deadLetters.stream()
+                .filter(letter -> (letter.offset() >= start || start == from) && (letter.offset() < end || end == to))
+                .toList();
+        return new SourceBatch(
+                split,
+                start,
+                end,
+                rows == null || kept.length == 0 ? null : rows.gather(kept, kept.length),
+                letters,
+                firstTimestampMillis,
+                lastTimestampMillis,
+                Arrays.stream(kept).mapToLong(row -> positions[row]).toArray());
     }
 }

@@ -50,6 +50,14 @@ public interface SplitOutput {
         return Set.of();
     }
 
+    /**
+     * Whether the engine cuts batches of a source with a {@link Source#logId} where it likes. They then need {@link
+     * SourceBatch#rowPositions}, and the reader hands over a batch without events when its position has moved past none.
+     */
+    default boolean wantsRowPositions() {
+        return false;
+    }
+
     /** The split has ended: nothing more comes from it. When all readers have returned, the source has ended. */
     void finish(String split) throws InterruptedException;
 }

@@ -114,6 +114,11 @@ public final class NativePipeline implements AutoCloseable {
         return loop.rowsIn();
     }
 
+    /** The other pipelines that it has been waiting for, for people; null if none. */
+    public @Nullable String waitingFor() {
+        return loop.waitingFor();
+    }
+
     public PipelineCounters counters() {
         return loop.counters();
     }

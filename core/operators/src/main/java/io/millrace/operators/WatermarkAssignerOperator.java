@@ -105,6 +105,9 @@ public final class WatermarkAssignerOperator implements Operator {
             boolean isUpsert,
             long idleTimeoutMillis,
             ExpressionCompiler compiler) {
+        if (SourceWatermarkOperator.isFor(node.watermark())) {
+            return SourceWatermarkOperator.factory();
+        }
         int index = node.rowtimeFieldIndex();
         EventTime time = new EventTime(
                 inputType.getFieldNames().get(index), new InputReference(index, inputType.getTypeAt(index)), isUpsert);
@@ -123,6 +126,9 @@ public final class WatermarkAssignerOperator implements Operator {
             boolean isUpsert,
             long idleTimeoutMillis,
             ExpressionCompiler compiler) {
+        if (SourceWatermarkOperator.isFor(pushed.watermark())) {
+            return SourceWatermarkOperator.factory();
+        }
         Expression rowtime = pushed.rowtime();
         EventTime time = rowtime == null ? null : new EventTime(timeColumn, rowtime, isUpsert);
         return factory(pushed.watermark(), time, Long.MIN_VALUE, inputType, idleTimeoutMillis, compiler);

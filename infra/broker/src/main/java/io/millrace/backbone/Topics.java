@@ -46,9 +46,14 @@ public final class Topics implements AutoCloseable {
      * @param timeout how long a call waits for an answer
      */
     public Topics(String bootstrapServers, Duration timeout) {
-        this.bootstrapServers = bootstrapServers;
+        this(KafkaClients.of(bootstrapServers, "millrace-topics"), timeout);
+    }
+
+    /** The same with a table's own client settings, such as its login. */
+    public Topics(KafkaClients clients, Duration timeout) {
+        this.bootstrapServers = clients.bootstrapServers();
         this.timeout = timeout;
-        this.admin = KafkaClients.of(bootstrapServers, "millrace-topics").admin(timeout);
+        this.admin = clients.admin(timeout);
     }
 
     /** The topics of an embedded broker. */

@@ -84,6 +84,16 @@ final class FedSource implements DecodingSource {
     }
 
     @Override
+    public @Nullable String logId(String split) {
+        return topic.logId(split);
+    }
+
+    @Override
+    public Map<String, Long> latest() throws Exception {
+        return topic.latest();
+    }
+
+    @Override
     public Map<String, Long> lag() {
         return topic.lag();
     }

@@ -145,9 +145,11 @@ public final class KafkaConnector implements KafkaBackedConnector {
                 options.get(SCAN_TOPIC_PARTITION_DISCOVERY),
                 options.find(SCAN_PARALLELISM).orElse(0),
                 setUp != null ? setUp : setUp(topics, range, request));
-        Supplier<EventDecoder> decoders = EventDecoder.supplier(request, layout, metadata, upsert);
+        boolean isInsertOnly = !upsert && layout.valueFormat().decodedRowKinds().equals(Set.of(RowKind.INSERT));
+        KafkaSource source = new KafkaSource(
+                request, scan, wanted -> EventDecoder.supplier(wanted, layout, metadata, upsert), isInsertOnly);
         options.checkAllRead();
-        return new KafkaSource(request, scan, decoders);
+        return source;
     }
 
     /** What is read to an end is there, or its name is wrong. */

@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import org.apache.kafka.common.errors.TimeoutException;
 import io.millrace.base.Threads;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.ErrorCode;
@@ -56,6 +57,11 @@ final class KafkaReader implements SourceReader {
     private volatile @Nullable Consumer<@Nullable ByteBuffer, @Nullable ByteBuffer> consumer;
     private volatile @Nullable String missingTopic;
     private volatile @Nullable EventDecoder ownDecoder;
+    private volatile @Nullable SharedReading sharing;
+
+    /** Whether the splits have moved without the consumer, which was idle while the reader followed another one. */
+    private boolean hasFollowed;
+
     private long lastEventNanos;
     private long lastLagNanos;
     private long lastDiscoveryNanos;
@@ -139,62 +145,129 @@ final class KafkaReader implements SourceReader {
         BatchBuilder builder = new BatchBuilder(source.request().producedType());
         lastEventNanos = System.nanoTime();
         lastDiscoveryNanos = lastEventNanos;
-        while (!splits.isEmpty() || discovery.enabled()) {
-            if (source.isClosed()) {
-                throw new InterruptedException("the source was closed");
-            }
-            discover(own, output);
-            if (splits.isEmpty()) {
-                TimeUnit.MILLISECONDS.sleep(POLL.toMillis()); // a consumer without partitions refuses to poll
-                continue;
-            }
-            boolean isAnyPaused = pauseHeldBack(own, output.heldBack());
-            ConsumerRecords<@Nullable ByteBuffer, @Nullable ByteBuffer> events;
-            try {
-                events = own.poll(isAnyPaused || isAnyDue() ? SHORT_POLL : POLL);
-            } catch (OffsetOutOfRangeException e) {
-                if (!restartRenewed(own, renewal, output)) {
-                    goOnAfter(own, e);
+        try (SharedReading shared = new SharedReading(source, splits, output, decoder, builder)) {
+            sharing = shared;
+            while (!splits.isEmpty() || discovery.enabled()) {
+                if (source.isClosed()) {
+                    throw new InterruptedException("the source was closed");
                 }
-                continue;
-            } catch (KafkaException e) {
-                if (!DamagedEvents.mayBeMeant(e) || !skipDamaged(own)) {
-                    throw e;
+                discover(own, output);
+                if (splits.isEmpty()) {
+                    TimeUnit.MILLISECONDS.sleep(POLL.toMillis()); // a consumer without partitions refuses to poll
+                    continue;
                 }
-                continue;
-            }
-            if (renewal.mayBeDue(!events.isEmpty()) && restartRenewed(own, renewal, output)) {
-                continue; // what was fetched is from the middle of a new topic
-            } else if (events.partitions().stream().anyMatch(partition -> renewal.isMissing(partition.topic()))) {
-                // A consumer may know a new topic before the broker describes it: which one it is has to be known
-                // first.
-                events.partitions().forEach(partition -> seekBack(own, partition));
-                continue;
-            }
-            long now = System.nanoTime();
-            if (!events.isEmpty()) {
-                lastEventNanos = now;
-                retries.answered();
-            } else if (now - lastEventNanos >= IDLE_NANOS) {
-                probe(own, renewal);
-            }
-            List<SourceBatch> batches = new ArrayList<>();
-            for (PartitionSplit split : splits.values()) {
-                var fetched = events.records(split.partition());
-                if (!fetched.isEmpty() || split.isDue()) {
-                    EventTraces traces = source.traces();
-                    if (traces != null) {
-                        fetched.forEach(event -> traces.begin(split.name(), event));
-                    }
-                    long fetchedTo = own.position(split.partition(), PROBE_TIMEOUT);
-                    split.consume(fetched, fetchedTo, output, decoder, builder, batches);
+                boolean isAnyPaused = pauseHeldBack(own, output.heldBack());
+                SharedTail.Role role = shared.role(!isAnyPaused && source.traces() == null && waitingFor() == null);
+                if (role == SharedTail.Role.FOLLOWER) {
+                    hasFollowed = true;
+                    emit(shared.follow(), output);
+                    continue;
                 }
+                ConsumerRecords<@Nullable ByteBuffer, @Nullable ByteBuffer> events =
+                        poll(own, isAnyPaused, renewal, output);
+                if (events == null) {
+                    shared.close(); // positions or topics are other ones now
+                    continue;
+                }
+                emit(
+                        role == SharedTail.Role.LEADER
+                                ? lead(own, events, shared)
+                                : decode(own, events, output, decoder, builder),
+                        output);
+                finishEnded(own, output);
+                updateLag(own, System.nanoTime());
             }
-            if (!batches.isEmpty()) {
-                output.emit(batches);
+        }
+    }
+
+    private static void emit(List<SourceBatch> batches, SplitOutput output) throws InterruptedException {
+        if (!batches.isEmpty()) {
+            output.emit(batches);
+        }
+    }
+
+    /** Null if the consumer had to be moved. */
+    private @Nullable ConsumerRecords<@Nullable ByteBuffer, @Nullable ByteBuffer> poll(
+            Consumer<@Nullable ByteBuffer, @Nullable ByteBuffer> own,
+            boolean isAnyPaused,
+            TopicRenewal renewal,
+            SplitOutput output)
+            throws InterruptedException {
+        if (hasFollowed) {
+            hasFollowed = false;
+            splits.keySet().forEach(partition -> seekBack(own, partition));
+        }
+        ConsumerRecords<@Nullable ByteBuffer, @Nullable ByteBuffer> events;
+        try {
+            events = own.poll(isAnyPaused || isAnyDue() ? SHORT_POLL : POLL);
+        } catch (OffsetOutOfRangeException e) {
+            if (!restartRenewed(own, renewal, output)) {
+                goOnAfter(own, e);
             }
-            finishEnded(own, output);
-            updateLag(own, now);
+            return null;
+        } catch (KafkaException e) {
+            if (!DamagedEvents.mayBeMeant(e) || !skipDamaged(own)) {
+                throw e;
+            }
+            return null;
+        }
+        if (renewal.mayBeDue(!events.isEmpty()) && restartRenewed(own, renewal, output)) {
+            return null; // what was fetched is from the middle of a new topic
+        } else if (events.partitions().stream().anyMatch(partition -> renewal.isMissing(partition.topic()))) {
+            // A consumer may know a new topic before the broker describes it: which one it is has to be known first.
+            events.partitions().forEach(partition -> seekBack(own, partition));
+            return null;
+        }
+        long now = System.nanoTime();
+        if (!events.isEmpty()) {
+            lastEventNanos = now;
+            retries.answered();
+        } else if (now - lastEventNanos >= IDLE_NANOS) {
+            probe(own, renewal);
+        }
+        return events;
+    }
+
+    private List<SourceBatch> decode(
+            Consumer<?, ?> own,
+            ConsumerRecords<@Nullable ByteBuffer, @Nullable ByteBuffer> events,
+            SplitOutput output,
+            EventDecoder decoder,
+            BatchBuilder builder) {
+        List<SourceBatch> batches = new ArrayList<>();
+        for (PartitionSplit split : splits.values()) {
+            var fetched = events.records(split.partition());
+            if (!fetched.isEmpty() || split.isDue() || (output.wantsRowPositions() && hasMoved(own, split))) {
+                EventTraces traces = source.traces();
+                if (traces != null) {
+                    fetched.forEach(event -> traces.begin(split.name(), event));
+                }
+                long fetchedTo = own.position(split.partition(), PROBE_TIMEOUT);
+                split.consume(fetched, fetchedTo, output, decoder, builder, batches);
+            }
+        }
+        return batches;
+    }
+
+    private List<SourceBatch> lead(
+            Consumer<?, ?> own, ConsumerRecords<@Nullable ByteBuffer, @Nullable ByteBuffer> events, SharedReading shared) {
+        shared.prepareDecoder();
+        Map<TopicPartition, SharedTail.Part> parts = new HashMap<>();
+        for (PartitionSplit split : splits.values()) {
+            var fetched = events.records(split.partition());
+            if (!fetched.isEmpty() || hasMoved(own, split)) {
+                parts.put(split.partition(), shared.decode(split, fetched, own.position(split.partition(), PROBE_TIMEOUT)));
+            }
+        }
+        return shared.lead(parts);
+    }
+
+    /** Whether the consumer has passed offsets without events, such as the markers of transactions. */
+    private static boolean hasMoved(Consumer<?, ?> own, PartitionSplit split) {
+        try {
+            return own.position(split.partition(), Duration.ZERO) > split.position();
+        } catch (TimeoutException e) {
+            return false; // the position is being validated, as after a leader has changed
         }
     }
 
@@ -229,6 +302,7 @@ final class KafkaReader implements SourceReader {
         if (renewed.isEmpty()) {
             return false;
         }
+        source.requireUnreplaced(renewed.keySet());
         List<TopicPartition> there = TopicDirectory.partitions(renewed.values());
         List<TopicPartition> again = new ArrayList<>();
         List<PartitionSplit> gone = new ArrayList<>();
@@ -313,6 +387,8 @@ final class KafkaReader implements SourceReader {
         }
         EventDecoder decoder = ownDecoder;
         String ofDecoder = decoder == null ? null : decoder.waitingFor();
+        SharedReading shared = sharing;
+        ofDecoder = ofDecoder == null && shared != null ? shared.waitingFor() : ofDecoder;
         return ofDecoder == null ? retries.waitingFor() : ofDecoder;
     }
 

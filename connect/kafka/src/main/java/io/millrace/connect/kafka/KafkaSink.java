@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.Sink;
@@ -36,6 +37,7 @@ final class KafkaSink implements Sink {
     private final Map<String, Integer> partitionCounts = new ConcurrentHashMap<>();
     private volatile @Nullable EpochDelivery delivery;
     private @Nullable String servedTopic;
+    private volatile @Nullable TableEnds ends;
 
     /**
      * What is written where.
@@ -88,10 +90,7 @@ final class KafkaSink implements Sink {
     /** Unless the table says otherwise, what belongs to a state that lasts is written in transactions. */
     @Override
     public OptionalLong resume(Lineage lineage) throws InterruptedException {
-        boolean wanted = target.guarantee() == null
-                ? properties.allowsTransactions()
-                : target.guarantee() == DeliveryGuarantee.EXACTLY_ONCE;
-        if (!wanted) {
+        if (!usesTransactions()) {
             return OptionalLong.empty();
         }
         BrokerRetries retries = BrokerRetries.whileWriting(properties, target.table());
@@ -104,6 +103,33 @@ final class KafkaSink implements Sink {
         PipelineTransactions transactions = PipelineTransactions.join(group, table, properties);
         delivery = new TransactionalDelivery(table, transactions);
         return OptionalLong.of(transactions.takeOver(table));
+    }
+
+    /** Whether it writes in transactions once it has resumed. */
+    boolean usesTransactions() {
+        return target.guarantee() == null
+                ? properties.allowsTransactions()
+                : target.guarantee() == DeliveryGuarantee.EXACTLY_ONCE;
+    }
+
+    @Override
+    public boolean trackEnds() throws InterruptedException {
+        if (servedTopic == null || !(delivery instanceof TransactionalDelivery transactional)) {
+            return false;
+        }
+        try (TopicDirectory topics =
+                new TopicDirectory(properties, BrokerRetries.whileWriting(properties, target.table()))) {
+            TableEnds tracked = TableEnds.atEndOf(servedTopic, topics);
+            transactional.track(tracked);
+            ends = tracked;
+        }
+        return true;
+    }
+
+    @Override
+    public @Nullable LogEnds endsAfter(long epoch) {
+        TableEnds tracked = ends;
+        return tracked == null ? null : tracked.after(epoch);
     }
 
     private TransactionalTable table(String writer, @Nullable EpochMarkers markers) {

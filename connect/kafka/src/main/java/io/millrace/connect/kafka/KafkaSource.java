@@ -1,5 +1,7 @@
 package io.millrace.connect.kafka;
 
+import java.util.function.Function;
+import io.millrace.dataflow.ChangedInputException;
 import io.millrace.connect.format.DecodingSource;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -39,9 +41,12 @@ final class KafkaSource implements DecodingSource {
     private final SourceRequest request;
     private final Scan scan;
     private final Supplier<EventDecoder> decoders;
+    private final Function<SourceRequest, Supplier<EventDecoder>> decodersFor;
+    private final boolean isInsertOnly;
 
     // Run state.
     private final Map<String, Uuid> topicIds = new ConcurrentHashMap<>();
+    private final Map<Uuid, String> logIds = new ConcurrentHashMap<>();
     private final Map<String, Long> lag = new ConcurrentHashMap<>();
     private final Map<String, PartitionSplit> splitsByName = new ConcurrentHashMap<>();
     private final List<KafkaReader> readers = new CopyOnWriteArrayList<>();
@@ -50,6 +55,7 @@ final class KafkaSource implements DecodingSource {
     private Map<String, SplitNotes.Note> recalled = Map.of();
     private final @Nullable EventTraces traces;
     private boolean isFollowing;
+    private boolean isServedTable;
     private volatile boolean closed;
 
     /**
@@ -70,10 +76,13 @@ final class KafkaSource implements DecodingSource {
             int parallelism,
             TopicSetUp setUp) {}
 
-    KafkaSource(SourceRequest request, Scan scan, Supplier<EventDecoder> decoders) {
+    /** @param decodersFor for this request, or one that needs more columns */
+    KafkaSource(SourceRequest request, Scan scan, Function<SourceRequest, Supplier<EventDecoder>> decodersFor, boolean isInsertOnly) {
         this.request = request;
         this.scan = scan;
-        this.decoders = decoders;
+        this.decoders = decodersFor.apply(request);
+        this.decodersFor = decodersFor;
+        this.isInsertOnly = isInsertOnly;
         this.traces = EventTraces.of(request.table().name());
     }
 
@@ -105,6 +114,15 @@ final class KafkaSource implements DecodingSource {
         if (partitions.isEmpty()) {
             requireDiscovery(discovers);
         }
+        requireUnreplaced(partitions.stream()
+                .filter(partition -> {
+                    SplitNotes.Note note = recalled.get(PartitionSplit.nameOf(partition));
+                    return note != null
+                            && note.topicId() != null
+                            && !note.topicId().equals(topicIds.get(partition.topic()));
+                })
+                .map(TopicPartition::topic)
+                .toList());
         StartingSplits starting = new StartingSplits(
                 positions, recalled, topicIds, request.table().name());
         List<PartitionSplit> splits = splits(partitions, starting, retries);
@@ -133,6 +151,39 @@ final class KafkaSource implements DecodingSource {
             groupOffsets = new GroupOffsets(scan.properties(), groupId);
         }
         return all;
+    }
+
+    /** Says, before it is read, that the topic is a served table: a new topic of that name replaces its rows, and does not continue them. */
+    void readServedTable() {
+        isServedTable = true;
+    }
+
+    /** @throws ChangedInputException if a served table was replaced after some of it had been read */
+    void requireUnreplaced(Collection<String> renewedTopics) {
+        if (isServedTable && !renewedTopics.isEmpty()) {
+            throw new ChangedInputException("the table " + request.table().name() + " was rebuilt");
+        }
+    }
+
+    @Override
+    public @Nullable String logId(String split) {
+        PartitionSplit known = splitsByName.get(split);
+        Uuid id = known == null || known.hasEnd()
+                ? null
+                : topicIds.get(known.partition().topic());
+        return id == null ? null : logIds.computeIfAbsent(id, Uuid::toString);
+    }
+
+    @Override
+    public Map<String, Long> latest() throws InterruptedException {
+        BrokerRetries retries =
+                BrokerRetries.atStart(scan.properties(), request.table().name());
+        Map<String, Long> ends = new HashMap<>();
+        try (TopicDirectory topics = new TopicDirectory(scan.properties(), retries)) {
+            topics.ends(TopicDirectory.partitions(topics.describe(topicIds.keySet()).values()))
+                    .forEach((partition, end) -> ends.put(PartitionSplit.nameOf(partition), end));
+        }
+        return ends;
     }
 
     private void requireDiscovery(boolean discovers) {
@@ -242,6 +293,37 @@ final class KafkaSource implements DecodingSource {
 
     EventDecoder newDecoder() {
         return decoders.get();
+    }
+
+    /** A decoder of these columns in place of the needed ones. */
+    EventDecoder newDecoder(List<Boolean> columns) {
+        return decodersFor
+                .apply(new SourceRequest(
+                        request.table(),
+                        request.producedType(),
+                        request.paths(),
+                        request.metadataKeys(),
+                        columns,
+                        request.neededFields(),
+                        request.limit()))
+                .get();
+    }
+
+    /** Equal for readers that can share fetches and decoding: with the same login, too. */
+    Object sharingKey(Set<TopicPartition> partitions) {
+        Map<String, String> options = new HashMap<>(request.table().options());
+        options.keySet().removeIf(option -> option.startsWith("scan.") || option.equals("properties.group.id"));
+        return List.of(
+                options,
+                request.table().physicalType(),
+                request.table().primaryKey(),
+                request.producedType(),
+                request.metadataKeys(),
+                request.neededFields(),
+                // A retraction has to match its row in every column, whoever has decoded either.
+                isInsertOnly ? List.of() : request.needed(),
+                partitions,
+                Map.copyOf(topicIds));
     }
 
     void updateLag(String split, long events) {

@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import java.util.Arrays;
 import io.millrace.connect.format.DecodeException;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.ErrorCode;
@@ -46,6 +47,7 @@ final class PartitionSplit {
     /** From here on the log has what was not read before the restart, whatever the position says. */
     private long knownEnd = Long.MAX_VALUE;
 
+    private boolean keepsRowPositions;
     private boolean isLossTold;
     private boolean isFollowing;
     /** Whether it has given all that the followed process has taken so far. */
@@ -203,6 +205,7 @@ final class PartitionSplit {
             events = new ArrayList<>(waiting);
             events.addAll(fetched);
         }
+        keepsRowPositions = output.wantsRowPositions();
         int index = 0;
         while (isDue() || index < events.size()) {
             long batchEnd = repeats ? output.endOfBatch(name, position) : Long.MAX_VALUE;
@@ -223,7 +226,39 @@ final class PartitionSplit {
             }
             index = consumeBatch(events, index, fetchedTo, batchEnd, decoder, builder, batches);
         }
+        if (keepsRowPositions && !repeats && !hasEnd() && index == events.size() && fetchedTo > position) {
+            batches.add(new SourceBatch(name, position, fetchedTo, null, List.of(), Long.MIN_VALUE, Long.MIN_VALUE));
+            position = fetchedTo;
+        }
         waiting = index == events.size() ? List.of() : List.copyOf(events.subList(index, events.size()));
+    }
+
+    /** Whether it simply reads on, so that batches which another reader has made will do. */
+    boolean canShare() {
+        return !isDue() && waiting.isEmpty() && knownEnd == Long.MAX_VALUE && !hasEnd() && !isFollowing;
+    }
+
+    /** The batches of the events from its position on, which stays where it is. */
+    List<SourceBatch> decodeAhead(
+            List<ConsumerRecord<@Nullable ByteBuffer, @Nullable ByteBuffer>> events,
+            long fetchedTo,
+            EventDecoder decoder,
+            BatchBuilder builder) {
+        PartitionSplit ahead = new PartitionSplit(partition, position, Long.MAX_VALUE, Long.MAX_VALUE);
+        ahead.repeats = false;
+        ahead.keepsRowPositions = true;
+        List<SourceBatch> batches = new ArrayList<>();
+        int index = 0;
+        do {
+            index = ahead.consumeBatch(events, index, fetchedTo, Long.MAX_VALUE, decoder, builder, batches);
+        } while (index < events.size());
+        return batches;
+    }
+
+    /** The batches up to there were handed over. */
+    void skipTo(long next) {
+        position = next;
+        hasBegun = true;
     }
 
     /** All is run again that was read before: the next event is the first that is new. */
@@ -262,11 +297,13 @@ final class PartitionSplit {
         long lastOffset = Math.min(end, Math.min(batchEnd, knownEnd));
         long bytes = 0;
         int index = first;
+        long[] offsets = new long[keepsRowPositions ? Math.min(events.size() - first, Limits.BATCH_ROWS) : 0];
         while (index < events.size()
                 && events.get(index).offset() < lastOffset
                 && (repeats || (builder.size() < Limits.BATCH_ROWS && bytes < Limits.BATCH_BYTES))
                 && rows + builder.size() < rowLimit) {
             ConsumerRecord<@Nullable ByteBuffer, @Nullable ByteBuffer> event = events.get(index);
+            int row = builder.size();
             try {
                 decoder.decode(event, builder);
             } catch (DecodeException e) {
@@ -274,6 +311,10 @@ final class PartitionSplit {
                     deadLetters = new ArrayList<>();
                 }
                 deadLetters.add(deadLetter(event, e.getMessage()));
+            }
+            if (keepsRowPositions) {
+                offsets = builder.size() <= offsets.length ? offsets : Arrays.copyOf(offsets, 2 * builder.size());
+                Arrays.fill(offsets, row, builder.size(), event.offset());
             }
             bytes += Math.max(0, event.serializedValueSize());
             index++;
@@ -285,6 +326,7 @@ final class PartitionSplit {
         // Behind the last event there may be others that the log has lost, and markers of transactions.
         long read = index < events.size() ? events.get(index).offset() : fetchedTo;
         long next = repeats ? batchEnd : Math.min(end, read);
+        long[] rowPositions = keepsRowPositions ? Arrays.copyOf(offsets, builder.size()) : null;
         batches.add(new SourceBatch(
                 name,
                 position,
@@ -292,7 +334,8 @@ final class PartitionSplit {
                 builder.isEmpty() ? null : builder.build(),
                 deadLetters,
                 index == first ? Long.MIN_VALUE : timestamp(events.get(first)),
-                index == first ? Long.MIN_VALUE : timestamp(events.get(index - 1))));
+                index == first ? Long.MIN_VALUE : timestamp(events.get(index - 1)),
+                rowPositions));
         position = next;
         hasBegun = true;
         return index;

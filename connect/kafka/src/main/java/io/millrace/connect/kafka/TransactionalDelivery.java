@@ -14,10 +14,16 @@ final class TransactionalDelivery implements EpochDelivery {
     private final TransactionalTable table;
     private final PipelineTransactions transactions;
     private CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+    private volatile @Nullable TableEnds ends;
 
     TransactionalDelivery(TransactionalTable table, PipelineTransactions transactions) {
         this.table = table;
         this.transactions = transactions;
+    }
+
+    /** Has the epochs from now on reported to {@code newEnds}. */
+    void track(TableEnds newEnds) {
+        ends = newEnds;
     }
 
     @Override
@@ -28,7 +34,12 @@ final class TransactionalDelivery implements EpochDelivery {
             events.addAll(((StagedEvents) output).events());
             refused.addAll(((StagedEvents) output).refused());
         }
-        last = transactions.add(new Transactions.Part(table, epoch, events, refused));
+        Transactions.Part part = new Transactions.Part(table, epoch, events, refused);
+        TableEnds tracked = ends;
+        if (tracked != null) {
+            tracked.add(part);
+        }
+        last = transactions.add(part);
         return last;
     }
 

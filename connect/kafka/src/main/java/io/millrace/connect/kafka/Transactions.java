@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
@@ -80,6 +81,7 @@ final class Transactions implements AutoCloseable {
         private final TransactionalTable table;
         private final long epoch;
         private final List<DeadLetter> refused;
+        private final Map<Integer, Long> ends = new ConcurrentHashMap<>();
         private List<ProducerRecord<byte[], byte[]>> events;
 
         /** @param refused rows that cannot be events; further ones are added */
@@ -96,6 +98,11 @@ final class Transactions implements AutoCloseable {
 
         long epoch() {
             return epoch;
+        }
+
+        /** For a served table, by partition: the offset behind the last of these events. Complete once they are committed. */
+        Map<Integer, Long> ends() {
+            return ends;
         }
     }
 
@@ -200,8 +207,10 @@ final class Transactions implements AutoCloseable {
             Map<TransactionalTable, Long> epochs = new LinkedHashMap<>();
             EpochHeaders headers = headers(content);
             for (Part part : content) {
+                part.ends.clear(); // of an attempt that was aborted
                 for (ProducerRecord<byte[], byte[]> event : part.events) {
-                    send(own, part.table, event, part.table.servedTopic() == null ? null : headers, failed);
+                    boolean isServed = part.table.servedTopic() != null;
+                    send(own, part.table, isServed ? headers.mark(event) : event, event, isServed ? part.ends : null, failed);
                 }
                 epochs.put(part.table, part.epoch);
             }
@@ -210,7 +219,8 @@ final class Transactions implements AutoCloseable {
                 if (markers != null) {
                     EpochMarkers.Marker marker =
                             new EpochMarkers.Marker(lineage, last.getValue(), process, transactionalId);
-                    send(own, last.getKey(), markers.event(marker), null, failed);
+                    ProducerRecord<byte[], byte[]> event = markers.event(marker);
+                    send(own, last.getKey(), event, event, null, failed);
                 }
             }
             Steps.done("transaction filled");
@@ -226,17 +236,21 @@ final class Transactions implements AutoCloseable {
         }
     }
 
+    /** @param ends gets the offset behind the event; null if nobody needs it */
     private static void send(
             Producer<byte[], byte[]> own,
             TransactionalTable table,
+            ProducerRecord<byte[], byte[]> sent,
             ProducerRecord<byte[], byte[]> event,
-            @Nullable EpochHeaders headers,
+            @Nullable Map<Integer, Long> ends,
             List<Failed> failed) {
-        var unused = own.send(headers == null ? event : headers.mark(event), (metadata, exception) -> {
+        var unused = own.send(sent, (metadata, exception) -> {
             if (exception != null) {
                 synchronized (failed) {
                     failed.add(new Failed(table, event, exception));
                 }
+            } else if (ends != null) {
+                ends.put(metadata.partition(), metadata.offset() + 1); // a partition acknowledges in order
             }
         });
     }

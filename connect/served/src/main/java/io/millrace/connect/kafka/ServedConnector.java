@@ -67,7 +67,9 @@ public final class ServedConnector implements KafkaBackedConnector {
                 request.metadataKeys(),
                 request.needed(),
                 request.limit());
-        return connector(table).createSource(kafka, topics -> topics.create(topic));
+        KafkaSource source = (KafkaSource) connector(table).createSource(kafka, topics -> topics.create(topic));
+        source.readServedTable();
+        return source;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.dataflow.LogEnds;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
@@ -34,6 +35,10 @@ final class ServedSink implements Sink {
     private Lineage lineage = new Lineage("", "");
     private long lastEpoch;
     private volatile @Nullable Aside aside;
+    private boolean tracksEnds;
+
+    /** The table's topic has nothing of the epochs before this one by themselves, since they were written aside. */
+    private volatile long firstShownEpoch;
 
     /** Where rows go that readers do not see yet. */
     private record Aside(String topic, KafkaSink sink) {}
@@ -144,10 +149,25 @@ final class ServedSink implements Sink {
     void show() throws InterruptedException {
         Aside before = aside;
         shown.resume(lineage);
+        if (tracksEnds) {
+            shown.trackEnds();
+        }
+        firstShownEpoch = lastEpoch;
         aside = null;
         if (before != null) {
             before.sink().close();
         }
+    }
+
+    @Override
+    public boolean trackEnds() throws InterruptedException {
+        tracksEnds = aside == null ? shown.trackEnds() : shown.usesTransactions();
+        return tracksEnds;
+    }
+
+    @Override
+    public @Nullable LogEnds endsAfter(long epoch) {
+        return aside != null || epoch < firstShownEpoch ? null : shown.endsAfter(epoch);
     }
 
     @Override

@@ -237,6 +237,10 @@ final class TakeOver implements AutoCloseable {
 
     private void change(Table table, long size, Consumer<ProducerRecord<byte[], byte[]>> writer) {
         Header header = ServedFormat.versionHeader(change, size);
+        // Deletions first: after a change of the key, a reader may take an old key for a new one.
+        gone(table)
+                .forEach((key, row) -> writer.accept(
+                        new ProducerRecord<>(table.topic, row.partition(), bytes(key), null, List.of(header))));
         table.next.forEachLatest(Map.of(), event -> {
             ByteBuffer key = ByteBuffer.wrap(event.key());
             RowIndex.Entry next = table.next.get(key);
@@ -244,9 +248,6 @@ final class TakeOver implements AutoCloseable {
                 writer.accept(moved(event, table.topic, header));
             }
         });
-        gone(table)
-                .forEach((key, row) -> writer.accept(
-                        new ProducerRecord<>(table.topic, row.partition(), bytes(key), null, List.of(header))));
     }
 
     private static byte[] bytes(ByteBuffer buffer) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param finished splits of which nothing more comes
  * @param endedSources sources that get no more splits, by their index in the graph
  * @param answers what the outside has answered while it ran
+ * @param watermarks those that sources take over from the pipelines that write their tables
  */
 public record EpochRecord(
         long epoch,
@@ -22,18 +23,32 @@ public record EpochRecord(
         List<Range> ranges,
         List<SplitName> finished,
         List<Integer> endedSources,
-        List<Answers> answers) {
+        List<Answers> answers,
+        List<SourceWatermark> watermarks) {
     public EpochRecord {
         opened = List.copyOf(opened);
         ranges = List.copyOf(ranges);
         finished = List.copyOf(finished);
         endedSources = List.copyOf(endedSources);
         answers = List.copyOf(answers);
+        watermarks = List.copyOf(watermarks);
+    }
+
+    /** Without watermarks from other pipelines. */
+    public EpochRecord(
+            long epoch,
+            long processingTimeMillis,
+            List<Opened> opened,
+            List<Range> ranges,
+            List<SplitName> finished,
+            List<Integer> endedSources,
+            List<Answers> answers) {
+        this(epoch, processingTimeMillis, opened, ranges, finished, endedSources, answers, List.of());
     }
 
     /** The same epoch when it has run. */
     public EpochRecord with(List<Answers> newAnswers) {
-        return new EpochRecord(epoch, processingTimeMillis, opened, ranges, finished, endedSources, newAnswers);
+        return new EpochRecord(epoch, processingTimeMillis, opened, ranges, finished, endedSources, newAnswers, watermarks);
     }
 
     /**
@@ -48,6 +63,9 @@ public record EpochRecord(
 
     /** A split that is read from this position on. */
     public record Opened(SplitName split, long position) {}
+
+    /** After the rows of the epoch, the watermark of all splits of a source moves to this time. */
+    public record SourceWatermark(int source, long millis) {}
 
     /** The events {@code [from, to)} of a split. */
     public record Range(SplitName split, long from, long to) {}

@@ -25,6 +25,10 @@ final class EpochLog implements AutoCloseable {
     static final byte EPOCH = 1;
     static final byte ARRIVED = 2;
     static final byte GOES_ON = 3;
+
+    /** An {@link #EPOCH} that ends with the watermarks of sources. */
+    static final byte EPOCH_WITH_WATERMARKS = 4;
+
     static final int HEADER_BYTES = 2 * Integer.BYTES;
 
     private final StateFolder folder;
@@ -86,7 +90,7 @@ final class EpochLog implements AutoCloseable {
         }
         splits.values().removeIf(number -> number >= named);
         StateOutput entry = new StateOutput();
-        entry.writeByte(EPOCH);
+        entry.writeByte(record.watermarks().isEmpty() ? EPOCH : EPOCH_WITH_WATERMARKS);
         entry.writeLong(record.epoch());
         entry.writeLong(record.processingTimeMillis());
         entry.writeInt(record.opened().size());
@@ -117,6 +121,13 @@ final class EpochLog implements AutoCloseable {
             }
             entry.writeInt(answers.bytes().length);
             entry.write(answers.bytes());
+        }
+        if (!record.watermarks().isEmpty()) {
+            entry.writeInt(record.watermarks().size());
+            for (EpochRecord.SourceWatermark watermark : record.watermarks()) {
+                entry.writeUTF(nodes.get(watermark.source()));
+                entry.writeLong(watermark.millis());
+            }
         }
         write(entry);
         nextEpoch = record.epoch() + 1;

@@ -106,9 +106,10 @@ final class EpochLogReader {
             }
             StateInput entry = new StateInput(new ByteArrayInputStream(bytes.array(), bytes.position(), length));
             bytes.position(bytes.position() + length);
-            switch (entry.readByte()) {
-                case EpochLog.EPOCH -> {
-                    add(record(entry), file);
+            byte kind = entry.readByte();
+            switch (kind) {
+                case EpochLog.EPOCH, EpochLog.EPOCH_WITH_WATERMARKS -> {
+                    add(record(entry, kind == EpochLog.EPOCH_WITH_WATERMARKS), file);
                     doneBytes = skipped + bytes.position(); // a file without an epoch may be begun again
                 }
                 case EpochLog.ARRIVED -> arrived = Math.max(arrived, entry.readLong());
@@ -138,7 +139,7 @@ final class EpochLogReader {
         next = newNext;
     }
 
-    private EpochRecord record(StateInput entry) throws IOException {
+    private EpochRecord record(StateInput entry, boolean hasWatermarks) throws IOException {
         long epoch = entry.readLong();
         long clock = entry.readLong();
         List<EpochRecord.Opened> opened = new ArrayList<>();
@@ -166,7 +167,11 @@ final class EpochLogReader {
             entry.readFully(bytes);
             answers.add(new EpochRecord.Answers(node, split, shard, bytes));
         }
-        return new EpochRecord(epoch, clock, opened, ranges, finished, endedSources, answers);
+        List<EpochRecord.SourceWatermark> watermarks = new ArrayList<>();
+        for (int left = hasWatermarks ? entry.readInt() : 0; left > 0; left--) {
+            watermarks.add(new EpochRecord.SourceWatermark(node(entry.readUTF()), entry.readLong()));
+        }
+        return new EpochRecord(epoch, clock, opened, ranges, finished, endedSources, answers, watermarks);
     }
 
     private SplitName split(StateInput entry) throws IOException {

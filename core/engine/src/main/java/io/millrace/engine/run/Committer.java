@@ -92,13 +92,18 @@ final class Committer {
     /** What the thread is told. */
     private sealed interface Message {}
 
-    /** All that leaves the engine with an epoch. */
+    /**
+     * All that leaves the engine with an epoch.
+     *
+     * @param onArrival run when the sinks that do not gather have acknowledged it
+     */
     record Delivery(
             EpochRecord epoch,
             List<Dataflow.Staged> staged,
             List<Dataflow.SinkTime> times,
             List<SourceFeeds.TakenBatch> batches,
-            List<RejectedRow> rejected)
+            List<RejectedRow> rejected,
+            Runnable onArrival)
             implements Message {}
 
     private enum Signal implements Message {
@@ -110,7 +115,7 @@ final class Committer {
 
     /** An epoch that the sinks have. */
     private record Sent(
-            EpochRecord epoch, List<Written> batches, long rows, Acknowledgements prompt, Acknowledgements gathering) {}
+            EpochRecord epoch, List<Written> batches, long rows, Acknowledgements prompt, Acknowledgements gathering, Runnable onArrival) {}
 
     /** What some sinks say of an epoch. */
     private final class Acknowledgements {
@@ -329,7 +334,7 @@ final class Committer {
         Steps.done("epoch handed over");
         prompt.awaitAll();
         gathering.awaitAll();
-        sent.add(new Sent(epoch, written(delivery.batches()), rows, prompt, gathering));
+        sent.add(new Sent(epoch, written(delivery.batches()), rows, prompt, gathering, delivery.onArrival()));
     }
 
     private boolean hasArrived(int sink, EpochRecord epoch) {
@@ -394,6 +399,7 @@ final class Committer {
                                         .toList(),
                                 !lasting.hasArrived(next.epoch().epoch()));
             }
+            next.onArrival().run();
             recordLatency(next.batches());
             epochsCommitted.incrementAndGet();
             room.release();

@@ -326,6 +326,9 @@ public final class Dataflow implements AutoCloseable {
                         each.source(), each.batch().split(), each.batch().rows()));
             }
         }
+        for (EpochRecord.SourceWatermark watermark : epoch.watermarks()) {
+            instances.get(watermark.source()).values().forEach(split -> split.advanceWatermark(watermark.millis()));
+        }
         epoch.finished().forEach(split -> finishSplit(split.source(), split.split()));
         epoch.endedSources().forEach(this::finishSource);
         parts.giveAnswers(epoch.answers());

@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.engine.align.Cut;
 import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -54,6 +55,10 @@ public final class EpochLoop implements AutoCloseable {
     private final CatchUp catchUp;
     private @Nullable LastingState lasting;
     private @Nullable Resumed resumed;
+
+    /** Null for a pipeline that runs alone. */
+    private volatile @Nullable AlignedCuts aligned;
+
     private final List<Reading> readings = new ArrayList<>();
     private final List<Thread> readerThreads = new ArrayList<>();
 
@@ -64,6 +69,11 @@ public final class EpochLoop implements AutoCloseable {
     private boolean isUpToDate;
 
     private boolean hasEnded;
+    private volatile boolean hasFinished;
+
+    /** Whether a timer is due, but the epoch for it has to wait for other pipelines. */
+    private boolean isHeldUp;
+
     private long epoch;
     private long clockMillis = Long.MIN_VALUE;
     private final AtomicLong rowsIn = new AtomicLong();
@@ -107,6 +117,9 @@ public final class EpochLoop implements AutoCloseable {
             committer.deliverOnlyNew(found);
             clockMillis = dataflow.clockMillis();
             resumed = found.resumed();
+        }
+        if (settings.alignment() != null) {
+            aligned = new AlignedCuts(settings.alignment(), graph, feeds, settings);
         }
         for (GraphNode.SourceNode node : graph.sources()) {
             feeds.addSource(node.index());
@@ -195,7 +208,16 @@ public final class EpochLoop implements AutoCloseable {
     /** Waits until {@link #step} has something to do. */
     private void await() throws InterruptedException {
         committer.awaitRoom();
-        feeds.await(catchUp.isInSight() ? waitMillis() : Math.min(waitMillis(), CatchUp.LOOK_MILLIS));
+        long millis = catchUp.isInSight() ? waitMillis() : Math.min(waitMillis(), CatchUp.LOOK_MILLIS);
+        EpochRecord again = recorded.peek();
+        AlignedCuts cuts = aligned;
+        if (again != null) {
+            feeds.await(again.ranges().isEmpty() ? 0 : millis);
+        } else if (cuts == null) {
+            feeds.await(millis);
+        } else {
+            feeds.awaitChange(isHeldUp || cuts.isWaiting() ? Math.min(millis, AlignedCuts.LOOK_MILLIS) : millis);
+        }
     }
 
     /** Runs the next epoch, if there is anything for one; does not wait. To be called when the committer has room. */
@@ -206,7 +228,7 @@ public final class EpochLoop implements AutoCloseable {
             List<SourceFeeds.TakenBatch> batches = feeds.takeAgain(again);
             if (batches != null) {
                 recorded.remove();
-                runEpoch(again, batches);
+                runEpoch(again, batches, null);
             }
         } else {
             if (lasting != null && !isUpToDate) {
@@ -220,11 +242,9 @@ public final class EpochLoop implements AutoCloseable {
     }
 
     private void runNext() {
-        SourceFeeds.Taken taken = feeds.take(settings.maxEpochRows());
+        AlignedCuts cuts = aligned;
+        SourceFeeds.Taken taken = cuts == null ? runNextAlone() : runNextAligned(cuts);
         long now = now();
-        if (!taken.isEmpty() || taken.allFinished() || dataflow.nextTimerMillis() <= now) {
-            runEpoch(taken, now);
-        }
         if (lasting != null) {
             lasting.betweenEpochs(now);
         }
@@ -241,6 +261,26 @@ public final class EpochLoop implements AutoCloseable {
         hasEnded = taken.allFinished();
     }
 
+    private SourceFeeds.Taken runNextAlone() {
+        SourceFeeds.Taken taken = feeds.take(settings.maxEpochRows());
+        long now = now();
+        if (!taken.isEmpty() || taken.allFinished() || dataflow.nextTimerMillis() <= now) {
+            runEpoch(new AlignedCuts.Step(taken, List.of(), null), now);
+        }
+        return taken;
+    }
+
+    private SourceFeeds.Taken runNextAligned(AlignedCuts cuts) {
+        boolean isTimerDue = dataflow.nextTimerMillis() <= now();
+        AlignedCuts.Step step = cuts.next(isTimerDue);
+        isHeldUp = isTimerDue && step == null;
+        if (step == null) {
+            return new SourceFeeds.Taken(List.of(), List.of(), List.of(), List.of(), false);
+        }
+        runEpoch(step, now());
+        return step.taken();
+    }
+
     /**
      * No epoch will run any more.
      *
@@ -250,6 +290,11 @@ public final class EpochLoop implements AutoCloseable {
         checkFailure();
         if (hasEnded) {
             finishSinks();
+            AlignedCuts cuts = aligned;
+            if (cuts != null) {
+                cuts.republish();
+            }
+            hasFinished = true;
         }
         takeCounters();
         if (lasting != null && delivered) {
@@ -263,13 +308,14 @@ public final class EpochLoop implements AutoCloseable {
     }
 
     private long waitMillis() {
-        long timer = Math.min(dataflow.nextTimerMillis(), countersAreStale ? nextCountersMillis : Long.MAX_VALUE);
+        long timer = Math.min(isHeldUp ? Long.MAX_VALUE : dataflow.nextTimerMillis(), countersAreStale ? nextCountersMillis : Long.MAX_VALUE);
         timer = lasting == null ? timer : Math.min(timer, lasting.nextTimerMillis());
         long now = settings.clock().millis();
         return timer <= now ? 0 : Math.min(MAX_WAIT_MILLIS, timer - now);
     }
 
-    private void runEpoch(SourceFeeds.Taken taken, long now) {
+    private void runEpoch(AlignedCuts.Step step, long now) {
+        SourceFeeds.Taken taken = step.taken();
         List<EpochRecord.Range> ranges = new ArrayList<>();
         for (SourceFeeds.TakenBatch each : taken.batches()) {
             SourceBatch batch = each.batch();
@@ -280,11 +326,11 @@ public final class EpochLoop implements AutoCloseable {
                 .toList();
         runEpoch(
                 new EpochRecord(
-                        epoch + 1, now, opened, ranges, taken.finishedSplits(), taken.finishedSources(), List.of()),
-                taken.batches());
+                        epoch + 1, now, opened, ranges, taken.finishedSplits(), taken.finishedSources(), List.of(), step.watermarks()),
+                taken.batches(), step.cut());
     }
 
-    private void runEpoch(EpochRecord record, List<SourceFeeds.TakenBatch> batches) {
+    private void runEpoch(EpochRecord record, List<SourceFeeds.TakenBatch> batches, @Nullable Cut cut) {
         List<Dataflow.Input> inputs = dataflow.prepare(record, batches);
         long rows = 0;
         for (Dataflow.Input input : inputs) {
@@ -302,7 +348,10 @@ public final class EpochLoop implements AutoCloseable {
         if (lasting != null) {
             lasting.took(record);
         }
-        committer.deliver(new Committer.Delivery(ran, staged, dataflow.sinkTimes(), batches, dataflow.takeRejected()));
+        List<Dataflow.SinkTime> times = dataflow.sinkTimes();
+        AlignedCuts cuts = aligned;
+        Runnable onArrival = cuts == null || cut == null ? () -> {} : cuts.onCommit(cut, epoch, times);
+        committer.deliver(new Committer.Delivery(ran, staged, times, batches, dataflow.takeRejected(), onArrival));
         countersAreStale = true;
     }
 
@@ -338,6 +387,12 @@ public final class EpochLoop implements AutoCloseable {
                 return null;
             });
         }
+    }
+
+    /** The other pipelines that it has been waiting for, for people; null if none. */
+    public @Nullable String waitingFor() {
+        AlignedCuts cuts = aligned;
+        return cuts == null ? null : cuts.waitingFor();
     }
 
     /** Asks {@link #run} to return after the running epoch. */
@@ -407,6 +462,10 @@ public final class EpochLoop implements AutoCloseable {
         closed = true;
         stopReaders();
         committer.interrupt();
+        AlignedCuts cuts = aligned;
+        if (cuts != null) {
+            cuts.close(hasFinished);
+        }
         try {
             dataflow.close();
         } finally {

@@ -15,19 +15,27 @@ import org.jspecify.annotations.Nullable;
  * @param deadLetters where events go that cannot be decoded
  * @param clock the wall clock
  * @param state where state is kept that outlives the process; null: nowhere
+ * @param alignment its place among the pipelines of a project; null if it runs alone
  */
 public record PipelineSettings(
         int workers,
         int maxEpochRows,
         DeadLetters deadLetters,
         InstantSource clock,
-        @Nullable StateSettings state) {
+        @Nullable StateSettings state,
+        @Nullable Alignment alignment) {
     public PipelineSettings {
         if (workers < 1 || workers > Limits.MAX_WORKERS) {
             throw new MillraceException(
                     ErrorCode.USAGE,
                     "The number of workers must be from 1 to " + Limits.MAX_WORKERS + ", not " + workers);
         }
+    }
+
+    /** For a pipeline that runs alone. */
+    public PipelineSettings(
+            int workers, int maxEpochRows, DeadLetters deadLetters, InstantSource clock, @Nullable StateSettings state) {
+        this(workers, maxEpochRows, deadLetters, clock, state, null);
     }
 
     /** Without state that outlives the process. */
@@ -40,6 +48,10 @@ public record PipelineSettings(
     }
 
     public PipelineSettings withState(@Nullable StateSettings newState) {
-        return new PipelineSettings(workers, maxEpochRows, deadLetters, clock, newState);
+        return new PipelineSettings(workers, maxEpochRows, deadLetters, clock, newState, alignment);
+    }
+
+    public PipelineSettings withAlignment(@Nullable Alignment newAlignment) {
+        return new PipelineSettings(workers, maxEpochRows, deadLetters, clock, state, newAlignment);
     }
 }

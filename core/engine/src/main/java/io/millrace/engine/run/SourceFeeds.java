@@ -1,5 +1,8 @@
 package io.millrace.engine.run;
 
+import java.util.function.Function;
+import java.util.function.Supplier;
+import io.millrace.engine.align.Cut;
 import io.millrace.data.Limits;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SplitOutput;
@@ -30,10 +33,15 @@ final class SourceFeeds {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition wake = lock.newCondition();
     private final Condition room = lock.newCondition();
-    private final SortedMap<Integer, Feed> feeds = new TreeMap<>();
+    private final SortedMap<Integer, SourceFeed> feeds = new TreeMap<>();
     private volatile @Nullable RecordedEpochs recorded;
     private @Nullable Throwable failure;
     private boolean isStopping;
+    private final CutInput cutInput = new CutInput(feeds);
+    private volatile boolean keepsRowPositions;
+
+    /** Whether anything has happened since the loop last looked {@link #ahead}. */
+    private boolean hasChanged = true;
 
     /** The split whose next batch an epoch that is run again needs; null if none. */
     private volatile @Nullable SplitName awaited;
@@ -45,91 +53,6 @@ final class SourceFeeds {
     void expect(RecordedEpochs epochs) {
         recorded = epochs;
     }
-
-    /** What one source has read ahead. */
-    private static final class Feed {
-        final SortedMap<String, SplitQueue> queues = new TreeMap<>();
-
-        /** With the positions from which they are read. */
-        final SortedMap<String, Long> opened = new TreeMap<>();
-
-        final Set<String> finished = new HashSet<>();
-        int readersRunning;
-        int readersSilent;
-
-        /** Whether an epoch was told that the source has ended. */
-        boolean isEndTaken;
-
-        boolean isDrained() {
-            return queues.values().stream().allMatch(SplitQueue::isEmpty);
-        }
-
-        /** Those that have ended and of which epochs have taken everything. */
-        List<String> drainedSplits() {
-            return finished.stream()
-                    .filter(split ->
-                            !queues.containsKey(split) || queues.get(split).isEmpty())
-                    .sorted()
-                    .toList();
-        }
-
-        /** Whether a split has to wait; one that is held back only counts itself, and not for others. */
-        boolean isFullFor(SplitQueue split) {
-            if (split.isHeldBack) {
-                return isFull(split.rows, split.bytes);
-            }
-            long rows = 0;
-            long bytes = 0;
-            for (SplitQueue queue : queues.values()) {
-                if (!queue.isHeldBack) {
-                    rows += queue.rows;
-                    bytes += queue.bytes;
-                }
-            }
-            return isFull(rows, bytes);
-        }
-
-        private static boolean isFull(long rows, long bytes) {
-            return rows >= Limits.SOURCE_QUEUE_ROWS || bytes >= Limits.SOURCE_QUEUE_BYTES;
-        }
-    }
-
-    /** What has been read ahead of one split. */
-    private static final class SplitQueue {
-        private final ArrayDeque<Queued> batches = new ArrayDeque<>();
-        private long rows;
-        private long bytes;
-        private boolean isHeldBack;
-
-        boolean isEmpty() {
-            return batches.isEmpty();
-        }
-
-        void add(Queued queued) {
-            batches.add(queued);
-            rows += queued.batch().rowCount();
-            bytes += queued.bytes();
-        }
-
-        SourceBatch remove() {
-            Queued next = batches.remove();
-            rows -= next.batch().rowCount();
-            bytes -= next.bytes();
-            return next.batch();
-        }
-
-        /** Rows by batch, of what the next epoch may take. */
-        int[] rowsToTake() {
-            return isHeldBack
-                    ? new int[0]
-                    : batches.stream()
-                            .mapToInt(queued -> queued.batch().rowCount())
-                            .toArray();
-        }
-    }
-
-    /** A batch, and the bytes that it was counted with. */
-    private record Queued(SourceBatch batch, long bytes) {}
 
     /** What the loop finds when it looks: everything in the order in which it is to be applied. */
     record Taken(
@@ -153,7 +76,7 @@ final class SourceFeeds {
     void addReader(int source) {
         lock.lock();
         try {
-            Feed feed = feeds.computeIfAbsent(source, key -> new Feed());
+            SourceFeed feed = feeds.computeIfAbsent(source, key -> new SourceFeed());
             feed.readersRunning++;
             feed.readersSilent++;
         } finally {
@@ -165,7 +88,7 @@ final class SourceFeeds {
     void addSource(int source) {
         lock.lock();
         try {
-            feeds.computeIfAbsent(source, key -> new Feed());
+            feeds.computeIfAbsent(source, key -> new SourceFeed());
         } finally {
             lock.unlock();
         }
@@ -196,18 +119,18 @@ final class SourceFeeds {
         public void open(Map<String, Long> positions) throws InterruptedException {
             lock.lockInterruptibly();
             try {
-                Feed feed = feed(source);
+                SourceFeed feed = feed(source);
                 if (!hasAnnounced) {
                     hasAnnounced = true;
                     feed.readersSilent--;
                 }
                 own.addAll(positions.keySet());
                 positions.forEach((split, position) -> {
-                    if (feed.queues.putIfAbsent(split, new SplitQueue()) == null) {
+                    if (feed.queues.putIfAbsent(split, new SplitQueue(position)) == null) {
                         feed.opened.put(split, position);
                     }
                 });
-                wake.signal();
+                signalLocked();
             } finally {
                 lock.unlock();
             }
@@ -220,26 +143,26 @@ final class SourceFeeds {
 
         @Override
         public void emit(List<SourceBatch> batches) throws InterruptedException {
-            List<Queued> read = new ArrayList<>();
+            List<SplitQueue.Queued> read = new ArrayList<>();
             for (SourceBatch batch : batches) {
-                read.add(new Queued(batch, batch.sizeBytes()));
+                read.add(SplitQueue.Queued.of(batch));
             }
             lock.lockInterruptibly();
             try {
-                Feed feed = feed(source);
-                for (Queued queued : read) {
+                SourceFeed feed = feed(source);
+                for (SplitQueue.Queued queued : read) {
                     String split = queued.batch().split();
                     SplitQueue queue = feed.queues.get(split);
                     if (queue == null) {
                         throw new IllegalStateException("split " + split + " is not open");
                     }
-                    while (feed.isFullFor(queue) && awaitedFromHere() == null) {
-                        wake.signal(); // for what of this is queued already
+                    while (feed.isFullFor(split, queue) && awaitedFromHere() == null) {
+                        signalLocked(); // for what of this is queued already
                         room.await();
                     }
                     queue.add(queued);
                 }
-                wake.signal();
+                signalLocked();
             } finally {
                 lock.unlock();
             }
@@ -258,14 +181,21 @@ final class SourceFeeds {
         }
 
         @Override
+        public boolean wantsRowPositions() {
+            return keepsRowPositions;
+        }
+
+        @Override
         public Set<String> heldBack() {
             lock.lock();
             try {
                 Set<String> names = new HashSet<>();
                 String needed = awaitedFromHere();
-                feed(source).queues.forEach((split, queue) -> {
-                    boolean isAhead = needed != null && !needed.equals(split) && Feed.isFull(queue.rows, queue.bytes);
-                    if (queue.isHeldBack || isAhead) {
+                SourceFeed feed = feed(source);
+                boolean isAnyShort = feed.isAnyShort();
+                feed.queues.forEach((split, queue) -> {
+                    boolean isAhead = (isAnyShort || (needed != null && !needed.equals(split))) && SourceFeed.isFull(queue);
+                    if ((queue.isHeldBack() || isAhead) && !feed.isShort(split)) {
                         names.add(split);
                     }
                 });
@@ -280,15 +210,16 @@ final class SourceFeeds {
             lock.lockInterruptibly();
             try {
                 feed(source).finished.add(split);
-                wake.signal();
+                feed(source).ended.add(split);
+                signalLocked();
             } finally {
                 lock.unlock();
             }
         }
     }
 
-    private Feed feed(int source) {
-        Feed feed = feeds.get(source);
+    private SourceFeed feed(int source) {
+        SourceFeed feed = feeds.get(source);
         if (feed == null) {
             throw new IllegalStateException("source " + source + " is not known");
         }
@@ -299,12 +230,12 @@ final class SourceFeeds {
     void readerDone(int source, SplitOutput output) {
         lock.lock();
         try {
-            Feed feed = feed(source);
+            SourceFeed feed = feed(source);
             feed.readersRunning--;
             if (!((FeedOutput) output).hasAnnounced) {
                 feed.readersSilent--;
             }
-            wake.signal();
+            signalLocked();
         } finally {
             lock.unlock();
         }
@@ -317,7 +248,7 @@ final class SourceFeeds {
             if (failure == null) {
                 failure = cause;
             }
-            wake.signal();
+            signalLocked();
         } finally {
             lock.unlock();
         }
@@ -328,7 +259,7 @@ final class SourceFeeds {
         lock.lock();
         try {
             isStopping = true;
-            wake.signal();
+            signalLocked();
         } finally {
             lock.unlock();
         }
@@ -368,7 +299,7 @@ final class SourceFeeds {
     boolean isDrained(int source) {
         lock.lock();
         try {
-            return feed(source).isDrained();
+            return feed(source).queues.values().stream().allMatch(SplitQueue::hasNoEvents);
         } finally {
             lock.unlock();
         }
@@ -392,7 +323,7 @@ final class SourceFeeds {
      * the watermark back, and its first rows would be late.
      */
     private boolean allHaveAnnounced() {
-        for (Feed feed : feeds.values()) {
+        for (SourceFeed feed : feeds.values()) {
             if (feed.readersSilent > 0) {
                 return false;
             }
@@ -407,12 +338,12 @@ final class SourceFeeds {
         }
         boolean allDone = true;
         boolean allAnnounced = allHaveAnnounced();
-        for (Feed feed : feeds.values()) {
+        for (SourceFeed feed : feeds.values()) {
             if (!feed.opened.isEmpty() || !feed.drainedSplits().isEmpty()) {
                 return true;
             }
             for (SplitQueue queue : feed.queues.values()) {
-                if (allAnnounced && !queue.isHeldBack && !queue.isEmpty()) {
+                if (allAnnounced && !queue.isHeldBack() && !queue.isEmpty()) {
                     return true;
                 }
             }
@@ -423,41 +354,128 @@ final class SourceFeeds {
 
     /** Takes what an epoch gets. */
     Taken take(int maxRows) {
+        return locked(() -> taken(allHaveAnnounced() ? takeBatches(maxRows) : List.of()));
+    }
+
+    /** Readers are to say where each row is, so that batches can be cut anywhere; said before a reader starts. */
+    void keepRowPositions() {
+        keepsRowPositions = true;
+    }
+
+    /** What has been read ahead; null until every reader has opened its splits. */
+    CutInput.@Nullable Ahead ahead(int maxRows, Function<SplitName, @Nullable String> logIds) {
         lock.lock();
         try {
-            List<EpochRecord.Opened> opened = new ArrayList<>();
-            for (Map.Entry<Integer, Feed> entry : feeds.entrySet()) {
-                entry.getValue()
-                        .opened
-                        .forEach((split, position) ->
-                                opened.add(new EpochRecord.Opened(new SplitName(entry.getKey(), split), position)));
-                entry.getValue().opened.clear();
-            }
-            List<TakenBatch> batches = allHaveAnnounced() ? takeBatches(maxRows) : List.of();
-            List<SplitName> finishedSplits = new ArrayList<>();
-            List<Integer> finishedSources = new ArrayList<>();
-            boolean allFinished = true;
-            for (Map.Entry<Integer, Feed> entry : feeds.entrySet()) {
-                Feed feed = entry.getValue();
-                boolean hasEnded = feed.readersRunning == 0 && feed.isDrained();
-                for (String split : feed.drainedSplits()) {
-                    // Its last rows tell the time before its end does: more splits may follow, and go on from there.
-                    SplitName name = new SplitName(entry.getKey(), split);
-                    if (hasEnded || batches.stream().noneMatch(each -> each.isOf(name))) {
-                        feed.finished.remove(split);
-                        finishedSplits.add(name);
-                    }
-                }
-                if (hasEnded && !feed.isEndTaken) {
-                    feed.isEndTaken = true;
-                    finishedSources.add(entry.getKey());
-                }
-                allFinished &= hasEnded;
-            }
-            return new Taken(opened, batches, finishedSplits, finishedSources, allFinished);
+            hasChanged = false;
+            return allHaveAnnounced() ? cutInput.ahead(maxRows, logIds) : null;
         } finally {
             lock.unlock();
         }
+    }
+
+    /** What an epoch takes toward a cut, and whether that is all of it. */
+    record Toward(Taken taken, boolean isComplete, CutInput.Ahead after) {}
+
+    /** Null while the readers have yet to reach the cut, and have room to do so. */
+    @Nullable
+    Toward takeToward(Cut cut, int maxRows, Function<SplitName, @Nullable String> logIds) {
+        lock.lock();
+        try {
+            boolean isComplete = cutInput.want(cut);
+            if (!isComplete && !cutInput.overflows()) {
+                room.signalAll();
+                return null;
+            }
+            Taken taken = taken(isComplete ? cutInput.takeAll(cut, maxRows) : cutInput.takePart(cut, maxRows));
+            if (isComplete) {
+                cutInput.wantNothing();
+            }
+            hasChanged = true;
+            return new Toward(taken, isComplete, cutInput.ahead(0, logIds));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The splits that have not reached the cut that is waited for. */
+    List<SplitName> shortSplits() {
+        return locked(cutInput::shortSplits);
+    }
+
+    void abandonCut() {
+        lock.lock();
+        try {
+            cutInput.wantNothing();
+            hasChanged = true;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Waits until something has happened since the last look {@link #ahead}; at most the time given. */
+    void awaitChange(long maxMillis) throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            long leftNanos = TimeUnit.MILLISECONDS.toNanos(maxMillis);
+            while (leftNanos > 0 && !hasChanged && failure == null && !isStopping) {
+                leftNanos = wake.awaitNanos(leftNanos);
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Has the loop look again. From any thread. */
+    void signal() {
+        lock.lock();
+        try {
+            signalLocked();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void signalLocked() {
+        hasChanged = true;
+        wake.signal();
+    }
+
+    private <T> T locked(Supplier<T> action) {
+        lock.lock();
+        try {
+            return action.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The batches, with the splits and sources that have been opened or have ended. */
+    private Taken taken(List<TakenBatch> batches) {
+        List<EpochRecord.Opened> opened = new ArrayList<>();
+        List<SplitName> finishedSplits = new ArrayList<>();
+        List<Integer> finishedSources = new ArrayList<>();
+        boolean allFinished = true;
+        for (Map.Entry<Integer, SourceFeed> entry : feeds.entrySet()) {
+            SourceFeed feed = entry.getValue();
+            feed.opened.forEach((split, position) ->
+                    opened.add(new EpochRecord.Opened(new SplitName(entry.getKey(), split), position)));
+            feed.opened.clear();
+            boolean hasEnded = feed.readersRunning == 0 && feed.isDrained();
+            for (String split : feed.drainedSplits()) {
+                // Its last rows tell the time before its end does: more splits may follow, and go on from there.
+                SplitName name = new SplitName(entry.getKey(), split);
+                if (hasEnded || batches.stream().noneMatch(each -> each.isOf(name))) {
+                    feed.finished.remove(split);
+                    finishedSplits.add(name);
+                }
+            }
+            if (hasEnded && !feed.isEndTaken) {
+                feed.isEndTaken = true;
+                finishedSources.add(entry.getKey());
+            }
+            allFinished &= hasEnded;
+        }
+        return new Taken(opened, batches, finishedSplits, finishedSources, allFinished);
     }
 
     /**
@@ -501,7 +519,7 @@ final class SourceFeeds {
     }
 
     private boolean hasEnded(SplitName split) {
-        Feed feed = feed(split.source());
+        SourceFeed feed = feed(split.source());
         return feed.readersRunning == 0 || feed.finished.contains(split.split());
     }
 
@@ -539,7 +557,7 @@ final class SourceFeeds {
         lock.lock();
         try {
             feeds.forEach((source, feed) -> feed.queues.forEach(
-                    (split, queue) -> queue.isHeldBack = splits.contains(new SplitName(source, split))));
+                    (split, queue) -> queue.holdBack(splits.contains(new SplitName(source, split)))));
             room.signalAll();
         } finally {
             lock.unlock();

@@ -1,5 +1,6 @@
 package io.millrace.planner.catalog;
 
+import io.millrace.planner.MaintainedTables;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.Definitions.Definition;
@@ -101,6 +102,13 @@ public final class ProjectPlanner {
                 .toList();
     }
 
+    /** The names of the tables of other pipelines that this one reads without declaring them. */
+    public Set<String> upstreamTables(Pipeline pipeline) {
+        return catalog.outline(pipeline).upstream().stream()
+                .map(table -> table.place().name().text())
+                .collect(Collectors.toSet());
+    }
+
     private void requireWriter(Definition table) {
         if (table.isMaintained() && catalog.writerOf(table.create()).isEmpty()) {
             throw table.place()
@@ -126,7 +134,7 @@ public final class ProjectPlanner {
 
     private SqlStatement declaration(Definition definition) {
         PlannedTable table = planned(definition);
-        String text = externalDeclaration(table);
+        String text = table.isServed() ? MaintainedTables.declaration(table) : externalDeclaration(table);
         return Script.of("the declaration of " + table.name(), text).statements().get(0);
     }
 

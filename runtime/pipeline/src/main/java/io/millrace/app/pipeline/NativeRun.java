@@ -129,6 +129,7 @@ final class NativeRun implements RunningPipeline {
     private boolean hasWorkLeft(PipelineCounters counters) {
         return counters.isCatchingUp()
                 || counters.isDelivering()
+                || pipeline.waitingFor() != null
                 || counters.lag().values().stream()
                         .flatMap(splits -> splits.values().stream())
                         .anyMatch(lag -> lag > 0)
@@ -181,6 +182,10 @@ final class NativeRun implements RunningPipeline {
             if (waitingFor != null) {
                 return "Waiting for " + waitingFor + ".";
             }
+        }
+        String upstream = pipeline.waitingFor();
+        if (upstream != null) {
+            return "Waiting for " + upstream + ".";
         }
         return keeper == null || keeper.snapshotFailure() == null
                 ? null

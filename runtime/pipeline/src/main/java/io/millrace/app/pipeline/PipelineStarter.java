@@ -1,6 +1,7 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.app.flink.FlinkPlan;
+import io.millrace.engine.run.Alignment;
 import io.millrace.connect.file.FileLocation;
 import io.millrace.connect.kafka.ServedVersion;
 import io.millrace.data.ErrorCode;
@@ -60,9 +61,14 @@ public final class PipelineStarter {
      *
      * @param isBeside whether another one runs, from which it takes over
      * @param beforeFlink called before it runs on Flink, which writes over what is in its served tables
+     * @param alignment how it agrees with the other pipelines of its project; null if it need not
      */
-    public record Place(boolean isBeside, Runnable beforeFlink) {
+    public record Place(boolean isBeside, Runnable beforeFlink, @Nullable Alignment alignment) {
         public static final Place ALONE = new Place(false, () -> {});
+
+        public Place(boolean isBeside, Runnable beforeFlink) {
+            this(isBeside, beforeFlink, null);
+        }
     }
 
     /** What the native engine makes of every node of a script's plan. */
@@ -116,6 +122,7 @@ public final class PipelineStarter {
                 Graph graph = compiler.link();
                 // Last: the folder with the state is taken, and given back by the pipeline.
                 PipelineSettings settings = PipelineSettings.of(workers, placed)
+.withAlignment(place.alignment())
                         .withState(
                                 states == null
                                         ? null

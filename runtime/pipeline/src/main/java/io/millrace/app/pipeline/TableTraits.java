@@ -32,7 +32,7 @@ public final class TableTraits {
     }
 
     /** Whether reading the table ends by itself. A lookup table is never scanned; a table of Flink's may be unbounded. */
-    boolean isBounded(PlannedTable table) {
+    public boolean isBounded(PlannedTable table) {
         Connector connector = connector(table);
         return connector == null
                 ? table.isView()

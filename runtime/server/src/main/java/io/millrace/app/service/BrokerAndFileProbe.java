@@ -38,8 +38,7 @@ final class BrokerAndFileProbe implements DependencyProbe {
     BrokerAndFileProbe(List<PlannedTable> tables, Supplier<Object> other) {
         Map<Map<String, String>, List<PlannedTable>> byBroker = new LinkedHashMap<>();
         for (PlannedTable table : tables) {
-            Map<String, String> properties =
-                    ConfigurationUtils.getPrefixedKeyValuePairs(PROPERTIES, Configuration.fromMap(table.options()));
+            Map<String, String> properties = clientProperties(table);
             if (properties.containsKey(SERVERS)) {
                 byBroker.computeIfAbsent(properties, broker -> new ArrayList<>())
                         .add(table);
@@ -52,6 +51,11 @@ final class BrokerAndFileProbe implements DependencyProbe {
         byBroker.forEach(this::watch);
         parts.add(other);
         seen = look();
+    }
+
+    /** The settings of Kafka's clients among a table's options. */
+    static Map<String, String> clientProperties(PlannedTable table) {
+        return ConfigurationUtils.getPrefixedKeyValuePairs(PROPERTIES, Configuration.fromMap(table.options()));
     }
 
     private void watch(Map<String, String> properties, List<PlannedTable> tables) {

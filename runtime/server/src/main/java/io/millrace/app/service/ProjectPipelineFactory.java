@@ -1,5 +1,7 @@
 package io.millrace.app.service;
 
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
@@ -41,6 +43,9 @@ final class ProjectPipelineFactory implements PipelineFactory {
     private final TableOwners owners = new TableOwners();
     private final ShownTables shown;
     private final ProjectPlans plans;
+    private final ProjectGraph graph;
+    private final AppendOnlyTables appendOnly;
+    private volatile Predicate<String> runsElsewhere = name -> false;
     private volatile PipelineAlerts alerts = PipelineAlerts.none();
 
     ProjectPipelineFactory(PipelineRuntime runtime, Project project, ServedTables served, Notices notices) {
@@ -50,6 +55,8 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.notices = notices;
         this.shown = new ShownTables(served);
         this.plans = new ProjectPlans(runtime, project);
+        this.graph = new ProjectGraph(runtime.traits());
+        this.appendOnly = new AppendOnlyTables(project, runtime.traits());
     }
 
     Project project() {
@@ -61,8 +68,10 @@ final class ProjectPipelineFactory implements PipelineFactory {
     }
 
     /** Said before pipelines start. The alerts of those whose files have gone since the last process end. */
-    void alertWith(PipelineAlerts newAlerts, Predicate<String> runsElsewhere) {
+    void alertWith(PipelineAlerts newAlerts, Predicate<String> isRemote) {
         alerts = newAlerts;
+        runsElsewhere = isRemote;
+        served.setReadPoints(new ProjectReads(graph.timeline(), served));
         project.states().pipelines().stream()
                 .filter(name -> plans.catalog().pipeline(name).isEmpty() && !runsElsewhere.test(name))
                 .forEach(newAlerts::end);
@@ -79,8 +88,35 @@ final class ProjectPipelineFactory implements PipelineFactory {
         }
         planned.tables().stream().filter(PlannedTable::isServed).forEach(Serving::descriptor); // checks their indexes
         alerts.check(name, planned);
+        if (thoroughly) {
+            checkHistory(name, planned);
+        }
         owners.claim(name, served(planned));
+        graph.planned(name, planned);
         return planned;
+    }
+
+    private void checkHistory(String name, PlannedScript planned) {
+        try {
+            appendOnly.check(name, planned, plans.maintainedBy(name));
+        } catch (BrokerException e) {
+            // The start checks again, and is tried until the broker answers.
+        }
+    }
+
+    /** A reader has to know the writers of its tables before it takes anything, so those are planned first. */
+    private void prepareUpstream(String name, PlannedScript script) {
+        for (Pipeline other : plans.catalog().pipelines()) {
+            boolean isLocal = !runsElsewhere.test(ProjectFiles.pipelineName(other.file().path()));
+            if (isLocal && !other.statements().isEmpty() && !graph.knows(other.name()) && !other.name().equals(name)) {
+                try {
+                    plan(other.name(), other.file().source(), false);
+                } catch (MillraceException e) {
+                    // Its own supervisor reports it.
+                }
+            }
+        }
+        graph.writersFor(script).forEach((writer, its) -> appendOnly.create(its, plans.maintainedBy(writer)));
     }
 
     /** Serves the tables of a pipeline that another process runs. */
@@ -133,11 +169,23 @@ final class ProjectPipelineFactory implements PipelineFactory {
     @Override
     public RunningPipeline start(String name, PlannedScript script, boolean isNext) {
         owners.claim(name, served(script));
+        Set<String> maintained = plans.maintainedBy(name);
+        for (String table : appendOnly.replace(name, script, maintained)) {
+            notices.say(name, "The table " + table + " is rebuilt, and so are the tables that read it.");
+        }
+        appendOnly.create(script, maintained);
         if (!isNext) {
             show(name, script);
         }
-        PipelineStarter.Place place = new PipelineStarter.Place(
-                isNext, () -> served.refill(name, served(script).values()));
+        if (ProjectGraph.readsServedTables(script)) {
+            prepareUpstream(name, script);
+        }
+        Runnable beforeFlink = () -> {
+            graph.runsOnFlink(script);
+            served.refill(name, served(script).values());
+        };
+        PipelineStarter.Place place =
+                new PipelineStarter.Place(isNext, beforeFlink, graph.alignment(name, script, plans.readByName(name)));
         return runtime.resume(name, script, project.engine(), project.workers(), project.states(), place);
     }
 
@@ -150,6 +198,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     public void show(String name, PlannedScript script) {
         owners.keepOnly(name, served(script).keySet());
         shown.show(name, script.tables());
+        graph.shown(name, script);
         alerts.declare(name, script);
     }
 
@@ -182,6 +231,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     @Override
     public void clear(String name, PlannedScript script) {
         shown.hide(name);
+        graph.planned(name, script);
         project.states().delete(name);
         try (Topics topics = new Topics(project.bootstrapServers(), ANSWER)) {
             Set<String> own = new HashSet<>(served(script).keySet());
@@ -222,7 +272,8 @@ final class ProjectPipelineFactory implements PipelineFactory {
     }
 
     @Override
-    public void forget(String name) {
+    public synchronized void forget(String name) {
+        graph.forget(name);
         owners.keepOnly(name, Set.of());
         shown.hide(name);
     }

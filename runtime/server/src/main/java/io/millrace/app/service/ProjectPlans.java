@@ -1,5 +1,7 @@
 package io.millrace.app.service;
 
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.Objects;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.data.MillraceException;
@@ -59,6 +61,25 @@ final class ProjectPlans {
         }
         runtime.checkSyntax(script);
         return null;
+    }
+
+    /** The names of the tables that a pipeline defines by a query. */
+    Set<String> maintainedBy(String name) {
+        return catalog().pipeline(name).stream()
+                .flatMap(pipeline -> pipeline.statements().stream())
+                .filter(statement -> statement.kind() == StatementKind.CREATE_TABLE_AS)
+                .flatMap(statement -> statement.definedName().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** The names of the maintained tables that a pipeline reads without declaring them. */
+    Set<String> readByName(String name) {
+        ProjectPlanner current = planner;
+        try {
+            return current.catalog().pipeline(name).map(current::upstreamTables).orElse(Set.of());
+        } catch (MillraceException e) {
+            return Set.of(); // an earlier version runs
+        }
     }
 
     /** Whether a file exists and cannot be planned. */

@@ -61,6 +61,9 @@ final class Supervisor implements AutoCloseable {
     /** The version that runs: the file may have the next one, or one that was rolled back. */
     private @Nullable PlannedScript running;
 
+    /** The version in the file, while it would lose history and so waits for a reset. */
+    private @Nullable PlannedScript held;
+
     private final NextVersion next;
     private boolean isTakingOver;
 
@@ -181,6 +184,7 @@ final class Supervisor implements AutoCloseable {
             next.want(null);
             closeRun();
             resetAttempts();
+            script = held == null ? script : held;
             PlannedScript current = script;
             if (current != null) {
                 factory.clear(name, current);
@@ -313,10 +317,12 @@ final class Supervisor implements AutoCloseable {
 
     private void take(Supplier<SqlFile> newest, String notice) {
         PlannedScript planned;
+        held = null;
         try {
             planned = factory.plan(name, newest.get(), view.run() != null);
         } catch (RuntimeException e) {
             isPipeline = true;
+            held = e instanceof HistoryLostException lost ? lost.script() : null;
             refuse(e);
             return;
         }

@@ -1,0 +1,255 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.backbone.TopicSpec;
+import io.millrace.backbone.Topics;
+import io.millrace.kafka.ConsumerProfile;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
+import io.millrace.serve.log.ExactJson;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tables that read other tables agree with them, and with each other. */
+@Tag("slow")
+class LayersTest {
+    private static final String KAFKA = """
+             WITH ('connector' = 'kafka', 'topic' = '%s', 'properties.bootstrap.servers' = '${BROKER}',
+              'scan.startup.mode' = 'earliest-offset', 'format' = 'json');
+            """;
+    private static final String BOTH_SIDES =
+            "SELECT (SELECT COALESCE(SUM(amount), 0) FROM credits), (SELECT COALESCE(SUM(amount), 0) FROM debits)";
+
+    private final Random random = new Random(28);
+    private long transferred;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void moneyIsNeitherMadeNorLostInAnyResult() throws Exception {
+        write("sources/bank.sql", "CREATE TABLE transfers (payer INT, payee INT, amount BIGINT)" + topic("transfers"));
+        try (RunningFolder up = new RunningFolder(folder, 0);
+                Topics topics = new Topics(up.place().broker(), RunningFolder.LIMIT)) {
+            topics.create(TopicSpec.of("transfers").withPartitions(3));
+            transferWhile(up, () -> {
+                write("credits.sql", "CREATE TABLE credits AS SELECT payee AS account, SUM(amount) AS amount FROM transfers GROUP BY payee");
+                write("debits.sql", "CREATE TABLE debits AS SELECT payer AS account, SUM(amount) AS amount FROM transfers GROUP BY payer");
+                write("balances.sql", """
+                        CREATE TABLE balances AS SELECT account, SUM(amount) AS balance FROM (
+                          SELECT account, amount FROM credits UNION ALL SELECT account, -amount FROM debits) GROUP BY account""");
+                // The volume makes every result a change, so that all of them are in the topic.
+                write("total.sql", "CREATE TABLE total AS SELECT account / 1000000 AS part, SUM(balance) AS total, SUM(balance * balance) AS volume FROM balances GROUP BY account / 1000000");
+                RunningFolder.until("there is a total", () -> up.get("/api/tables/total").findValuesAsText("total").equals(List.of("0")));
+                readBothSides(up);
+            });
+            assertReadsItsWrites(up);
+        }
+        try (RunningFolder up = new RunningFolder(folder, 4)) {
+            transferWhile(up, () -> {
+                readBothSides(up);
+                up.post("/api/pipelines/debits/stop", Map.of());
+                JsonNode stale = up.get("/api/tables/total");
+                assertThat(stale.path("warnings").toString()).contains("total is stale: pipeline debits has not run");
+                assertThat(stale.path("rows").get(0).path("total").asLong()).isZero();
+                String credits = up.text("/api/tables/credits");
+                RunningFolder.until("credits continue", () -> !up.text("/api/tables/credits").equals(credits));
+                assertThat(up.get("/api/tables/credits").has("warnings")).isFalse();
+                RunningFolder.until(
+                        "balances say what they wait for",
+                        () -> up.text("/api/pipelines/balances").contains("credits and debits to reach the same point"));
+                up.post("/api/pipelines/debits/start", Map.of());
+                readBothSides(up);
+            });
+            assertReadsItsWrites(up);
+            assertThat(changelog(up, "total"))
+                    .hasSizeGreaterThan(20)
+                    .allSatisfy(row -> assertThat(row.path("total").asLong()).isZero());
+        }
+    }
+
+    /** Until many statements have seen one point; each of the others has to come with a warning. */
+    private void readBothSides(RunningFolder up) throws Exception {
+        List<Long> seen = new ArrayList<>();
+        try (Connection connection = connect(up);
+                Statement statement = connection.createStatement()) {
+            RunningFolder.until("statements have seen 30 different points", () -> {
+                try (ResultSet sums = statement.executeQuery(BOTH_SIDES)) {
+                    sums.next();
+                    if (statement.getWarnings() == null) {
+                        assertThat(sums.getLong(1)).isEqualTo(sums.getLong(2));
+                        seen.add(sums.getLong(1));
+                    }
+                }
+                return seen.stream().distinct().count() >= 30;
+            });
+        }
+        assertThat(seen).isSorted();
+    }
+
+    private void assertReadsItsWrites(RunningFolder up) throws Exception {
+        try (Connection connection = connect(up);
+                Statement statement = connection.createStatement()) {
+            statement.execute("SET millrace.read_your_writes = on");
+            for (int i = 0; i < 10; i++) {
+                up.post("/api/topics/transfers", List.of(Map.of("payer", 1, "payee", 100 + transferred, "amount", 7)));
+                assertThat(up.get("/api/tables/balances/" + (100 + transferred) + "?wait=true").toString())
+                        .contains("\"balance\":7");
+                up.post("/api/topics/transfers", List.of(Map.of("payer", 1, "payee", 2, "amount", 1)));
+                transferred += 8;
+                try (ResultSet sums = statement.executeQuery(BOTH_SIDES)) {
+                    sums.next();
+                    assertThat(List.of(sums.getLong(1), sums.getLong(2))).containsOnly(transferred);
+                }
+            }
+        }
+    }
+
+    @Test
+    void windowsOfLaterLayersCloseByTheWatermarkOfTheSource() throws Exception {
+        write("flights.sql", """
+                CREATE TABLE flights (delay INT, departed TIMESTAMP(3), WATERMARK FOR departed AS departed)
+                """ + topic("flights") + """
+                CREATE MATERIALIZED VIEW late AS SELECT delay, departed FROM flights WHERE delay > 10;
+                CREATE MATERIALIZED VIEW hourly AS SELECT window_time AS ended, COUNT(*) AS n
+                FROM TUMBLE(TABLE late, DESCRIPTOR(departed), INTERVAL '1' HOUR) GROUP BY window_start, window_end, window_time;
+                CREATE MATERIALIZED VIEW daily AS SELECT window_start AS began, SUM(n) AS n
+                FROM TUMBLE(TABLE hourly, DESCRIPTOR(ended), INTERVAL '1' DAY) GROUP BY window_start, window_end;
+                """);
+        try (RunningFolder up = new RunningFolder(folder, 3)) {
+            fly(up, 20, "01 08:00");
+            fly(up, 30, "01 08:30");
+            fly(up, 0, "01 09:00"); // on time: only its watermark reaches the next layer
+            assertThat(counts(up, "hourly")).containsExactly("2");
+            assertThat(counts(up, "daily")).isEmpty();
+        }
+        try (RunningFolder up = new RunningFolder(folder, 3)) {
+            fly(up, 40, "01 23:00");
+            fly(up, 0, "02 00:00");
+            assertThat(counts(up, "daily")).containsExactly("3");
+        }
+    }
+
+    @Test
+    void anEditThatWouldLoseRowsWaitsForAReset() throws Exception {
+        String late = "CREATE TABLE late AS SELECT delay AS n FROM flights WHERE delay > ";
+        write("sources.sql", "CREATE TABLE flights (delay INT, departed TIMESTAMP(3))" + topic("flights"));
+        write("late.sql", late + 10);
+        write("worst.sql", "CREATE TABLE worst AS SELECT n % 2 AS odd, COUNT(*) AS n FROM late GROUP BY n % 2");
+        try (RunningFolder up = new RunningFolder(folder, 2);
+                Admin admin = KafkaClients.of(up.place().broker(), "test").admin()) {
+            for (int delay : List.of(20, 40, 60)) {
+                fly(up, delay, "01 08:00");
+            }
+            assertThat(counts(up, "worst")).containsExactly("3");
+            write("late.sql", late + 30);
+            RunningFolder.until("both are rebuilt", () -> counts(up, "worst").equals(List.of("2")));
+            assertThat(counts(up, "late")).containsExactlyInAnyOrder("40", "60");
+
+            admin.deleteRecords(Map.of(new TopicPartition("flights", 0), RecordsToDelete.beforeOffset(2)))
+                    .all()
+                    .get();
+            write("late.sql", late + 0);
+            RunningFolder.until("the edit waits", () -> up.text("/api/pipelines/late").contains("rows would be lost"));
+            fly(up, 5, "01 08:00");
+            assertThat(counts(up, "late")).containsExactlyInAnyOrder("40", "60");
+            up.post("/api/pipelines/late/reset", Map.of());
+            RunningFolder.until("both are rebuilt", () -> counts(up, "worst").equals(List.of("1", "1")));
+            assertThat(counts(up, "late")).containsExactlyInAnyOrder("5", "60");
+        }
+    }
+
+    private static void fly(RunningFolder up, int delay, String time) throws Exception {
+        up.post("/api/topics/flights", List.of(Map.of("delay", delay, "departed", "2001-01-" + time + ":00")));
+    }
+
+    private static List<String> counts(RunningFolder up, String table) throws Exception {
+        return up.get("/api/tables/" + table + "?wait=true").path("rows").findValuesAsText("n");
+    }
+
+    private interface Work {
+        void run() throws Exception;
+    }
+
+    private void transferWhile(RunningFolder up, Work work) throws Exception {
+        AtomicBoolean isDone = new AtomicBoolean();
+        CompletableFuture<Void> sending = CompletableFuture.runAsync(() -> {
+            try (Producer<byte[], byte[]> producer =
+                    KafkaClients.of(up.place().broker(), "test").producer(ProducerProfile.SINK)) {
+                while (!isDone.get()) {
+                    for (int partition = 0; partition < 3; partition++) {
+                        int amount = 1 + random.nextInt(9);
+                        String event = "{\"payer\":%d,\"payee\":%d,\"amount\":%d}"
+                                .formatted(random.nextInt(10), random.nextInt(10), amount);
+                        var unused = producer.send(
+                                new ProducerRecord<>("transfers", partition, null, event.getBytes(StandardCharsets.UTF_8)));
+                        transferred += amount;
+                    }
+                    producer.flush();
+                }
+            }
+        });
+        try {
+            work.run();
+        } finally {
+            isDone.set(true);
+            sending.get();
+        }
+    }
+
+    /** Every row that was ever committed to a table; a deletion is a missing node. */
+    private static List<JsonNode> changelog(RunningFolder up, String table) throws Exception {
+        List<JsonNode> rows = new ArrayList<>();
+        TopicPartition partition = new TopicPartition("millrace.served." + table, 0);
+        try (Consumer<byte[], byte[]> consumer =
+                KafkaClients.of(up.place().broker(), "test").consumer(ConsumerProfile.SOURCE)) {
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            long end = consumer.endOffsets(List.of(partition)).get(partition);
+            while (consumer.position(partition) < end) {
+                for (ConsumerRecord<byte[], byte[]> event : consumer.poll(Duration.ofMillis(100))) {
+                    rows.add(ExactJson.MAPPER.readTree(event.value() == null ? new byte[0] : event.value()));
+                }
+            }
+        }
+        return rows;
+    }
+
+    private static Connection connect(RunningFolder up) throws SQLException {
+        return DriverManager.getConnection("jdbc:" + up.place().sql() + "?sslmode=disable");
+    }
+
+    private static String topic(String name) {
+        return KAFKA.formatted(name);
+    }
+
+    private void write(String path, String text) throws Exception {
+        Files.createDirectories(folder.resolve(path).getParent());
+        Files.writeString(folder.resolve(path), text);
+    }
+}

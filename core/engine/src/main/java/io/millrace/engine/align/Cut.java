@@ -1,0 +1,59 @@
+package io.millrace.engine.align;
+
+import io.millrace.engine.epoch.SplitName;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Where a pipeline's next point is. Splits without a limit contribute whatever they have. */
+public final class Cut {
+    final Map<SplitName, Long> limits = new HashMap<>();
+    final Set<Integer> wholeSources = new HashSet<>();
+    final Set<Integer> tableSources = new HashSet<>();
+    final Map<Integer, Long> watermarks = new TreeMap<>();
+
+    /** The merged frontiers of the upstream points; later also what the pipeline has taken itself. */
+    final Map<String, Long> frontier = new HashMap<>();
+
+    /** The id of the point that is taken, by upstream pipeline. */
+    final Map<String, Long> upstream = new HashMap<>();
+
+    final long tick;
+    long id;
+    long rows;
+
+    /** Whether a limit or an upstream point is further than the last cut's. */
+    boolean advances;
+
+    /** Whether a split without a limit has something. */
+    boolean hasUnlimitedInput;
+
+    /** Whether it is too large for one epoch. */
+    boolean isPartial;
+
+    Cut(long tick) {
+        this.tick = tick;
+    }
+
+    /** The position up to which each of these splits is taken, neither less nor more. */
+    public Map<SplitName, Long> limits() {
+        return limits;
+    }
+
+    /** Bounded sources that are taken to their end. */
+    public Set<Integer> wholeSources() {
+        return wholeSources;
+    }
+
+    /** Sources that read another pipeline's table; a split of theirs without a limit is not taken. */
+    public Set<Integer> tableSources() {
+        return tableSources;
+    }
+
+    /** The watermarks of the upstream tables, by source. */
+    public Map<Integer, Long> watermarks() {
+        return watermarks;
+    }
+}

@@ -1,0 +1,192 @@
+package io.millrace.engine.align;
+
+import io.millrace.dataflow.LogEnds;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+
+/**
+ * One statement's read of tables that pipelines write. Used by one thread.
+ *
+ * <p>To find one point, it appends a tick that none of the pipelines behind the tables may skip. Each of them pauses from cutting that
+ * epoch until it is committed, which is a few milliseconds; none waits for another's commit or for the reader.
+ */
+public final class Read {
+    private final Timeline timeline;
+    private final Set<String> topics;
+
+    /** The pipelines that have not reached the tick yet. */
+    private final Set<String> awaited = new HashSet<>();
+
+    private final List<Point> captured = new ArrayList<>();
+    private BiConsumer<String, LogEnds> onEnds = (topic, ends) -> {};
+    private long tick;
+
+    Read(Timeline timeline, Set<String> topics) {
+        this.timeline = timeline;
+        this.topics = Set.copyOf(topics);
+    }
+
+    /** Whether the tables are written by several pipelines that may have a source in common. */
+    public boolean needsPoint() {
+        synchronized (timeline) {
+            Set<String> keys = new HashSet<>();
+            Set<String> writers = writers();
+            for (String writer : writers) {
+                Point last = timeline.history(writer).last();
+                if (last == null) {
+                    return writers.size() > 1;
+                }
+                for (String key : last.frontier().keySet()) {
+                    if (!keys.add(key)) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        }
+    }
+
+    /**
+     * Waits until the tables include all events that their source topics have now.
+     *
+     * @return false if that takes too long, or one of their pipelines does not run
+     */
+    public boolean awaitAcknowledged(Duration timeout) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        List<Member> running = new ArrayList<>();
+        synchronized (timeline) {
+            if (!await(() -> pipelines().stream().allMatch(name -> timeline.history(name).isCurrent()), deadline)) {
+                return false;
+            }
+            for (String name : pipelines()) {
+                Member member = timeline.history(name).publisher();
+                if (member != null) {
+                    running.add(member);
+                }
+            }
+        }
+        Map<String, Map<String, Long>> ends = new HashMap<>();
+        for (Member member : running) {
+            ends.put(member.pipeline(), member.latestOffsets());
+        }
+        synchronized (timeline) {
+            return await(() -> topics.stream().allMatch(topic -> includes(topic, ends)), deadline);
+        }
+    }
+
+    private boolean includes(String topic, Map<String, Map<String, Long>> endsByPipeline) {
+        String writer = timeline.writerOf(topic);
+        if (writer == null) {
+            return true;
+        }
+        Point last = timeline.history(writer).last();
+        if (last == null) {
+            return false;
+        }
+        for (String pipeline : timeline.pipelinesBehind(topic)) {
+            for (Map.Entry<String, Long> end :
+                    endsByPipeline.getOrDefault(pipeline, Map.of()).entrySet()) {
+                if (Math.abs(last.frontier().getOrDefault(end.getKey(), 0L)) < end.getValue()) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Finds a point that all tables reach.
+     *
+     * @param ends told where each table's topic ends at that point, before the table can advance; it must not block
+     * @return false if that takes too long, or the pipelines cannot agree since one is stopped or far behind
+     */
+    public boolean awaitPoint(BiConsumer<String, LogEnds> ends, Duration timeout) throws InterruptedException {
+        synchronized (timeline) {
+            onEnds = ends;
+            awaited.addAll(pipelines());
+            tick = timeline.append(Map.of());
+            timeline.begin(this);
+            try {
+                Map<String, Long> frontier = new HashMap<>();
+                return await(awaited::isEmpty, System.nanoTime() + timeout.toNanos())
+                        && captured.size() == writers().size()
+                        && captured.stream().allMatch(point -> Point.merge(point.frontier(), frontier));
+            } finally {
+                timeline.end(this);
+            }
+        }
+    }
+
+    private boolean await(BooleanSupplier condition, long deadlineNanos) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            long left = deadlineNanos - System.nanoTime();
+            if (left <= 0) {
+                return false;
+            }
+            TimeUnit.NANOSECONDS.timedWait(timeline, left);
+        }
+        return true;
+    }
+
+    long tick() {
+        return tick;
+    }
+
+    boolean holds(Member member) {
+        return awaited.contains(member.pipeline())
+                && member.equals(timeline.history(member.pipeline()).publisher());
+    }
+
+    /** Captures the pipelines that are at the tick. */
+    void advance() {
+        for (String pipeline : List.copyOf(awaited)) {
+            History history = timeline.history(pipeline);
+            Member member = history.publisher();
+            if (member == null || member.restsAt(tick)) {
+                awaited.remove(pipeline);
+                capture(pipeline, history);
+                if (member != null) {
+                    member.wake();
+                }
+            }
+        }
+    }
+
+    private void capture(String pipeline, History history) {
+        Point point = history.last();
+        if (point != null && writers().contains(pipeline)) {
+            captured.add(point);
+            point.tables().forEach((topic, table) -> {
+                if (topics.contains(topic)) {
+                    onEnds.accept(topic, table.ends());
+                }
+            });
+        }
+    }
+
+    private Set<String> writers() {
+        Set<String> writers = new HashSet<>();
+        for (String topic : topics) {
+            String writer = timeline.writerOf(topic);
+            if (writer != null) {
+                writers.add(writer);
+            }
+        }
+        return writers;
+    }
+
+    private Set<String> pipelines() {
+        Set<String> pipelines = new HashSet<>();
+        topics.forEach(topic -> pipelines.addAll(timeline.pipelinesBehind(topic)));
+        pipelines.removeIf(pipeline -> !timeline.isTracked(pipeline));
+        return pipelines;
+    }
+}

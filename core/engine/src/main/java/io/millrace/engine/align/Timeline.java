@@ -1,0 +1,239 @@
+package io.millrace.engine.align;
+
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The common clock of a project's pipelines.
+ *
+ * <p>A <em>tick</em> holds an offset for every partition that several pipelines read. Whoever has read beyond the newest tick appends one,
+ * so no pipeline waits for a slower one. Each pipeline ends its epochs at ticks and publishes a {@link Point} when an epoch is committed.
+ * A pipeline that reads tables takes them up to points whose frontiers agree.
+ *
+ * <p>Results are right because frontiers are compared; ticks only make sure that agreeing points come up. So nothing here is stored: after
+ * a restart, pipelines meet again at the next tick.
+ *
+ * <p>Thread-safe. Its monitor also guards all members and reads.
+ */
+public final class Timeline {
+    private static final int MAX_TICKS = 4_096;
+
+    private final InstantSource clock;
+    private final TreeMap<Long, Map<String, Long>> ticks = new TreeMap<>(Map.of(0L, Map.of()));
+    private final Map<String, String> writers = new HashMap<>();
+    private final Map<String, Set<String>> reads = new HashMap<>();
+
+    /** Tables whose writer cannot tell where its epochs end. They are read like any other topic. */
+    private final Set<String> untracked = new HashSet<>();
+
+    private final Map<String, History> histories = new HashMap<>();
+    private final List<Member> members = new ArrayList<>();
+    private final List<Read> pendingReads = new ArrayList<>();
+    private Set<String> sharedKeys = Set.of();
+    private long lastId;
+
+    public Timeline(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    /**
+     * Says which tables a pipeline writes and reads, by topic, in place of what was said before. Readers of a table wait for its writer's
+     * first point.
+     */
+    public synchronized void declare(String pipeline, Set<String> written, Set<String> read) {
+        writers.values().removeIf(pipeline::equals);
+        written.forEach(topic -> writers.put(topic, pipeline));
+        reads.put(pipeline, Set.copyOf(read));
+        if (written.isEmpty()) {
+            histories.remove(pipeline);
+        } else {
+            history(pipeline); // it counts as stopped from now on, until it has run
+        }
+        members.forEach(Member::wake);
+    }
+
+    /** Adds a running version of a pipeline. It is to be closed when that ends. */
+    public synchronized Member join(Member.Setup setup) {
+        Member member = new Member(this, setup);
+        members.add(member);
+        return member;
+    }
+
+    /** The pipeline that writes a table; null if the table is read like any other topic. */
+    public synchronized @Nullable String writerOf(String topic) {
+        return untracked.contains(topic) ? null : writers.get(topic);
+    }
+
+    /** The pipelines that a table depends on, its writer included. */
+    public synchronized Set<String> pipelinesBehind(String topic) {
+        Set<String> found = new HashSet<>();
+        addPipelinesBehind(topic, found);
+        return found;
+    }
+
+    private void addPipelinesBehind(String topic, Set<String> found) {
+        String writer = writers.get(topic);
+        if (writer != null && found.add(writer)) {
+            reads.getOrDefault(writer, Set.of()).forEach(input -> addPipelinesBehind(input, found));
+        }
+    }
+
+    /** The pipelines behind a table that do not run, each with the time since when. */
+    public synchronized Map<String, Long> stoppedBehind(String topic) {
+        Map<String, Long> stopped = new TreeMap<>();
+        for (String pipeline : pipelinesBehind(topic)) {
+            if (isTracked(pipeline) && !history(pipeline).isCurrent()) {
+                stopped.put(pipeline, history(pipeline).stoppedMillis());
+            }
+        }
+        return stopped;
+    }
+
+    /** Whether a table is being rebuilt from more input than one epoch can hold, so that its rows belong to no point. */
+    public synchronized boolean isBetweenPoints(String topic) {
+        String writer = writers.get(topic);
+        return members.stream().anyMatch(member -> member.showsPartialResults(writer));
+    }
+
+    /** Starts to read tables at one point; see {@link Read}. */
+    public Read read(Set<String> topics) {
+        return new Read(this, topics);
+    }
+
+    /** The writer of a table as one reader sees it; null also if the table depends on that reader, which could then never advance. */
+    @Nullable
+    String upstreamOf(String reader, String topic) {
+        return pipelinesBehind(topic).contains(reader) ? null : writerOf(topic);
+    }
+
+    boolean isTracked(String pipeline) {
+        return writers.entrySet().stream()
+                .anyMatch(table -> table.getValue().equals(pipeline) && !untracked.contains(table.getKey()));
+    }
+
+    /** Says whether the writer of a table can tell where its epochs end. */
+    public synchronized void track(String topic, boolean isTracked) {
+        if (isTracked ? untracked.remove(topic) : untracked.add(topic)) {
+            members.forEach(Member::wake);
+        }
+    }
+
+    long nowMillis() {
+        return clock.millis();
+    }
+
+    long nextId() {
+        return ++lastId;
+    }
+
+    History history(String pipeline) {
+        return histories.computeIfAbsent(pipeline, added -> new History(nowMillis()));
+    }
+
+    long head() {
+        return ticks.lastKey();
+    }
+
+    long oldest() {
+        return ticks.firstKey();
+    }
+
+    Map<String, Long> offsets(long tick) {
+        return ticks.getOrDefault(tick, Map.of());
+    }
+
+    /** Appends a tick with these offsets in place of the newest tick's. */
+    long append(Map<String, Long> changed) {
+        Map<String, Long> offsets = offsets(head());
+        if (!changed.isEmpty()) {
+            offsets = new HashMap<>(offsets);
+            offsets.putAll(changed);
+            offsets.keySet().retainAll(sharedKeys);
+        }
+        ticks.put(head() + 1, offsets);
+        if (ticks.size() > MAX_TICKS) {
+            ticks.pollFirstEntry();
+        }
+        return head();
+    }
+
+    /** A partition does not have the events that ticks name, since its log was truncated. */
+    void forget(String key) {
+        ticks.replaceAll((tick, offsets) -> {
+            Map<String, Long> others = new HashMap<>(offsets);
+            others.remove(key);
+            return others;
+        });
+        members.forEach(Member::wake);
+    }
+
+    boolean isShared(String key) {
+        return sharedKeys.contains(key);
+    }
+
+    /** To be called when the partitions of a member have changed. Two versions of one pipeline need not agree. */
+    void updateSharedKeys() {
+        Map<String, String> firstReader = new HashMap<>();
+        Set<String> shared = new HashSet<>();
+        for (Member member : members) {
+            for (String key : member.keys()) {
+                if (!member.pipeline().equals(firstReader.computeIfAbsent(key, added -> member.pipeline()))) {
+                    shared.add(key);
+                }
+            }
+        }
+        if (!shared.equals(sharedKeys)) {
+            sharedKeys = shared;
+            members.forEach(Member::wake);
+        }
+    }
+
+    void publish(Member member, Point point) {
+        history(member.pipeline()).add(member, point);
+        members.stream().filter(other -> other.reads(member.pipeline())).forEach(Member::wake);
+    }
+
+    void leave(Member member, boolean hasEnded) {
+        members.remove(member);
+        history(member.pipeline()).leave(member, hasEnded, nowMillis());
+        updateSharedKeys();
+        members.forEach(Member::wake);
+        serveReads();
+    }
+
+    void begin(Read read) {
+        pendingReads.add(read);
+        serveReads();
+        members.stream().filter(read::holds).forEach(Member::wake);
+    }
+
+    void end(Read read) {
+        if (pendingReads.remove(read)) {
+            members.stream().filter(read::holds).forEach(Member::wake);
+        }
+    }
+
+    /** To be called when a member has committed an epoch. */
+    void serveReads() {
+        pendingReads.forEach(Read::advance);
+        notifyAll();
+    }
+
+    /** The last tick that a member may cut for: it must not skip one at which its tables are being read. */
+    long lastAllowedTick(Member member) {
+        long last = head();
+        for (Read read : pendingReads) {
+            if (read.holds(member)) {
+                last = Math.min(last, read.tick());
+            }
+        }
+        return last;
+    }
+}

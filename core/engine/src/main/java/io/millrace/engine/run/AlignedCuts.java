@@ -1,0 +1,231 @@
+package io.millrace.engine.run;
+
+import io.millrace.dataflow.LogEnds;
+import io.millrace.dataflow.Source;
+import io.millrace.engine.align.Cut;
+import io.millrace.engine.align.Member;
+import io.millrace.engine.align.SplitState;
+import io.millrace.engine.epoch.EpochRecord;
+import io.millrace.engine.epoch.SplitName;
+import io.millrace.engine.epoch.Watermarks;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.GraphNode;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Cuts the epochs of a pipeline at the points that its project's timeline chooses, and publishes them when they are committed.
+ *
+ * <p>The step from one point to the next is one epoch, however large. Only a step that does not fit into memory becomes several epochs,
+ * and the pipeline's tables are reported as being between points until the last one. Used by the epoch loop's thread.
+ */
+final class AlignedCuts {
+    /** How often a pipeline that waits for others looks again without being woken. */
+    static final long LOOK_MILLIS = 100;
+
+    /** A partition that has nothing more to read this long before its limit has lost the events up to there. */
+    private static final long UNREACHABLE_MILLIS = 3_000;
+
+    private final Graph graph;
+    private final SourceFeeds feeds;
+    private final InstantSource clock;
+    private final int maxEpochRows;
+    private final Member member;
+    private final Map<GraphNode.SinkNode, String> tables = new HashMap<>();
+    private final Map<Integer, Long> watermarks = new HashMap<>();
+
+    /** The cut whose input is being waited for. */
+    private volatile @Nullable Cut goal;
+
+    private long goalSinceMillis;
+
+    /** The last commit, while some of its tables are not visible yet. */
+    private volatile @Nullable Commit incomplete;
+
+    /** What an epoch takes; {@code cut} is null unless the epoch completes one. */
+    record Step(SourceFeeds.Taken taken, List<EpochRecord.SourceWatermark> watermarks, @Nullable Cut cut) {}
+
+    private record Commit(Cut cut, long epoch, List<Dataflow.SinkTime> times) {}
+
+    /** To be made when the sinks have resumed, and before a reader starts. */
+    AlignedCuts(Alignment alignment, Graph graph, SourceFeeds feeds, PipelineSettings settings) {
+        this.graph = graph;
+        this.feeds = feeds;
+        this.clock = settings.clock();
+        this.maxEpochRows = settings.maxEpochRows();
+        Map<String, Boolean> tracked = new HashMap<>();
+        for (GraphNode.SinkNode node : graph.sinks()) {
+            String topic = alignment.servedTopics().get(node.table());
+            if (topic != null) {
+                tracked.merge(topic, TableCalls.write(node.table(), node.sink()::trackEnds), Boolean::logicalAnd);
+                tables.put(node, topic);
+            }
+        }
+        tables.values().removeIf(topic -> !tracked.getOrDefault(topic, false));
+        feeds.keepRowPositions();
+        this.member = alignment
+                .timeline()
+                .join(new Member.Setup(
+                        alignment.pipeline(),
+                        bySource(alignment.servedTopics()),
+                        bySource(alignment.boundedSources()),
+                        alignment.schema(),
+                        alignment.check(),
+                        maxEpochRows,
+                        feeds::signal,
+                        this::latestOffsets));
+        tracked.forEach(alignment.timeline()::track);
+    }
+
+    private Map<Integer, String> bySource(Map<String, String> byTable) {
+        Map<Integer, String> bySource = new TreeMap<>();
+        for (GraphNode.SourceNode node : graph.sources()) {
+            String value = byTable.get(node.table());
+            if (value != null) {
+                bySource.put(node.index(), value);
+            }
+        }
+        return bySource;
+    }
+
+    /**
+     * @param isTimerDue whether an epoch is wanted even without input
+     * @return null if no epoch can run now
+     */
+    @Nullable
+    Step next(boolean isTimerDue) {
+        republish();
+        CutInput.Ahead ahead = feeds.ahead(maxEpochRows, this::logId);
+        if (ahead == null) {
+            return null;
+        }
+        Cut cut = goal;
+        if (cut == null) {
+            cut = member.next(ahead.splits(), ahead.endedSources(), isTimerDue || ahead.hasNews());
+            if (cut == null) {
+                return null;
+            }
+            goal = cut;
+            goalSinceMillis = clock.millis();
+        }
+        SourceFeeds.Toward step = feeds.takeToward(cut, maxEpochRows, this::logId);
+        if (step == null) {
+            abandonIfUnreachable(cut);
+            return null;
+        } else if (!step.isComplete()) {
+            member.beginPartial(cut);
+            goalSinceMillis = clock.millis();
+            return new Step(step.taken(), List.of(), null);
+        }
+        goal = null;
+        member.completed(cut, step.after().splits(), step.after().endedSources());
+        return new Step(step.taken(), advancedWatermarks(cut), cut);
+    }
+
+    private List<EpochRecord.SourceWatermark> advancedWatermarks(Cut cut) {
+        List<EpochRecord.SourceWatermark> advanced = new ArrayList<>();
+        cut.watermarks().forEach((source, millis) -> {
+            if (millis > watermarks.getOrDefault(source, Watermarks.UNKNOWN)) {
+                watermarks.put(source, millis);
+                advanced.add(new EpochRecord.SourceWatermark(source, millis));
+            }
+        });
+        return advanced;
+    }
+
+    private void abandonIfUnreachable(Cut cut) {
+        if (clock.millis() - goalSinceMillis < UNREACHABLE_MILLIS) {
+            return;
+        }
+        Set<String> lost = new HashSet<>();
+        for (SplitName split : feeds.shortSplits()) {
+            String logId = logId(split);
+            if (logId != null && source(split).lag().getOrDefault(split.split(), 1L) == 0) {
+                lost.add(SplitState.keyOf(logId, split.split()));
+            }
+        }
+        if (!lost.isEmpty()) {
+            goal = null;
+            feeds.abandonCut();
+            member.abandon(cut, lost);
+        }
+    }
+
+    /** What is to be done, on the commit thread, when the sinks have acknowledged an epoch. */
+    Runnable onCommit(Cut cut, long epoch, List<Dataflow.SinkTime> times) {
+        return () -> publish(new Commit(cut, epoch, times), false);
+    }
+
+    /** Publishes the last point again if a new version's tables have become visible since. */
+    void republish() {
+        Commit last = incomplete;
+        if (last != null) {
+            publish(last, true);
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the very commit
+    private synchronized void publish(Commit commit, boolean isRepeated) {
+        Map<String, LogEnds> ends = new HashMap<>();
+        Set<String> hidden = new HashSet<>();
+        Map<String, Long> times = new HashMap<>();
+        for (Dataflow.SinkTime time : commit.times()) {
+            String topic = tables.get(time.sink());
+            LogEnds own = topic == null ? null : time.sink().sink().endsAfter(commit.epoch());
+            if (topic != null && own != null) {
+                ends.merge(topic, own, LogEnds::max);
+                times.merge(topic, time.watermarkMillis(), Math::min);
+            } else if (topic != null) {
+                hidden.add(topic);
+            }
+        }
+        if (!isRepeated || (hidden.isEmpty() && incomplete == commit)) {
+            incomplete = hidden.isEmpty() ? null : commit;
+            ends.keySet().removeAll(hidden);
+            member.committed(commit.cut(), ends, times);
+        }
+    }
+
+    /** Whether {@link #next} has to be called again soon although nothing wakes the loop. */
+    boolean isWaiting() {
+        return goal != null || incomplete != null || member.isWaiting();
+    }
+
+    /** What the pipeline has been waiting for, for people; null if nothing. From any thread. */
+    @Nullable
+    String waitingFor() {
+        return member.obstacle();
+    }
+
+    void close(boolean hasEnded) {
+        member.close(hasEnded);
+    }
+
+    private Source source(SplitName split) {
+        return ((GraphNode.SourceNode) graph.nodes().get(split.source())).source();
+    }
+
+    private @Nullable String logId(SplitName split) {
+        return source(split).logId(split.split());
+    }
+
+    private Map<String, Long> latestOffsets() {
+        Map<String, Long> offsets = new HashMap<>();
+        for (GraphNode.SourceNode node : graph.sources()) {
+            TableCalls.read(node.table(), node.source()::latest).forEach((split, end) -> {
+                String logId = node.source().logId(split);
+                if (logId != null) {
+                    offsets.put(SplitState.keyOf(logId, split), end);
+                }
+            });
+        }
+        return offsets;
+    }
+}

@@ -1,0 +1,170 @@
+package io.millrace.engine.run;
+
+import io.millrace.engine.align.Cut;
+import io.millrace.engine.align.SplitState;
+import io.millrace.engine.epoch.EpochCut;
+import io.millrace.engine.epoch.SplitName;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the input of a {@link Cut} from the queues of a pipeline's sources. Used under the lock of {@link SourceFeeds}. */
+final class CutInput {
+    /** The input of one step between two points may take this share of the heap before it is divided among epochs. */
+    private static final int HEAP_SHARE = 16;
+
+    private static final long MIN_SPLIT_BYTES = 4L << 20;
+
+    private final SortedMap<Integer, SourceFeed> feeds;
+    private final long maxStepBytes =
+            Long.getLong("millrace.max-step-bytes", Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+
+    /**
+     * What has been read ahead.
+     *
+     * @param hasNews whether splits or sources have been opened or have ended
+     */
+    record Ahead(List<SplitState> splits, Set<Integer> endedSources, boolean hasNews) {}
+
+    private record Split(SplitName name, SourceFeed feed, SplitQueue queue) {}
+
+    CutInput(SortedMap<Integer, SourceFeed> feeds) {
+        this.feeds = feeds;
+    }
+
+    private List<Split> splits() {
+        List<Split> splits = new ArrayList<>();
+        feeds.forEach((source, feed) -> feed.queues.forEach((name, queue) -> {
+            if (!queue.isEmpty() || !feed.ended.contains(name)) {
+                splits.add(new Split(new SplitName(source, name), feed, queue));
+            }
+        }));
+        return splits;
+    }
+
+    Ahead ahead(int maxRows, Function<SplitName, @Nullable String> logIds) {
+        List<Split> splits = splits();
+        int[] counts = EpochCut.batchesToTake(
+                splits.stream().map(split -> split.queue().rowsToTake()).toArray(int[][]::new), maxRows);
+        List<SplitState> states = new ArrayList<>();
+        for (int i = 0; i < counts.length; i++) {
+            SplitName name = splits.get(i).name();
+            SplitQueue queue = splits.get(i).queue();
+            states.add(new SplitState(
+                    name,
+                    logIds.apply(name),
+                    queue.position(),
+                    queue.endOf(counts[i]),
+                    !queue.isEmpty() && !queue.isHeldBack(),
+                    queue.goesBack()));
+        }
+        Set<Integer> ended = new HashSet<>();
+        boolean hasNews = false;
+        for (Map.Entry<Integer, SourceFeed> entry : feeds.entrySet()) {
+            SourceFeed feed = entry.getValue();
+            if (feed.isEndTaken) {
+                ended.add(entry.getKey());
+            }
+            hasNews |= !feed.opened.isEmpty()
+                    || !feed.drainedSplits().isEmpty()
+                    || (feed.readersRunning == 0 && feed.isDrained() && !feed.isEndTaken);
+        }
+        return new Ahead(states, ended, hasNews);
+    }
+
+    /** Has readers continue until they reach the cut; whether they all have. */
+    boolean want(Cut cut) {
+        List<Split> splits = splits();
+        for (Split split : splits) {
+            Long limit = limit(cut, split);
+            if (limit != null) {
+                split.feed().wanted.put(split.name().split(), limit);
+            }
+        }
+        long wanted = feeds.values().stream().mapToLong(feed -> feed.wanted.size()).sum();
+        boolean isReached = true;
+        for (Map.Entry<Integer, SourceFeed> entry : feeds.entrySet()) {
+            SourceFeed feed = entry.getValue();
+            feed.maxWantedBytes =
+                    Math.max(Math.min(MIN_SPLIT_BYTES, maxStepBytes), maxStepBytes / Math.max(1, wanted));
+            isReached &= cut.wholeSources().contains(entry.getKey()) ? feed.readersRunning == 0 : !feed.isAnyShort();
+        }
+        return isReached;
+    }
+
+    void wantNothing() {
+        feeds.values().forEach(feed -> feed.wanted.clear());
+    }
+
+    /** Whether the cut's input does not fit into memory. */
+    boolean overflows() {
+        return splits().stream().anyMatch(split -> split.feed().overflows(split.name().split()));
+    }
+
+    List<SplitName> shortSplits() {
+        return splits().stream()
+                .filter(split -> split.feed().isShort(split.name().split()))
+                .map(Split::name)
+                .toList();
+    }
+
+    /** Everything up to the cut's limits, and an epoch's share of the splits that have none. */
+    List<SourceFeeds.TakenBatch> takeAll(Cut cut, int maxRows) {
+        List<Split> splits = splits();
+        int[] counts = EpochCut.batchesToTake(
+                splits.stream()
+                        .map(split -> isUnlimited(cut, split) ? split.queue().rowsToTake() : new int[0])
+                        .toArray(int[][]::new),
+                maxRows);
+        for (int i = 0; i < counts.length; i++) {
+            counts[i] += batchesWithin(cut, splits.get(i));
+        }
+        return take(splits, counts);
+    }
+
+    /** An epoch's share of what is there up to the cut's limits. */
+    List<SourceFeeds.TakenBatch> takePart(Cut cut, int maxRows) {
+        List<Split> splits = splits();
+        int[][] rows = splits.stream()
+                .map(split -> split.queue().rowsOf(batchesWithin(cut, split)))
+                .toArray(int[][]::new);
+        return take(splits, EpochCut.batchesToTake(rows, maxRows));
+    }
+
+    private static boolean isUnlimited(Cut cut, Split split) {
+        return limit(cut, split) == null
+                && !cut.tableSources().contains(split.name().source());
+    }
+
+    private static int batchesWithin(Cut cut, Split split) {
+        Long limit = limit(cut, split);
+        // Frontiers compare the offsets of source partitions, but only the points of tables.
+        return limit == null
+                ? 0
+                : split.queue()
+                        .cutAt(limit, !cut.tableSources().contains(split.name().source()));
+    }
+
+    private static @Nullable Long limit(Cut cut, Split split) {
+        return cut.wholeSources().contains(split.name().source())
+                ? Long.valueOf(Long.MAX_VALUE)
+                : cut.limits().get(split.name());
+    }
+
+    private static List<SourceFeeds.TakenBatch> take(List<Split> splits, int[] counts) {
+        List<SourceFeeds.TakenBatch> taken = new ArrayList<>();
+        for (int i = 0; i < counts.length; i++) {
+            Split split = splits.get(i);
+            for (int j = 0; j < counts[i]; j++) {
+                taken.add(new SourceFeeds.TakenBatch(
+                        split.name().source(), split.queue().remove()));
+            }
+        }
+        return taken;
+    }
+}

@@ -1,0 +1,90 @@
+package io.millrace.engine.run;
+
+import io.millrace.data.Limits;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** What one source has read ahead. Guarded by the lock of {@link SourceFeeds}. */
+final class SourceFeed {
+    final SortedMap<String, SplitQueue> queues = new TreeMap<>();
+
+    /** With the positions from which they are read. */
+    final SortedMap<String, Long> opened = new TreeMap<>();
+
+    final Set<String> finished = new HashSet<>();
+
+    /** All that have ended; {@link #finished} has only those of which no epoch was told yet. */
+    final Set<String> ended = new HashSet<>();
+
+    int readersRunning;
+    int readersSilent;
+
+    /** Whether an epoch was told that the source has ended. */
+    boolean isEndTaken;
+
+    /** The positions that the next epoch waits for, by split. Readers may exceed the usual bounds to reach them. */
+    final Map<String, Long> wanted = new HashMap<>();
+
+    /** What one of these splits may hold. */
+    long maxWantedBytes;
+
+    boolean isDrained() {
+        return queues.values().stream().allMatch(SplitQueue::isEmpty);
+    }
+
+    /** Those that have ended and of which epochs have taken everything. */
+    List<String> drainedSplits() {
+        return finished.stream()
+                .filter(split -> !queues.containsKey(split) || queues.get(split).isEmpty())
+                .sorted()
+                .toList();
+    }
+
+    /** Whether a split has not been read up to its wanted position yet. */
+    boolean isShort(String split) {
+        Long limit = wanted.get(split);
+        SplitQueue queue = queues.get(split);
+        return limit != null && queue != null && queue.end() < limit && readersRunning > 0 && !ended.contains(split);
+    }
+
+    boolean isAnyShort() {
+        return wanted.keySet().stream().anyMatch(this::isShort);
+    }
+
+    /** Whether a split cannot be read up to its wanted position unless epochs take some of it. */
+    boolean overflows(String split) {
+        SplitQueue queue = queues.get(split);
+        return queue != null && isShort(split) && queue.bytes() >= maxWantedBytes;
+    }
+
+    /** Whether a split has to wait; one that is held back only counts itself, and not for others. */
+    boolean isFullFor(String name, SplitQueue split) {
+        if (isAnyShort()) {
+            return overflows(name);
+        } else if (split.isHeldBack()) {
+            return isFull(split);
+        }
+        long rows = 0;
+        long bytes = 0;
+        for (SplitQueue queue : queues.values()) {
+            if (!queue.isHeldBack()) {
+                rows += queue.rows();
+                bytes += queue.bytes();
+            }
+        }
+        return isFull(rows, bytes);
+    }
+
+    static boolean isFull(SplitQueue queue) {
+        return isFull(queue.rows(), queue.bytes());
+    }
+
+    private static boolean isFull(long rows, long bytes) {
+        return rows >= Limits.SOURCE_QUEUE_ROWS || bytes >= Limits.SOURCE_QUEUE_BYTES;
+    }
+}

@@ -1,0 +1,140 @@
+package io.millrace.engine.run;
+
+import io.millrace.dataflow.SourceBatch;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/** The batches of one split that have been read ahead of the epochs. */
+final class SplitQueue {
+    private final ArrayDeque<Queued> batches = new ArrayDeque<>();
+    private long position;
+    private long rows;
+    private long bytes;
+    private boolean isHeldBack;
+
+    /** A batch, and the bytes that it was counted with. */
+    record Queued(SourceBatch batch, long bytes) {
+        static Queued of(SourceBatch batch) {
+            return new Queued(batch, batch.sizeBytes());
+        }
+    }
+
+    SplitQueue(long position) {
+        this.position = position;
+    }
+
+    boolean isEmpty() {
+        return batches.isEmpty();
+    }
+
+    /** Whether it holds nothing but positions without events. */
+    boolean hasNoEvents() {
+        return batches.stream().allMatch(queued -> !queued.batch().hasEvents());
+    }
+
+    long rows() {
+        return rows;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    boolean isHeldBack() {
+        return isHeldBack;
+    }
+
+    void holdBack(boolean holds) {
+        isHeldBack = holds;
+    }
+
+    /** How far epochs have taken the split. */
+    long position() {
+        return position;
+    }
+
+    /** The position behind the first so many batches. */
+    long endOf(int count) {
+        long end = position;
+        for (Queued queued : batches) {
+            if (count-- == 0) {
+                break;
+            }
+            end = queued.batch().to();
+        }
+        return end;
+    }
+
+    /** The position behind all batches. */
+    long end() {
+        return batches.isEmpty() ? position : batches.getLast().batch().to();
+    }
+
+    /** Whether a batch starts before the end of the one before it, as after the log was truncated. */
+    boolean goesBack() {
+        long end = position;
+        for (Queued queued : batches) {
+            if (queued.batch().from() < end) {
+                return true;
+            }
+            end = queued.batch().to();
+        }
+        return false;
+    }
+
+    void add(Queued queued) {
+        batches.add(queued);
+        rows += queued.batch().rowCount();
+        bytes += queued.bytes();
+    }
+
+    SourceBatch remove() {
+        Queued next = batches.remove();
+        rows -= next.batch().rowCount();
+        bytes -= next.bytes();
+        position = next.batch().to();
+        return next.batch();
+    }
+
+    /**
+     * Makes a batch end at a position, and counts the batches up to there.
+     *
+     * @param isExact false if positions without events behind the limit may be taken with it
+     */
+    int cutAt(long limit, boolean isExact) {
+        List<Queued> all = List.copyOf(batches);
+        for (int i = 0; i < all.size(); i++) {
+            SourceBatch batch = all.get(i).batch();
+            if (batch.to() <= limit) {
+                continue;
+            } else if (batch.from() >= limit) {
+                return i;
+            }
+            SourceBatch rest = batch.slice(limit, batch.to());
+            if (isExact || rest.hasEvents()) {
+                batches.clear();
+                rows = 0;
+                bytes = 0;
+                all.subList(0, i).forEach(this::add);
+                add(Queued.of(batch.slice(batch.from(), limit)));
+                add(Queued.of(rest));
+                all.subList(i + 1, all.size()).forEach(this::add);
+            }
+            return i + 1;
+        }
+        return all.size();
+    }
+
+    /** The rows of each of the first so many batches. */
+    int[] rowsOf(int count) {
+        return batches.stream()
+                .limit(count)
+                .mapToInt(queued -> queued.batch().rowCount())
+                .toArray();
+    }
+
+    /** Rows by batch, of what the next epoch may take. */
+    int[] rowsToTake() {
+        return rowsOf(isHeldBack ? 0 : batches.size());
+    }
+}

@@ -1,0 +1,152 @@
+package io.millrace.app.service;
+
+import java.util.HashMap;
+import io.millrace.backbone.TopicSpec;
+import org.apache.flink.configuration.Configuration;
+import io.millrace.app.pipeline.TableTraits;
+import io.millrace.backbone.BrokerException;
+import io.millrace.backbone.TopicInfo;
+import io.millrace.backbone.Topics;
+import io.millrace.connect.kafka.KafkaBackedConnector;
+import io.millrace.connect.kafka.ServedOptions;
+import io.millrace.data.Secrets;
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps maintained tables without a key equal to their queries. Such a table cannot be corrected row by row, so a version that computes it
+ * from the beginning gets an empty topic. Pipelines that read the table notice the new topic, and rebuild their own tables.
+ */
+final class AppendOnlyTables {
+    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Set<String> CONTINUING_MODES = Set.of("latest-offset", "group-offsets");
+    private static final Map<String, String> UNLIMITED = Map.of("cleanup.policy", "delete", "retention.ms", "-1");
+
+    private final Project project;
+    private final TableTraits traits;
+
+    AppendOnlyTables(Project project, TableTraits traits) {
+        this.project = project;
+        this.traits = traits;
+    }
+
+    /**
+     * @param maintained the names of the tables that the pipeline defines by a query
+     * @throws HistoryLostException if starting this version would replace rows that it cannot compute again
+     */
+    void check(String pipeline, PlannedScript script, Set<String> maintained) {
+        List<PlannedTable> replaced = toReplace(pipeline, script, maintained);
+        String expired = replaced.isEmpty() ? null : expiredSource(script);
+        if (expired != null) {
+            throw new HistoryLostException(pipeline, script, replaced.get(0).name(), expired);
+        }
+    }
+
+    /** Empties the tables that a version is about to compute from the beginning; returns their names. */
+    List<String> replace(String pipeline, PlannedScript script, Set<String> maintained) {
+        check(pipeline, script, maintained);
+        List<PlannedTable> replaced = toReplace(pipeline, script, maintained);
+        for (PlannedTable table : replaced) {
+            try (Topics topics = topics(table)) {
+                topics.delete(ProjectGraph.topic(table));
+            }
+        }
+        return replaced.stream().map(PlannedTable::name).toList();
+    }
+
+    /** Creates the missing topics, so that they keep all rows unless the table has a retention. */
+    void create(PlannedScript script, Set<String> maintained) {
+        for (PlannedTable table : tables(script, maintained)) {
+            if (table.primaryKey().isEmpty() && !table.options().containsKey(ServedOptions.RETENTION.key())) {
+                int partitions = Configuration.fromMap(table.options()).get(ServedOptions.PARTITIONS, 0);
+                try (Topics topics = topics(table)) {
+                    topics.create(new TopicSpec(ProjectGraph.topic(table), partitions, UNLIMITED));
+                }
+            }
+        }
+    }
+
+    private List<PlannedTable> tables(PlannedScript script, Set<String> maintained) {
+        return script.sinks().stream()
+                .filter(table -> table.isServed() && maintained.contains(table.name()))
+                .toList();
+    }
+
+    private List<PlannedTable> toReplace(String pipeline, PlannedScript script, Set<String> maintained) {
+        List<PlannedTable> tables = tables(script, maintained);
+        if (tables.isEmpty() || project.states().has(pipeline, script)) {
+            return List.of();
+        }
+        boolean rereads = script.sources().stream().allMatch(this::startsAtBeginning);
+        List<PlannedTable> replaced = new ArrayList<>();
+        for (PlannedTable table : tables) {
+            TopicInfo topic = describe(table, ProjectGraph.topic(table));
+            boolean isKeyed = !table.primaryKey().isEmpty();
+            if (topic != null && (isKeyed != topic.isCompacted() || (!isKeyed && rereads && topic.retainedOffsets() > 0))) {
+                replaced.add(table);
+            }
+        }
+        return replaced;
+    }
+
+    /** If not, a new version continues where the old one was, and its rows are rightly added to the old ones. */
+    private boolean startsAtBeginning(PlannedTable source) {
+        boolean isPlainTopic = traits.namedTopics(source).stream().anyMatch(topic -> !topic.holdsUpserts());
+        return !CONTINUING_MODES.contains(
+                source.options().getOrDefault("scan.startup.mode", isPlainTopic ? "group-offsets" : ""));
+    }
+
+    /** A source topic that has lost its oldest events; null if there is none. */
+    private @Nullable String expiredSource(PlannedScript script) {
+        for (PlannedTable source : script.sources()) {
+            for (String name : topicsOf(source)) {
+                TopicInfo topic = describe(source, name);
+                if (topic != null
+                        && !topic.config().getOrDefault("cleanup.policy", "").equals("compact")
+                        && topic.earliestOffsets().values().stream().anyMatch(offset -> offset > 0)) {
+                    return name;
+                }
+            }
+        }
+        return null;
+    }
+
+    private List<String> topicsOf(PlannedTable source) {
+        if (source.isServed()) {
+            return List.of(ProjectGraph.topic(source));
+        }
+        if (traits.isFed(source)) {
+            try (Topics topics = topics(source)) {
+                return topics.list().stream().filter(name -> name.startsWith(InternalTopics.FEED_PREFIX)).toList();
+            }
+        }
+        return traits.namedTopics(source).stream()
+                .map(KafkaBackedConnector.NamedTopic::name)
+                .toList();
+    }
+
+    private @Nullable TopicInfo describe(PlannedTable table, String topic) {
+        try (Topics topics = topics(table)) {
+            return topics.describe(topic);
+        } catch (BrokerException e) {
+            if (e.reason() == BrokerException.Reason.TOPIC_MISSING) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    private Topics topics(PlannedTable table) {
+        Map<String, String> properties = new HashMap<>(BrokerAndFileProbe.clientProperties(table));
+        properties.putIfAbsent("bootstrap.servers", project.bootstrapServers());
+        return new Topics(KafkaClients.of(Secrets.resolve(properties), "millrace-tables"), ANSWER);
+    }
+}

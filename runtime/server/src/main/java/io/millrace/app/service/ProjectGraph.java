@@ -1,0 +1,171 @@
+package io.millrace.app.service;
+
+import io.millrace.app.pipeline.TableTraits;
+import io.millrace.connect.kafka.ServedOptions;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.engine.align.Timeline;
+import io.millrace.engine.run.Alignment;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Which pipeline writes and reads which served table, and the timeline on which they agree. Thread-safe. */
+final class ProjectGraph {
+    private final Timeline timeline = new Timeline(InstantSource.system());
+    private final TableTraits traits;
+
+    /** By pipeline: the newest version that could be planned, and the one whose tables readers see. */
+    private final Map<String, PlannedScript> newest = new ConcurrentHashMap<>();
+
+    private final Map<String, PlannedScript> shown = new ConcurrentHashMap<>();
+
+    /** The tables that a version writes. */
+    private record Schema(List<PlannedTable> tables) {}
+
+    ProjectGraph(TableTraits traits) {
+        this.traits = traits;
+    }
+
+    Timeline timeline() {
+        return timeline;
+    }
+
+    static String topic(PlannedTable table) {
+        return ServedOptions.topic(table.name(), table.options());
+    }
+
+    static boolean readsServedTables(PlannedScript script) {
+        return script.sources().stream().anyMatch(PlannedTable::isServed);
+    }
+
+    boolean knows(String pipeline) {
+        return newest.containsKey(pipeline);
+    }
+
+    /** The newest versions of the pipelines whose tables a script reads, by name. */
+    Map<String, PlannedScript> writersFor(PlannedScript reader) {
+        Set<String> read = topics(Stream.of(reader), PlannedScript::sources);
+        Map<String, PlannedScript> writers = new TreeMap<>(newest);
+        writers.values()
+                .removeIf(script ->
+                        topics(Stream.of(script), PlannedScript::sinks).stream().noneMatch(read::contains));
+        return writers;
+    }
+
+    synchronized void planned(String pipeline, PlannedScript script) {
+        newest.put(pipeline, script);
+        declare(pipeline);
+    }
+
+    synchronized void shown(String pipeline, PlannedScript script) {
+        shown.put(pipeline, script);
+        declare(pipeline);
+    }
+
+    synchronized void forget(String pipeline) {
+        newest.remove(pipeline);
+        shown.remove(pipeline);
+        declare(pipeline);
+    }
+
+    /** Flink has no epochs to take whole, so readers follow these tables as they follow any topic. */
+    void runsOnFlink(PlannedScript script) {
+        topics(Stream.of(script), PlannedScript::sinks).forEach(topic -> timeline.track(topic, false));
+    }
+
+    private void declare(String pipeline) {
+        List<PlannedScript> versions = Stream.concat(
+                        Stream.ofNullable(newest.get(pipeline)), Stream.ofNullable(shown.get(pipeline)))
+                .toList();
+        timeline.declare(
+                pipeline,
+                topics(versions.stream(), PlannedScript::sinks),
+                topics(versions.stream(), PlannedScript::sources));
+    }
+
+    private static Set<String> topics(
+            Stream<PlannedScript> scripts, Function<PlannedScript, List<PlannedTable>> tables) {
+        Set<String> topics = new HashSet<>();
+        scripts.flatMap(script -> tables.apply(script).stream())
+                .filter(PlannedTable::isServed)
+                .forEach(table -> topics.add(topic(table)));
+        return topics;
+    }
+
+    /**
+     * How a version takes part in the timeline; null if it has nothing to do with served tables.
+     *
+     * @param readByName the tables for which it has the catalog's declaration, not one of its own
+     */
+    @Nullable
+    Alignment alignment(String pipeline, PlannedScript script, Set<String> readByName) {
+        Map<String, String> served = new HashMap<>();
+        Map<String, String> bounded = new HashMap<>();
+        for (PlannedTable table : script.tables()) {
+            if (table.isServed() && (table.isSource() || table.isSink())) {
+                served.put(table.name(), topic(table));
+            } else if (table.isSource() && traits.isBounded(table)) {
+                bounded.put(table.name(), "bounded " + new TreeMap<>(table.options()));
+            }
+        }
+        if (served.isEmpty()) {
+            return null;
+        }
+        // A scan with an end of its own would hold its pipeline back for points that it never reaches.
+        script.sources().stream()
+                .filter(table -> table.isServed() && !table.isSink() && traits.isBounded(table))
+                .forEach(table -> served.remove(table.name()));
+        return new Alignment(
+                timeline,
+                pipeline,
+                served,
+                bounded,
+                new Schema(script.sinks()),
+                (topic, schema) -> canRead(pipeline, script, readByName, topic, (Schema) schema));
+    }
+
+    private boolean canRead(String pipeline, PlannedScript reader, Set<String> byName, String topic, Schema written) {
+        Optional<String> mismatch = mismatch(reader, byName, topic, written.tables());
+        String writer = timeline.writerOf(topic);
+        PlannedScript nextWriter = writer == null ? null : newest.get(writer);
+        if (mismatch.isEmpty() || nextWriter == null) {
+            return mismatch.isEmpty();
+        }
+        // While an edit is on its way through the layers, one side is ahead of the other.
+        PlannedScript nextReader = newest.getOrDefault(pipeline, reader);
+        if (mismatch(nextReader, byName, topic, nextWriter.sinks()).isEmpty()) {
+            return false;
+        }
+        throw new MillraceException(
+                ErrorCode.NOT_FOUND,
+                mismatch.get(),
+                "Change " + pipeline + " to match, or undo the change in " + writer + ". Until then, the tables of "
+                        + pipeline + " keep their last rows.",
+                null);
+    }
+
+    private static Optional<String> mismatch(
+            PlannedScript reader, Set<String> byName, String topic, List<PlannedTable> written) {
+        return on(topic, reader.sources())
+                .flatMap(declared -> on(topic, written)
+                        .flatMap(actual ->
+                                TableMismatch.of(reader, declared, actual, byName.contains(declared.name())).stream()))
+                .findFirst();
+    }
+
+    private static Stream<PlannedTable> on(String topic, List<PlannedTable> tables) {
+        return tables.stream().filter(table -> table.isServed() && topic(table).equals(topic));
+    }
+}

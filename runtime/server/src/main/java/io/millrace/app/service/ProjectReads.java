@@ -1,0 +1,139 @@
+package io.millrace.app.service;
+
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.dataflow.LogEnds;
+import io.millrace.engine.align.Read;
+import io.millrace.engine.align.Timeline;
+import io.millrace.serve.table.ReadPoint;
+import io.millrace.serve.table.ReadPoints;
+import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.ServedTables;
+import io.millrace.serve.table.TableMoment;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Has each statement read a project's tables at one point of their sources, and warns where it cannot or a table is stale. */
+final class ProjectReads implements ReadPoints {
+    private static final Duration POINT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration ACKNOWLEDGED_TIMEOUT = Duration.ofSeconds(10);
+
+    private final Timeline timeline;
+    private final ServedTables served;
+
+    ProjectReads(Timeline timeline, ServedTables served) {
+        this.timeline = timeline;
+        this.served = served;
+    }
+
+    @Override
+    public ReadPoint read(List<ServedTable> tables, boolean includeAcknowledged) {
+        Map<String, ServedTable> byTopic = new LinkedHashMap<>();
+        tables.forEach(table -> byTopic.put(table.descriptor().topic(), table));
+        Read read = timeline.read(byTopic.keySet());
+        try {
+            if (includeAcknowledged && !read.awaitAcknowledged(ACKNOWLEDGED_TIMEOUT)) {
+                throw new MillraceException(
+                        ErrorCode.UNAVAILABLE,
+                        names(tables) + " did not include all acknowledged events within "
+                                + ACKNOWLEDGED_TIMEOUT.toSeconds() + " seconds. "
+                                + String.join(" ", warnings(tables)),
+                        "See 'millrace status', or read without waiting.",
+                        null);
+            }
+            List<String> warnings = warnings(tables);
+            ReadPoint present = served.present(tables, includeAcknowledged);
+            Map<String, TableMoment> moments = new LinkedHashMap<>(present.moments());
+            if (read.needsPoint()) {
+                Map<String, TableMoment> agreed = atOnePoint(read, byTopic);
+                if (agreed == null) {
+                    warnings.add(names(tables) + " could not be read at the same point of their sources, because a"
+                            + " pipeline is behind or does not run. Their rows may not agree.");
+                } else {
+                    moments.putAll(agreed);
+                }
+            }
+            warnings.addAll(present.warnings());
+            warnings.addAll(betweenPoints(tables));
+            return new ReadPoint(moments, warnings.stream().distinct().toList());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new MillraceException(ErrorCode.UNAVAILABLE, "The read was interrupted", null, e);
+        }
+    }
+
+    /** By table name; null if there is no such point in time. */
+    private @Nullable Map<String, TableMoment> atOnePoint(Read read, Map<String, ServedTable> byTopic)
+            throws InterruptedException {
+        long deadline = System.nanoTime() + POINT_TIMEOUT.toNanos();
+        Map<String, CompletableFuture<TableMoment>> pending = new HashMap<>();
+        try {
+            boolean agrees = read.awaitPoint(
+                    (topic, ends) -> {
+                        ServedTable table = byTopic.get(topic);
+                        if (table != null) {
+                            pending.put(table.descriptor().name(), table.momentAt(byPartition(ends)));
+                        }
+                    },
+                    POINT_TIMEOUT);
+            if (!agrees) {
+                return null;
+            }
+            Map<String, TableMoment> moments = new HashMap<>();
+            for (Map.Entry<String, CompletableFuture<TableMoment>> moment : pending.entrySet()) {
+                moments.put(moment.getKey(), moment.getValue().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+            }
+            return moments;
+        } catch (ExecutionException | TimeoutException e) {
+            return null;
+        } finally {
+            pending.values().forEach(moment -> moment.cancel(false));
+        }
+    }
+
+    private static Map<Integer, Long> byPartition(LogEnds ends) {
+        Map<Integer, Long> offsets = new HashMap<>();
+        ends.positions()
+                .forEach((split, end) -> offsets.put(Integer.valueOf(split.substring(split.lastIndexOf('-') + 1)), end));
+        return offsets;
+    }
+
+    private List<String> warnings(List<ServedTable> tables) {
+        List<String> warnings = new ArrayList<>();
+        for (ServedTable table : tables) {
+            timeline.stoppedBehind(table.descriptor().topic())
+                    .forEach((pipeline, sinceMillis) -> warnings.add("Table "
+                            + table.descriptor().name() + " is stale: pipeline " + pipeline + " has not run since "
+                            + Instant.ofEpochMilli(sinceMillis).truncatedTo(ChronoUnit.SECONDS) + "."));
+        }
+        warnings.addAll(betweenPoints(tables));
+        return warnings;
+    }
+
+    private List<String> betweenPoints(List<ServedTable> tables) {
+        return tables.stream()
+                .filter(table -> timeline.isBetweenPoints(table.descriptor().topic()))
+                .map(table -> "Table " + table.descriptor().name()
+                        + " is catching up with more input than fits into one epoch. Until it has, its rows may mix"
+                        + " different points of its inputs.")
+                .toList();
+    }
+
+    private static String names(List<ServedTable> tables) {
+        return tables.stream()
+                .map(table -> table.descriptor().name())
+                .collect(Collectors.joining(", ", tables.size() == 1 ? "Table " : "Tables ", ""));
+    }
+}
