@@ -194,8 +194,8 @@ public class TopicFollower implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        thread.interrupt(); // first: a thread that is woken starts to close its consumer, which an interrupt would abort
         wake();
-        thread.interrupt();
         try {
             thread.join(1000);
         } catch (InterruptedException e) {

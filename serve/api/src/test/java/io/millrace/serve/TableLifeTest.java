@@ -194,7 +194,9 @@ class TableLifeTest {
     @Test
     void anAppendOnlyTableWithoutRoomSaysSoUntilTheTopicHasDroppedTheMissingRows() throws Exception {
         String topic = "served.events";
-        server.tables().register(TableDescriptor.appendOnly("events", List.of(new TableColumn("id", "STRING")), topic));
+        server.tables()
+                .register(TableDescriptor.appendOnly("events", List.of(new TableColumn("id", "STRING")), topic)
+                        .retaining(5));
         for (int i = 0; i < 3 * RowTable.SEGMENT_ROWS + 10; i++) {
             log.append(topic, null, "{\"id\":\"an event of some length, number " + i + "\"}");
             if (i % RowTable.SEGMENT_ROWS == 9) {

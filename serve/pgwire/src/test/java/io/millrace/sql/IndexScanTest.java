@@ -172,7 +172,8 @@ class IndexScanTest {
 
     @Test
     void anAppendOnlyTableHasAllRowsOrWarns() throws SQLException {
-        ServedTable events = tables.register(TableDescriptor.appendOnly("events", COLUMNS, "events"));
+        ServedTable events = tables.register(
+                TableDescriptor.appendOnly("events", COLUMNS, "events").retaining(100));
         IntStream.range(0, 20_000).forEach(id -> Shop.put(events, "{\"id\":" + id + "}"));
         try (Connection connection = Shop.connect(endpoint, "");
                 Statement statement = connection.createStatement()) {

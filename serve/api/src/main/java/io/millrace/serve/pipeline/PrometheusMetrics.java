@@ -162,7 +162,7 @@ public final class PrometheusMetrics {
     private void recordTable(ServedTable table) {
         Tags tags = Tags.of("table", table.descriptor().name());
         ServedTable.Counts counts = table.counts();
-        gauge("millrace.table.rows", "Rows of a served table", tags, counts.rows());
+        gauge("millrace.table.rows", "Rows of a served table", tags, (double) counts.rows());
         gauge("millrace.table.bytes", "Encoded bytes of a served table's rows", tags, (double) counts.bytes());
         counter("millrace.table.changes", "Changes of a served table", tags, counts.changes());
         String help = "Records of the table's topic that are no rows of it";

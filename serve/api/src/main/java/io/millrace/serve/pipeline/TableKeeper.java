@@ -148,7 +148,7 @@ public final class TableKeeper implements AutoCloseable {
                 .filter(table -> !table.spills())
                 .forEach(table -> trim(table, Math.min(share, APPEND_ONLY_BYTES)));
         if (heapBytes(all) > memoryBytes) {
-            appendOnly.forEach(table -> trim(table, share));
+            appendOnly.forEach(table -> trim(table, Math.max(share, APPEND_ONLY_BYTES)));
         }
     }
 
@@ -178,7 +178,9 @@ public final class TableKeeper implements AutoCloseable {
         String name = largest.descriptor().name();
         String holds = String.format(Locale.ROOT, "%,d rows in %,d MB", counts.rows(), counts.heapBytes() >> 20);
         String share = String.format(Locale.ROOT, "%,d MB of memory", memoryBytes >> 20);
-        if (bytes > memoryBytes && largest.descriptor().appendOnly()) {
+        if (bytes > memoryBytes
+                && largest.descriptor().appendOnly()
+                && counts.rows() > largest.descriptor().retainedRows()) {
             return; // it is trimmed as soon as its newest segment is sealed
         } else if (bytes > memoryBytes) {
             String problem = "The table held " + holds + ", and all served tables together may take " + share

@@ -56,6 +56,7 @@ function result(answer, signal) {
   const size = answer.truncated ? `The first ${plural(texts.length, "row")}; there are more` : plural(texts.length, "row");
   return element("section", { class: "card result" },
     head("Result", element("span", { class: "count" }, size), button("Download CSV", () => download([columns.map((column) => column.name), ...texts]), { class: "more" })),
+    ...(answer.warnings ?? []).map((warning) => element("p", { class: "notice", role: "status" }, warning)),
     figure.root,
     texts.length ? grid("Result", columns, texts.map((row) => row.map((text) => text ?? element("span", { class: "origin" }, "NULL")))) : empty("No rows."));
 }

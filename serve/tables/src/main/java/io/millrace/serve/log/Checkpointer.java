@@ -95,7 +95,7 @@ final class Checkpointer implements AutoCloseable {
         this.clients = clients;
         this.maxHeapBytes = maxHeapBytes;
         var unused = thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-        var alsoUnused = thread.scheduleWithFixedDelay(
+        var unusedToo = thread.scheduleWithFixedDelay(
                 this::beginCheckpoints, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 

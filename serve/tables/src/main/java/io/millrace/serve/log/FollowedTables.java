@@ -245,7 +245,7 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
         // A table that was rebuilt meanwhile is not current just because the old one is no longer followed.
         return onceStarted(topics, () -> epochs.current(topics))
                 .thenCompose(done -> asked.stream().allMatch(sink -> sink.equals(sinks.get(sink.topic)))
-                        ? CompletableFuture.completedFuture(done)
+                        ? CompletableFuture.<Void>completedFuture(null)
                         : current(topics));
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.serve.store;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,6 @@ public record DecodedRow(
         boolean isKeyVerbatim) {
 
     public DecodedRow withKey(RowKey recordKey) {
-        return new DecodedRow(cells, json, isVerbatim, recordKey, isKeyVerbatim || !recordKey.equals(key));
+        return new DecodedRow(cells, json, isVerbatim, recordKey, isKeyVerbatim || !Objects.equals(recordKey, key));
     }
 }

@@ -99,7 +99,11 @@ final class JsonOutput {
     }
 
     boolean matches(byte[] other) {
-        return Arrays.equals(bytes, 0, size, other, 0, other.length);
+        return matches(other, 0, other.length);
+    }
+
+    boolean matches(byte[] other, int from, int to) {
+        return Arrays.equals(bytes, 0, size, other, from, to);
     }
 
     byte[] toByteArray() {

@@ -59,6 +59,47 @@ public final class RowCodec {
      * @throws IOException if the bytes are not exactly one JSON object
      */
     public DecodedRow decode(byte[] json, Cleaner cleaner) throws IOException {
+        DecodedRow plain = decodePlain(json);
+        return plain != null ? plain : decodeAny(json, cleaner);
+    }
+
+    /** Null unless the row has each column once, in order, and only {@link PlainValues}. Hidden columns may be anywhere. */
+    @Nullable
+    DecodedRow decodePlain(byte[] json) {
+        @Nullable Object[] cells = new Object[types.length];
+        PlainValues in = new PlainValues(json);
+        int nextVisible = 0;
+        int nextHidden = visible.length;
+        for (int field = 0; field < cells.length; field++) {
+            int column;
+            if (!in.take(field == 0 ? '{' : ',')) {
+                return null;
+            } else if (nextVisible < visible.length && in.take(labels[nextVisible])) {
+                column = nextVisible++;
+            } else if (nextHidden < cells.length && in.take(labels[nextHidden])) {
+                column = nextHidden++;
+            } else {
+                return null;
+            }
+            if (!in.take(NULL)) {
+                cells[column] = in.value(types[column]);
+                if (cells[column] == null) {
+                    return null;
+                }
+            }
+        }
+        return in.take('}') && in.isAtEnd() ? row(cells, visibleJson(cells, json), false) : null;
+    }
+
+    private byte[] visibleJson(@Nullable Object[] cells, byte[] json) {
+        return visible.length == types.length ? json : json(column -> cells[column], json.length);
+    }
+
+    private DecodedRow row(@Nullable Object[] cells, byte[] json, boolean isVerbatim) {
+        return new DecodedRow(cells, json, isVerbatim, key.length == 0 ? null : key(column -> cells[column]), false);
+    }
+
+    DecodedRow decodeAny(byte[] json, Cleaner cleaner) throws IOException {
         @Nullable Object[] cells = new Object[types.length];
         int[] order = new int[types.length];
         int fields = 0;
@@ -90,10 +131,7 @@ public final class RowCodec {
                 && fields == order.length
                 && nextVisible == visible.length
                 && write(order, column -> cells[column], json.length).matches(json);
-        byte[] shown = !isRegular
-                ? cleaner.clean(json)
-                : visible.length == types.length ? json : json(column -> cells[column], json.length);
-        return new DecodedRow(cells, shown, !isRegular, key.length == 0 ? null : key(column -> cells[column]), false);
+        return row(cells, isRegular ? visibleJson(cells, json) : cleaner.clean(json), !isRegular);
     }
 
     private static @Nullable Object cell(JsonParser parser, byte[] json, ValueType type) throws IOException {

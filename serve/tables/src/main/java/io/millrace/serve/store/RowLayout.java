@@ -32,6 +32,7 @@ public record RowLayout(
         return key.isEmpty();
     }
 
+    @SuppressWarnings("EnumOrdinal") // the order of the fields is that of the blocks in segment files
     int vector(Field field) {
         return names.size() + field.ordinal();
     }

@@ -156,9 +156,10 @@ public final class RowTable {
     /**
      * Removes the oldest sealed segments of an append-only table until the rest fits into so much memory.
      *
+     * @param minRows how many rows stay whatever they take
      * @return the partitions that lost rows
      */
-    public Set<Integer> trim(long maxHeapBytes) {
+    public Set<Integer> trim(long maxHeapBytes, long minRows) {
         Set<Integer> partitions = new HashSet<>();
         int removable = 0;
         for (int i = 0; i < segments.size(); i++) {
@@ -167,6 +168,9 @@ public final class RowTable {
         int count = 0;
         for (long bytes = heapBytes(); bytes > maxHeapBytes && count < removable; count++) {
             SegmentWriter oldest = segments.get(count);
+            if (rows - oldest.rows() < minRows) {
+                break;
+            }
             partitions.addAll(oldest.partitions());
             bytes -= oldest.heapBytes();
             rows -= oldest.rows();

@@ -13,6 +13,7 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -164,12 +165,17 @@ public record ValueType(Kind kind, int precision, int scale) {
                 : (Object) value.scaleByPowerOfTen(scale).longValueExact();
     }
 
+    Object decimalCell(long unscaled) {
+        return hasBytes() ? wide(BigInteger.valueOf(unscaled)) : (Object) unscaled;
+    }
+
     private Object timestampCell(LocalDateTime time) {
         long seconds = time.toEpochSecond(ZoneOffset.UTC);
+        int nanos = time.get(ChronoField.NANO_OF_SECOND);
         if (hasBytes()) {
-            return wide(BigInteger.valueOf(seconds).multiply(NANOS_PER_SECOND).add(BigInteger.valueOf(time.getNano())));
+            return wide(BigInteger.valueOf(seconds).multiply(NANOS_PER_SECOND).add(BigInteger.valueOf(nanos)));
         }
-        return Math.addExact(Math.multiplyExact(seconds, MICROS_PER_SECOND), time.getNano() / 1000);
+        return Math.addExact(Math.multiplyExact(seconds, MICROS_PER_SECOND), nanos / 1000);
     }
 
     /** Maps the bits of a double to a number that sorts as the double does, and back. */

@@ -273,13 +273,15 @@ public final class ServedTable {
     }
 
     /**
-     * Makes an append-only table let its oldest rows go until it fits into so much memory. Every answer then says that rows are missing.
+     * Makes an append-only table let its oldest rows go until it fits into so much memory. It keeps its
+     * {@linkplain TableDescriptor#retainedRows newest rows}, and every answer then says that others are missing.
      *
      * @return whether any rows went
      */
     public boolean trim(long maxHeapBytes) {
         synchronized (lock) {
-            Set<Integer> partitions = descriptor.appendOnly() ? rows.trim(maxHeapBytes) : Set.of();
+            Set<Integer> partitions =
+                    descriptor.appendOnly() ? rows.trim(maxHeapBytes, descriptor.retainedRows()) : Set.of();
             incomplete.addAll(partitions);
             sequence += partitions.isEmpty() ? 0 : 1;
             return !partitions.isEmpty();

@@ -109,7 +109,7 @@ class RowTableModelTest {
     }
 
     private static Comparator<Expected> comparator(List<SortKey> order) {
-        Comparator<Expected> all = (left, right) -> 0;
+        Comparator<Expected> all = Comparator.comparing(row -> 0);
         for (SortKey term : order) {
             Comparator<Object> values = (left, right) -> left instanceof String text
                     ? text.compareTo((String) right)
