@@ -194,7 +194,8 @@ public class TopicFollower implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        thread.interrupt(); // first: a thread that is woken starts to close its consumer, which an interrupt would abort
+        thread.interrupt(); // first: a thread that is woken starts to close its consumer, which an interrupt would
+        // abort
         wake();
         try {
             thread.join(1000);

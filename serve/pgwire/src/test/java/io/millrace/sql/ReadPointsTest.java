@@ -38,7 +38,7 @@ class ReadPointsTest {
         Shop.put(table, "{\"city\":\"Oslo\",\"$n\":2}");
         try (Connection connection = Shop.connect(endpoint, "")) {
             assertThat(Shop.rows(connection, "SELECT * FROM twins")).containsExactly("Oslo", "Oslo");
-            assertThat(Shop.rows(connection, "SHOW TABLES")).containsExactly("twins|");
+            assertThat(Shop.rows(connection, "SHOW TABLES")).containsExactly("twins|(hidden)");
             assertThat(Shop.rows(
                             connection,
                             "SELECT column_name FROM information_schema.columns WHERE table_name = 'twins'"))

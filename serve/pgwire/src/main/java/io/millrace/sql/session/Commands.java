@@ -144,7 +144,9 @@ final class Commands {
             return shown(
                     () -> session.tables()
                             .descriptors()
-                            .map(table -> List.of(table.name(), String.join(", ", table.visibleKey()))),
+                            .map(table -> List.of(
+                                    table.name(),
+                                    table.hasHiddenKey() ? "(hidden)" : String.join(", ", table.primaryKey()))),
                     "name",
                     "primary_key");
         }
