@@ -55,7 +55,7 @@ class ExampleProjectsTest {
             }
         }
         assertThat(expected).hasSize(5);
-        try (RunningFolder running = new RunningFolder(folder, 3)) {
+        try (RunningFolder running = new RunningFolder(folder, 4)) {
             RunningFolder.until("the top five are " + expected, () -> {
                 List<String> served = new ArrayList<>();
                 for (JsonNode row : running.get("/api/tables/slowest_routes").path("rows")) {
