@@ -85,6 +85,14 @@ class CheckCommandTest {
     }
 
     @Test
+    void printsTheWarningsOfThePlanner() throws IOException {
+        CommandRun run = project.with("a.sql", "CREATE MATERIALIZED VIEW a AS\nSELECT AVG(x) AS mean FROM t;")
+                .run("check");
+        assertThat(run.out()).containsPattern("a.sql:2:8: warning: .*AVG");
+        assertThat(run.exitCode()).isZero();
+    }
+
+    @Test
     void testsAreCheckedAgainstTheProjectWithoutRunning() throws IOException {
         CommandRun run = project.with("a.sql", "CREATE TABLE a AS SELECT x FROM t;")
                 .with("tests/t.sql", "TEST 'fails'; EXPECT a VALUES (1);\nTEST 'wrong'; EXPECT a (y) EMPTY;")

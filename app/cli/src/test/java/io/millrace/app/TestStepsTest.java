@@ -38,8 +38,7 @@ class TestStepsTest {
 
     @Test
     void layersAgreeWithDuckDbUnderRandomChanges() throws Exception {
-        String joined = "SELECT id, region, amount FROM sales JOIN shops ON sales.shop = shops.shop WHERE amount > 1"
-                + " GROUP BY id, region, amount";
+        String joined = "SELECT id, region, amount FROM sales JOIN shops ON sales.shop = shops.shop WHERE amount > 1";
         String totals = "SELECT region, COUNT(*) AS n, SUM(amount) AS total FROM joined GROUP BY region";
         project.with("sources.sql", """
                         CREATE TABLE sales (id INT, shop INT, amount INT, PRIMARY KEY (id) NOT ENFORCED) WITH (UPSERTS);
@@ -91,6 +90,33 @@ class TestStepsTest {
             }
         }
         return rows.isEmpty() ? "EMPTY;\n" : "VALUES " + String.join(", ", rows) + ";\n";
+    }
+
+    @Test
+    void hiddenColumnsAndNullKeysNeedNoAttention() throws IOException {
+        project.with("layers.sql", """
+                CREATE TABLE t (k STRING) WITH (KAFKA);
+                CREATE MATERIALIZED VIEW counts AS SELECT k, COUNT(*) AS n FROM t GROUP BY k;
+                CREATE MATERIALIZED VIEW sizes AS SELECT n FROM counts;
+                CREATE MATERIALIZED VIEW total AS SELECT COUNT(*) AS groups_seen, SUM(n) AS n FROM sizes;
+                """);
+        assertPasses("""
+                TEST 'from the source';
+                EXPECT total VALUES (0, NULL);
+                INSERT INTO t VALUES ('a'), (NULL), (NULL), ('a');
+                EXPECT counts VALUES ('a', 2), (NULL, 2);
+                EXPECT sizes VALUES (2), (2);
+                EXPECT total VALUES (2, 4);
+                TEST 'in place of a table whose key has NULL';
+                INSERT INTO counts VALUES (NULL, 1), ('a', 5), (NULL, 2);
+                UPDATE counts SET n = 3 WHERE k IS NULL;
+                EXPECT sizes VALUES (3), (5);
+                TEST 'in place of a table with duplicates';
+                INSERT INTO sizes VALUES (2), (2), (3);
+                UPDATE sizes SET n = 1 WHERE n = 2;
+                DELETE FROM sizes WHERE n = 3;
+                EXPECT total VALUES (2, 2);
+                """);
     }
 
     @Test
