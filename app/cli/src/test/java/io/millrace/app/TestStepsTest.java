@@ -167,6 +167,24 @@ class TestStepsTest {
     }
 
     @Test
+    void rowsLeaveATemporalFilterAsTheClockAdvances() throws IOException {
+        project.with("recent.sql", """
+                CREATE TABLE t (ts TIMESTAMP_LTZ(3)) WITH (KAFKA);
+                CREATE MATERIALIZED VIEW recent AS SELECT ts FROM t WHERE ts > NOW() - INTERVAL '1' HOUR;
+                CREATE MATERIALIZED VIEW counted AS SELECT COUNT(*) AS n FROM recent;
+                """);
+        assertPasses("""
+                TEST 'an hour';
+                ADVANCE CLOCK TO '2025-01-01 08:00:00';
+                INSERT INTO t VALUES ('2025-01-01 06:00:00'), ('2025-01-01 07:30:00'), ('2025-01-01 07:45:00');
+                EXPECT counted VALUES (2);
+                ADVANCE CLOCK BY INTERVAL '30' MINUTE;
+                EXPECT recent VALUES ('2025-01-01 07:45:00');
+                EXPECT counted VALUES (1);
+                """);
+    }
+
+    @Test
     void eachSourceHasItsOwnWatermarkEvenWhenItIsIdle() throws IOException {
         project.with("union.sql", """
                 SET 'table.exec.source.idle-timeout' = '1 min';
