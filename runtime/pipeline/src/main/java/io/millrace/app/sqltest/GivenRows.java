@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class GivenRows {
     private final List<InputTable> readers;
     private final List<TableSchema> schemas;
-    /** The columns of the primary key; empty if there is none, or if it has hidden columns, which are unique by themselves. */
+    /** The columns of the primary key; empty if there is none, or if it has hidden columns, which get the serial number. */
     private final List<String> key;
     /** By key, or else by serial number. */
     private final Map<Object, Row> rows = new LinkedHashMap<>();
@@ -169,17 +168,28 @@ final class GivenRows {
     }
 
     private Action.Event event(@Nullable Row before, @Nullable Row after) {
-        boolean isUpdate = before != null && after != null && Objects.equals(identity(before), identity(after));
         List<Action.Change> changes = new ArrayList<>();
         for (InputTable reader : readers) {
-            if (before != null) {
-                changes.add(change(reader, before, isUpdate ? RowKind.UPDATE_BEFORE : RowKind.DELETE));
+            Action.Change removed = before == null ? null : change(reader, before, RowKind.DELETE);
+            Action.Change added = after == null ? null : change(reader, after, RowKind.INSERT);
+            if (removed != null && added != null && keyOf(removed).equals(keyOf(added))) {
+                removed.row().setRowKind(RowKind.UPDATE_BEFORE);
+                added.row().setRowKind(RowKind.UPDATE_AFTER);
             }
-            if (after != null) {
-                changes.add(change(reader, after, isUpdate ? RowKind.UPDATE_AFTER : RowKind.INSERT));
+            if (removed != null) {
+                changes.add(removed);
+            }
+            if (added != null) {
+                changes.add(added);
             }
         }
         return new Action.Event(changes, List.of());
+    }
+
+    /** The whole key of a changed row, including its hidden columns. */
+    private static List<String> keyOf(Action.Change change) {
+        TableSchema schema = change.table().schema();
+        return schema.texts(change.row(), schema.key(), LiteralText.EXACT);
     }
 
     private static Action.Change change(InputTable reader, Row row, RowKind kind) {
