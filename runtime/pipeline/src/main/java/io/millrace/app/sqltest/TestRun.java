@@ -107,7 +107,7 @@ final class TestRun {
                 expectedTables.put(rows.table().location(), rows.table());
             }
         }
-        if (test.actions().get(0) instanceof Action.AdvanceClock first) {
+        if (test.actions().get(0) instanceof Action.AdvanceClock first && step instanceof Step.AdvanceClockTo) {
             clockMillis = first.millis();
         }
         settle();
