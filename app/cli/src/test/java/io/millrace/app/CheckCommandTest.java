@@ -79,8 +79,7 @@ class CheckCommandTest {
                           'format' = 'json');
                         CREATE TABLE o (x INT) WITH ('connector' = 'opensearch', 'hosts' = '${O}', 'index' = '${T}');
                         INSERT INTO o SELECT * FROM m UNION ALL SELECT * FROM k UNION ALL SELECT * FROM p;
-                        """)
-                .run("check");
+                        """).run("check");
         assertThat(run.exitCode()).as(run.out()).isZero();
     }
 
