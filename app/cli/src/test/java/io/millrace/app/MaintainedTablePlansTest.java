@@ -11,6 +11,7 @@ import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlError;
+import io.millrace.planner.SqlSession;
 import io.millrace.planner.SqlStatement;
 import io.millrace.planner.SqlWarning;
 import io.millrace.planner.StatementKind;
@@ -160,6 +161,21 @@ class MaintainedTablePlansTest {
     }
 
     @Test
+    void aSessionShowsReplacesAndDropsATableWithHiddenColumns() {
+        SqlSession session = new SqlSession(PlannerOptions.defaults());
+        String total = " MATERIALIZED VIEW t COMMENT 'all sales'" + WITH + "AS SELECT COUNT(*) AS n FROM sales";
+        session.execute(statement(SALES));
+        session.planInserts(List.of(statement("CREATE" + total)));
+        session.planInserts(List.of(statement("CREATE OR REPLACE" + total)));
+
+        assertThat(session.execute(statement("SHOW CREATE TABLE t")).toString()).contains("all sales", "$row");
+        assertThat(session.execute(statement("DESCRIBE t")).toString()).doesNotContain("$row");
+        session.execute(statement("DROP MATERIALIZED VIEW t"));
+        assertThatThrownBy(() -> session.planQuery(statement("SELECT * FROM t"), false))
+                .hasMessageContaining("does not exist");
+    }
+
+    @Test
     void aDeclaredKeyNeedsNoConflictClauseIfItIsUnique() {
         String head = "CREATE MATERIALIZED TABLE t (PRIMARY KEY (id) NOT ENFORCED)" + WITH;
         String newest = "(SELECT id, MAX(country) AS country FROM sales GROUP BY id) s";
@@ -215,6 +231,10 @@ class MaintainedTablePlansTest {
         assertThat(first.warnings()).hasSize(1);
         assertThat(first.sinks().get(0).eventTime()).isEqualTo("ts");
         assertThat(Planner.plan(script, options)).isEqualTo(first);
+    }
+
+    private static SqlStatement statement(String sql) {
+        return Script.of("t.sql", sql).statements().get(0);
     }
 
     private static String declaration(String sql) {

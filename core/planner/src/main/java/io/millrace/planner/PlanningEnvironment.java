@@ -144,7 +144,9 @@ final class PlanningEnvironment {
 
     /** Runs a statement whose result is at hand at once; a query is not one. */
     TableResult execute(SqlStatement statement) {
-        return execute(statement, statement.text());
+        return statement.kind() == StatementKind.SHOW && !statement.hasLeading("COLUMNS")
+                ? served.withAllColumns(() -> execute(statement, statement.text()))
+                : execute(statement, statement.text());
     }
 
     /**

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.catalog.CatalogManager;
 import org.apache.flink.table.catalog.Column;
@@ -134,6 +135,19 @@ final class ServedCatalog {
                 return Optional.empty();
             }
         });
+    }
+
+    /** Runs an action that has to see tables as tables, such as {@code SHOW CREATE TABLE}. */
+    <T> T withAllColumns(Supplier<T> action) {
+        forgetDropped();
+        List<ObjectIdentifier> hidden = List.copyOf(hidingViews);
+        hidden.forEach(identifier -> catalogs.dropTemporaryView(identifier, true));
+        hidingViews.clear();
+        try {
+            return action.get();
+        } finally {
+            hidden.forEach(this::hideColumns);
+        }
     }
 
     /** Drops the views of tables that were dropped. */

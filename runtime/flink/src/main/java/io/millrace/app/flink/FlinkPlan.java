@@ -15,6 +15,7 @@ import io.millrace.flink.job.PlanSecrets;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanException;
 import io.millrace.plan.Sink;
+import io.millrace.plan.SinkMarker;
 import io.millrace.plan.changelog.FlinkLimits;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
@@ -81,6 +82,10 @@ public final class FlinkPlan {
             return Optional.of(PlanReader.read(
                     script.planJson(), script.classLoader(Thread.currentThread().getContextClassLoader())));
         } catch (PlanException e) {
+            if (CompiledPlanJson.parse(script.planJson()).nodes().stream()
+                    .anyMatch(SinkMarker.TEMPORAL_FILTERS::isOn)) {
+                throw e;
+            }
             return Optional.empty();
         }
     }
