@@ -70,6 +70,27 @@ class MaintainedTableEnginesTest {
     }
 
     @Test
+    void flinkReadsAMaintainedTableUnlessItNeedsItsWatermark() throws Exception {
+        try (EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort())) {
+            String newest = """
+                    CREATE TABLE newest (country STRING NULL, ts TIMESTAMP(3), WATERMARK FOR ts AS SOURCE_WATERMARK(),
+                      PRIMARY KEY (country) NOT ENFORCED) WITH ('connector' = 'served', 'scan.bounded.mode' = 'latest-offset');
+                    CREATE TABLE shown (n BIGINT) WITH ('connector' = 'print');
+                    """;
+            String row = "VALUES (CAST(NULL AS STRING), TIMESTAMP '2024-05-01 10:00:00') ON CONFLICT DO DEDUPLICATE";
+            run(broker, "native", newest + "INSERT INTO newest " + row);
+
+            CommandRun read =
+                    run(broker, "flink", newest + "INSERT INTO shown SELECT YEAR(ts) FROM newest WHERE country IS NULL");
+            assertThat(read.out()).as(read.err()).contains("+I[2024]");
+
+            String windows = "INSERT INTO shown SELECT COUNT(*) FROM TUMBLE(TABLE newest, DESCRIPTOR(ts), INTERVAL '1' DAY)"
+                    + " GROUP BY window_start, window_end";
+            assertThat(run(broker, "flink", newest + windows).err()).contains("does not carry the watermark");
+        }
+    }
+
+    @Test
     void flinkRefusesATemporalFilterByName() throws Exception {
         try (EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort())) {
             String sql = """

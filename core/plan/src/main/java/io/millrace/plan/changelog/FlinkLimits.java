@@ -2,12 +2,17 @@ package io.millrace.plan.changelog;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.plan.Deduplicate;
 import io.millrace.plan.GroupAggregate;
+import io.millrace.plan.OverAggregate;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
+import io.millrace.plan.ProcessTableFunction;
 import io.millrace.plan.Rank;
 import io.millrace.plan.Sink;
 import io.millrace.plan.SinkMarker;
+import io.millrace.plan.WatermarkAssigner;
+import io.millrace.plan.expression.Call;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +37,12 @@ public final class FlinkLimits {
      */
     public static List<String> of(Plan plan, Predicate<Sink> isServed) {
         List<String> limits = new ArrayList<>();
+        plan.nodes().stream()
+                .filter(node -> followsWatermarks(node)
+                        && plan.upstream(node).stream().anyMatch(FlinkLimits::isSourceWatermark))
+                .findFirst()
+                .ifPresent(node -> limits.add("Flink does not carry the watermark of a maintained table to its readers,"
+                        + " and it is needed by " + node.description()));
         for (PlanNode root : plan.roots()) {
             if (!(root instanceof Sink sink) || !isServed.test(sink)) {
                 continue;
@@ -53,6 +64,34 @@ public final class FlinkLimits {
             }
         }
         return limits;
+    }
+
+    private static boolean isSourceWatermark(PlanNode node) {
+        return node instanceof WatermarkAssigner assigner
+                && assigner.watermark() instanceof Call call
+                && call.calls("SOURCE_WATERMARK");
+    }
+
+    private static boolean followsWatermarks(PlanNode node) {
+        return node.header().type().matches(".*(window|interval-join|temporal|match).*")
+                || node instanceof ProcessTableFunction
+                || (node instanceof OverAggregate over && ChangesOfNodes.isByTime(over))
+                || (node instanceof Deduplicate first && first.isRowtime() && first.outputInsertOnly());
+    }
+
+    /**
+     * Replaces each {@code SOURCE_WATERMARK()}, which fails when Flink evaluates it, by a node that passes rows on. {@link #of} names the
+     * plans that need those watermarks.
+     *
+     * @param json the same plan, which is edited
+     */
+    public static void dropSourceWatermarks(Plan plan, CompiledPlanJson json) {
+        for (ObjectNode node : json.nodes()) {
+            if (isSourceWatermark(plan.node(CompiledPlanJson.id(node)))) {
+                node.retain("id", "inputProperties", "outputType", "description")
+                        .put("type", "stream-exec-union_1");
+            }
+        }
     }
 
     /** A node that the native engine has to correct, even if all sources only insert. */

@@ -98,7 +98,10 @@ public final class FlinkPlan {
     private static PlannedScript of(PlannedScript script, String letters, int workers, UnaryOperator<String> last) {
         check(script);
         CompiledPlanJson plan = CompiledPlanJson.parse(script.planJson());
-        read(script).ifPresent(read -> FlinkLimits.correctTopN(read, plan, FlinkPlan::isServed));
+        read(script).ifPresent(read -> {
+            FlinkLimits.correctTopN(read, plan, FlinkPlan::isServed);
+            FlinkLimits.dropSourceWatermarks(read, plan);
+        });
         plan.resolvedTables().forEach(FlinkPlan::nameBroker);
         plan.options().forEach(FlinkPlan::logIn);
         for (JsonNode node : plan.nodes()) {
