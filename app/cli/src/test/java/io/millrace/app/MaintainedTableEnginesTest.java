@@ -46,8 +46,9 @@ class MaintainedTableEnginesTest {
     @ParameterizedTest
     @ValueSource(strings = {"native", "flink"})
     void readersFindTheRowsOfTheQuery(String engine) throws Exception {
-        String source = "CREATE TABLE sales (country STRING, amount INT, tags ARRAY<STRING>) WITH ('connector' = 'filesystem',"
-                + " 'format' = 'json', 'path' = '" + CommandRun.file(folder, "sales.json", SALES) + "');\n";
+        String source =
+                "CREATE TABLE sales (country STRING, amount INT, tags ARRAY<STRING>) WITH ('connector' = 'filesystem',"
+                        + " 'format' = 'json', 'path' = '" + CommandRun.file(folder, "sales.json", SALES) + "');\n";
         try (EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort())) {
             CommandRun run = run(broker, engine, source + TABLES);
             assertThat(run.exitCode()).as(run.err()).isZero();
@@ -61,7 +62,8 @@ class MaintainedTableEnginesTest {
                             "{\"n\":1,\"$n\":1}", "{\"n\":2,\"$n\":1}", "{\"n\":2,\"$n\":2}", "{\"n\":2,\"$n\":3}");
             assertThat(rows(broker, "tagged").keySet())
                     .containsExactlyInAnyOrder(
-                            "{\"tags\":[\"a\"],\"m\":{\"n\":28},\"$n\":1}", "{\"tags\":[\"a\"],\"m\":{\"n\":28},\"$n\":2}");
+                            "{\"tags\":[\"a\"],\"m\":{\"n\":28},\"$n\":1}",
+                            "{\"tags\":[\"a\"],\"m\":{\"n\":28},\"$n\":2}");
             assertThat(rows(broker, "top2").values())
                     .containsExactlyInAnyOrder(
                             "{\"country\":\"Norway\",\"revenue\":28,\"place\":1}",
@@ -80,12 +82,13 @@ class MaintainedTableEnginesTest {
             String row = "VALUES (CAST(NULL AS STRING), TIMESTAMP '2024-05-01 10:00:00') ON CONFLICT DO DEDUPLICATE";
             run(broker, "native", newest + "INSERT INTO newest " + row);
 
-            CommandRun read =
-                    run(broker, "flink", newest + "INSERT INTO shown SELECT YEAR(ts) FROM newest WHERE country IS NULL");
+            CommandRun read = run(
+                    broker, "flink", newest + "INSERT INTO shown SELECT YEAR(ts) FROM newest WHERE country IS NULL");
             assertThat(read.out()).as(read.err()).contains("+I[2024]");
 
-            String windows = "INSERT INTO shown SELECT COUNT(*) FROM TUMBLE(TABLE newest, DESCRIPTOR(ts), INTERVAL '1' DAY)"
-                    + " GROUP BY window_start, window_end";
+            String windows =
+                    "INSERT INTO shown SELECT COUNT(*) FROM TUMBLE(TABLE newest, DESCRIPTOR(ts), INTERVAL '1' DAY)"
+                            + " GROUP BY window_start, window_end";
             assertThat(run(broker, "flink", newest + windows).err()).contains("does not carry the watermark");
         }
     }
@@ -123,9 +126,8 @@ class MaintainedTableEnginesTest {
         Map<String, String> rows = new HashMap<>();
         for (String line : read.out().lines().toList()) {
             JsonNode record = Json.mapper().readTree(line);
-            rows.compute(
-                    record.path("key").asText(),
-                    (key, old) -> record.path("value").textValue());
+            rows.compute(record.path("key").asText(), (key, old) -> record.path("value")
+                    .textValue());
         }
         return rows;
     }

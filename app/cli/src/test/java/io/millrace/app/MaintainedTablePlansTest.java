@@ -27,8 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MaintainedTablePlansTest {
     private static final String BROKER = "'properties.bootstrap.servers' = '127.0.0.1:1'";
     private static final String WITH = " WITH (" + BROKER + ") ";
-    private static final String SALES = "CREATE TABLE sales (id INT NOT NULL, country STRING, amount INT, ts TIMESTAMP(3),"
-            + " pt AS PROCTIME(), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen');\n";
+    private static final String SALES =
+            "CREATE TABLE sales (id INT NOT NULL, country STRING, amount INT, ts TIMESTAMP(3),"
+                    + " pt AS PROCTIME(), WATERMARK FOR ts AS ts) WITH ('connector' = 'datagen');\n";
     private static final String REVENUE = "SELECT country, SUM(amount) AS revenue FROM sales GROUP BY country";
 
     @ParameterizedTest
@@ -41,7 +42,8 @@ class MaintainedTablePlansTest {
                 "create or replace materialized view t (country, revenue)" + WITH
             })
     void allSpellingsHaveThePlanOfCreateTableAs(String head) {
-        SqlStatement statement = Script.of("t.sql", head + " AS " + REVENUE).statements().get(0);
+        SqlStatement statement =
+                Script.of("t.sql", head + " AS " + REVENUE).statements().get(0);
         assertThat(statement.kind()).isEqualTo(StatementKind.CREATE_TABLE_AS);
         assertThat(statement.isMaterialized()).isTrue();
         assertThat(statement.definedName()).contains("t");
@@ -94,8 +96,9 @@ class MaintainedTablePlansTest {
     void readersSeeANullableKeyAndCanLookItUp() {
         String declaration = declaration("CREATE TABLE t WITH ('alert' = 'true', " + BROKER + ") AS " + REVENUE);
         assertThat(declaration)
-                .isEqualTo("CREATE TABLE `t` (`country` STRING NULL, `revenue` INT, PRIMARY KEY (`country`) NOT ENFORCED)"
-                        + " WITH ('connector' = 'served', " + BROKER + ")");
+                .isEqualTo(
+                        "CREATE TABLE `t` (`country` STRING NULL, `revenue` INT, PRIMARY KEY (`country`) NOT ENFORCED)"
+                                + " WITH ('connector' = 'served', " + BROKER + ")");
 
         assertThat(read(declaration, "SELECT revenue FROM t WHERE country IS NULL")
                         .planJson())
@@ -143,7 +146,8 @@ class MaintainedTablePlansTest {
 
     @Test
     void aReaderCompletesTombstonesBeforeItComputesWithThem() {
-        String counts = declaration("CREATE TABLE t" + WITH + "AS SELECT country, COUNT(*) AS n FROM sales GROUP BY country");
+        String counts =
+                declaration("CREATE TABLE t" + WITH + "AS SELECT country, COUNT(*) AS n FROM sales GROUP BY country");
 
         assertThat(nodes(plan(counts + "; CREATE TABLE copy" + WITH + "AS SELECT country, n + 1 AS m FROM t")))
                 .contains("stream-exec-changelog-normalize");
@@ -151,8 +155,8 @@ class MaintainedTablePlansTest {
 
     @Test
     void aLaterStatementDoesNotSeeHiddenColumns() {
-        PlannedScript planned = plan("CREATE TABLE t" + WITH + "AS SELECT COUNT(*) AS n FROM sales; CREATE TABLE u" + WITH
-                + "AS SELECT * FROM t");
+        PlannedScript planned = plan("CREATE TABLE t" + WITH + "AS SELECT COUNT(*) AS n FROM sales; CREATE TABLE u"
+                + WITH + "AS SELECT * FROM t");
 
         assertThat(planned.sinks()).hasSize(2).allSatisfy(table -> {
             assertThat(table.columns()).extracting(PlannedTable.Column::name).containsExactly("n", "$row");

@@ -48,7 +48,8 @@ public final class WholeRowHashes {
         } else if (serializer instanceof MapDataSerializer maps) {
             return value -> maps.toBinaryMap((MapData) value).hashCode();
         }
-        return value -> ((RowDataSerializer) serializer).toBinaryRow((RowData) value).hashCode();
+        return value ->
+                ((RowDataSerializer) serializer).toBinaryRow((RowData) value).hashCode();
     }
 
     /** The batch with the hashes of its keys, which a key table then uses instead of its own. */

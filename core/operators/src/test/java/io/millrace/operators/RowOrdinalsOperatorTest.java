@@ -82,8 +82,8 @@ class RowOrdinalsOperatorTest {
     @Test
     void aStoredSnapshotIsRestored() throws IOException {
         Operator operator = FACTORY.create();
-        operator.restore(
-                new DataInputStream(new ByteArrayInputStream(Base64.getMimeDecoder().decode(SNAPSHOT))));
+        operator.restore(new DataInputStream(
+                new ByteArrayInputStream(Base64.getMimeDecoder().decode(SNAPSHOT))));
         List<TestRow> emitted = new ArrayList<>();
         Output output = batch -> emitted.addAll(TestRows.rows(OUTPUT, batch));
         operator.process(0, TestRows.batch(INPUT, insert("a")), output);

@@ -111,9 +111,10 @@ final class PlanWarnings {
             return Stream.ofNullable(correlate.condition());
         } else if (node instanceof LookupJoin join) {
             return Stream.of(join.preFilterCondition(), join.joinCondition(), join.filter())
-.filter(Objects::nonNull);
+                    .filter(Objects::nonNull);
         } else if (node instanceof MultiJoin join) {
-            return Stream.concat(join.joinConditions().stream(), Stream.ofNullable(join.condition())).filter(Objects::nonNull);
+            return Stream.concat(join.joinConditions().stream(), Stream.ofNullable(join.condition()))
+                    .filter(Objects::nonNull);
         }
         return Stream.ofNullable(joinOf(node)).flatMap(join -> Stream.ofNullable(join.nonEquiCondition()));
     }
@@ -161,7 +162,8 @@ final class PlanWarnings {
 
     private Optional<SqlWarning> unboundedState(PlanNode node, QueryText text) {
         if (node instanceof Join || node instanceof MultiJoin) {
-            List<String> keys = node instanceof Join join ? inputNames(node, join.join().leftKeys()) : List.of();
+            List<String> keys =
+                    node instanceof Join join ? inputNames(node, join.join().leftKeys()) : List.of();
             return unbounded(
                     node,
                     () -> text.find(Set.of("JOIN", "EXISTS", "IN", "INTERSECT", "EXCEPT"), keys),
@@ -209,7 +211,8 @@ final class PlanWarnings {
     private Optional<SqlWarning> unbounded(PlanNode node, Supplier<SqlPosition> place, String keeps, String hint) {
         return IntStream.range(0, node.inputs().size())
                 .filter(input -> node.state().stream().noneMatch(s -> s.index() == input && s.ttlMillis() > 0))
-                .mapToObj(input -> endlessSource(plan.node(node.inputs().get(input).sourceId())))
+                .mapToObj(input ->
+                        endlessSource(plan.node(node.inputs().get(input).sourceId())))
                 .flatMap(Optional::stream)
                 .findFirst()
                 .map(source -> new SqlWarning(

@@ -271,15 +271,14 @@ final class PlanningEnvironment {
             places.add(new PlannedScript.Insert(statement.position(), target(statement)));
         }
         return planned(
-                json,
-                places,
-                statements.stream().map(SqlStatement::file).distinct().toList())
+                        json,
+                        places,
+                        statements.stream().map(SqlStatement::file).distinct().toList())
                 .with(warnings(statements, json));
     }
 
     private List<SqlWarning> warnings(List<SqlStatement> statements, String planJson) {
-        Optional<PlanWarnings> ofPlan =
-                analysis.asRun(planJson).map(plan -> new PlanWarnings(plan, analysis));
+        Optional<PlanWarnings> ofPlan = analysis.asRun(planJson).map(plan -> new PlanWarnings(plan, analysis));
         Set<SqlStatement> checked = new HashSet<>();
         Map<String, SqlWarning> warnings = new LinkedHashMap<>();
         for (SqlStatement statement : statements) {
@@ -293,7 +292,8 @@ final class PlanningEnvironment {
             found.forEach(warning -> warnings.putIfAbsent(warning.position() + " " + warning.kind(), warning));
         }
         return warnings.values().stream()
-                .sorted(Comparator.comparing((SqlWarning warning) -> warning.position().file())
+                .sorted(Comparator.comparing(
+                                (SqlWarning warning) -> warning.position().file())
                         .thenComparingInt(warning -> warning.position().offset()))
                 .toList();
     }

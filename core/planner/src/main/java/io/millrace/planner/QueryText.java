@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
  */
 final class QueryText {
     /** Words and symbols that end an expression, or the part of a query that a plan node stands for. */
-    private static final Set<String> BOUNDARIES = Set.of(
-            "SELECT", "FROM", "WHERE", "HAVING", "QUALIFY", "GROUP", "UNION", "JOIN", "AND", "OR", "LIMIT", ",");
+    private static final Set<String> BOUNDARIES =
+            Set.of("SELECT", "FROM", "WHERE", "HAVING", "QUALIFY", "GROUP", "UNION", "JOIN", "AND", "OR", "LIMIT", ",");
 
     private final List<SqlStatement> statements = new ArrayList<>();
 

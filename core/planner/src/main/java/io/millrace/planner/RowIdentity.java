@@ -42,7 +42,8 @@ record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilters) {
         ORDINALS
     }
 
-    private static final Set<String> VOLATILE = Set.of("RAND", "RAND_INTEGER", "UUID", "PROCTIME_MATERIALIZE", "CURRENT_WATERMARK");
+    private static final Set<String> VOLATILE =
+            Set.of("RAND", "RAND_INTEGER", "UUID", "PROCTIME_MATERIALIZE", "CURRENT_WATERMARK");
 
     /**
      * @param trialJson the plan of the query into a sink that takes all changes
@@ -132,8 +133,7 @@ record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilters) {
     }
 
     private static boolean isVolatile(Call call) {
-        return ClockConditions.isClock(call)
-                || VOLATILE.stream().anyMatch(call::calls);
+        return ClockConditions.isClock(call) || VOLATILE.stream().anyMatch(call::calls);
     }
 
     /** Whether Flink plans the insert only if it is told what to do when two rows have one key. */

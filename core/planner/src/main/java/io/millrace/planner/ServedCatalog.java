@@ -69,10 +69,8 @@ final class ServedCatalog {
                 continue;
             }
             SqlToken before = tokens.get(i - 1);
-            boolean opensType = before.isWord("ROW")
-                    || before.isWord("MAP")
-                    || before.isWord("ARRAY")
-                    || before.isWord("MULTISET");
+            boolean opensType =
+                    before.isWord("ROW") || before.isWord("MAP") || before.isWord("ARRAY") || before.isWord("MULTISET");
             if (token.isSymbol("<") && opensType) {
                 angles++;
             } else if (token.isSymbol(">") && angles > 0) {

@@ -110,8 +110,7 @@ final class TableAsQuery {
         for (int i = 0; i < newNames.size(); i++) {
             SqlToken name = newNames.get(i);
             if (columns.lastIndexOf(name.value()) >= newNames.size()) {
-                throw SqlError.in(
-                        statement, name, "Column '" + name.value() + "' is named twice", "Name all columns.");
+                throw SqlError.in(statement, name, "Column '" + name.value() + "' is named twice", "Name all columns.");
             }
             names.set(i, name.value());
         }
@@ -126,8 +125,9 @@ final class TableAsQuery {
             return new Insert(query.insertInto(path), null);
         }
         ResolvedCatalogTable table = create.getCatalogTable();
-        List<Integer> declaredKey =
-                Arrays.stream(table.getResolvedSchema().getPrimaryKeyIndexes()).boxed().toList();
+        List<Integer> declaredKey = Arrays.stream(table.getResolvedSchema().getPrimaryKeyIndexes())
+                .boxed()
+                .toList();
         String trial = trialPlan(query);
         RowIdentity identity = RowIdentity.of(trial, declaredKey, statement, analysis);
         boolean hasGrandTotal = SoundPlan.hasGrandTotal(analysis.read(trial));
@@ -138,7 +138,8 @@ final class TableAsQuery {
             boolean isRelaxed = hasGrandTotal && !declaredKey.contains(columns.size());
             columns.put(names.get(columns.size()), isRelaxed ? type.nullable() : type);
         }
-        List<String> key = new ArrayList<>(identity.key().stream().map(names::get).toList());
+        List<String> key =
+                new ArrayList<>(identity.key().stream().map(names::get).toList());
         Table rows = query;
         if (identity.kind() == RowIdentity.Kind.SINGLE_ROW) {
             addHidden(UniqueKeys.SINGLE_ROW, DataTypes.INT(), columns, key, statement);

@@ -55,7 +55,8 @@ public abstract class StreamRun {
         public final Sink createSink(SinkRequest request) {
             boolean isServed = "served".equals(request.table().options().get("connector"));
             if (isServed && request.table().primaryKey().isEmpty() && !request.insertOnly()) {
-                throw new MillraceException(ErrorCode.SQL, "A served table without a key takes only inserts", null, null);
+                throw new MillraceException(
+                        ErrorCode.SQL, "A served table without a key takes only inserts", null, null);
             }
             sink = new RowSink(request.consumedType());
             return sink;

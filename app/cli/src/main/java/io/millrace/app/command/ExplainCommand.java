@@ -1,6 +1,5 @@
 package io.millrace.app.command;
 
-import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.service.FolderClaim;
@@ -14,6 +13,7 @@ import io.millrace.planner.Script;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.SqlStatement;
 import io.millrace.planner.StatementKind;
+import io.millrace.planner.catalog.StandaloneScript;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,8 +42,9 @@ final class ExplainCommand implements Callable<Integer> {
             Script read = script.read(places);
             boolean hasQueries =
                     read.statements().stream().anyMatch(statement -> statement.kind() == StatementKind.QUERY);
-            for (PlannedScript planned :
-                    hasQueries ? plans(read, session(runtime, places)) : List.of(StandaloneScript.plan(read, runtime::plan))) {
+            for (PlannedScript planned : hasQueries
+                    ? plans(read, session(runtime, places))
+                    : List.of(StandaloneScript.plan(read, runtime::plan))) {
                 explain(planned, runtime);
             }
         }

@@ -26,12 +26,15 @@ public final class LookedUpServedFactory extends ServedTableFactory {
             return source;
         }
         boolean hasSourceWatermark = context.getCatalogTable().getResolvedSchema().getWatermarkSpecs().stream()
-                .anyMatch(spec -> spec.getWatermarkExpression().asSummaryString().replace("`", "").equalsIgnoreCase("SOURCE_WATERMARK()"));
+                .anyMatch(spec -> spec.getWatermarkExpression()
+                        .asSummaryString()
+                        .replace("`", "")
+                        .equalsIgnoreCase("SOURCE_WATERMARK()"));
         if (context.getPrimaryKeyIndexes().length == 0) {
             return hasSourceWatermark ? new ScanWithoutWatermarks(kafka) : kafka;
         }
-        Table table =
-                new Table(kafka, new TableOfConnector(ServedConnector.class, ConnectorTableFactory.definition(context)));
+        Table table = new Table(
+                kafka, new TableOfConnector(ServedConnector.class, ConnectorTableFactory.definition(context)));
         return hasSourceWatermark ? new TableWithoutWatermarks(table) : table;
     }
 

@@ -149,7 +149,8 @@ public final class TemporalFilterOperator implements Operator {
 
     /** Half of an update becomes an insert or a delete, since a reader may wait for the other half. */
     private static void emit(Batch batch, boolean[] passes, Output output) {
-        int[] kept = IntStream.range(0, passes.length).filter(row -> passes[row]).toArray();
+        int[] kept =
+                IntStream.range(0, passes.length).filter(row -> passes[row]).toArray();
         if (kept.length == 0) {
             return;
         }

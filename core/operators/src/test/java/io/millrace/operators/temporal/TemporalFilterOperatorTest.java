@@ -113,8 +113,8 @@ class TemporalFilterOperatorTest {
     @Test
     void aStoredSnapshotIsRestoredWithItsTimers() throws IOException {
         Operator operator = factory(TYPE, BEGINS, LASTS, "UTC").create();
-        operator.restore(
-                new DataInputStream(new ByteArrayInputStream(Base64.getMimeDecoder().decode(SNAPSHOT))));
+        operator.restore(new DataInputStream(
+                new ByteArrayInputStream(Base64.getMimeDecoder().decode(SNAPSHOT))));
 
         assertThat(operator.stateRows()).isEqualTo(1);
         assertThat(operator.nextTimerMillis()).isEqualTo(60_000);
@@ -146,7 +146,8 @@ class TemporalFilterOperatorTest {
     void randomChangesGiveTheRowsThatAreValidAtTheEnd() {
         for (int seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);
-            OperatorHarness harness = harness(factory(TYPE, BEGINS, LASTS, "UTC")).seeds(2);
+            OperatorHarness harness =
+                    harness(factory(TYPE, BEGINS, LASTS, "UTC")).seeds(2);
             List<long[]> rows = new ArrayList<>();
             long nowMillis = 10_000;
             for (int step = 0; step < 60; step++) {

@@ -155,8 +155,8 @@ public final class TemporalFilters {
     private void maintain(PlanNode original) {
         int id = plain.contains(original.id()) ? free++ : original.id();
         List<Input> inputs = original.inputs().stream()
-                .map(input -> new Input(
-                        maintainedIds.getOrDefault(input.sourceId(), input.sourceId()), input.distribution()))
+                .map(input ->
+                        new Input(maintainedIds.getOrDefault(input.sourceId(), input.sourceId()), input.distribution()))
                 .toList();
         PlanNode node = withHeader(original, original.header().as(id, original.outputType(), inputs));
         PlanNode last;
@@ -211,7 +211,8 @@ public final class TemporalFilters {
         BitSet columns = new BitSet();
         InputColumns.add(conjunct, columns);
         int leftWidth = leftWidth(join);
-        if (columns.length() <= leftWidth && Set.of(JoinType.INNER, JoinType.RIGHT, JoinType.SEMI).contains(type)) {
+        if (columns.length() <= leftWidth
+                && Set.of(JoinType.INNER, JoinType.RIGHT, JoinType.SEMI).contains(type)) {
             return Place.LEFT_INPUT;
         } else if (columns.get(0, leftWidth).isEmpty() && type != JoinType.RIGHT && type != JoinType.FULL) {
             return Place.RIGHT_INPUT;
@@ -253,8 +254,9 @@ public final class TemporalFilters {
         } else if (expression instanceof FieldAccess access) {
             return new FieldAccess(shifted(access.input(), by), access.index(), access.name(), access.type());
         } else if (expression instanceof Call call) {
-            List<Expression> operands =
-                    call.operands().stream().map(operand -> shifted(operand, by)).toList();
+            List<Expression> operands = call.operands().stream()
+                    .map(operand -> shifted(operand, by))
+                    .toList();
             return new Call(call.function(), operands, call.type());
         }
         return expression;
@@ -290,7 +292,8 @@ public final class TemporalFilters {
         PlanNode last = add(new Calc(
                 calc.header().as(calc.id(), type, calc.inputs()), columns, ClockConditions.and(conditions.others())));
         if (!isSharded(last)) {
-            // A retraction may come from another split than its row, and splits end while their rows still have to expire.
+            // A retraction may come from another split than its row, and splits end while their rows still have to
+            // expire.
             List<Integer> by = key.isEmpty() ? List.copyOf(operands) : key;
             Distribution spread = by.isEmpty() ? new Distribution.Singleton() : new Distribution.Hash(by);
             last = add(new Exchange(header("stream-exec-exchange", "Exchange", type, last, spread)));
@@ -382,7 +385,8 @@ public final class TemporalFilters {
             for (int i = 0; i < values.length; i++) {
                 values[i] = i == 0 ? header : components[i].getAccessor().invoke(node);
             }
-            Class<?>[] types = Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+            Class<?>[] types =
+                    Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
             return node.getClass().getConstructor(types).newInstance(values);
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("A plan node cannot be copied: " + node.description(), e);

@@ -102,9 +102,9 @@ public final class UniqueKeys {
 
     /** The shortest key of a node's result; among equally short ones that with the first columns. */
     public Optional<List<Integer>> shortest(PlanNode node) {
-        return of(node.id()).sets().stream().findFirst().map(key -> key.stream()
-                .boxed()
-                .toList());
+        return of(node.id()).sets().stream()
+                .findFirst()
+                .map(key -> key.stream().boxed().toList());
     }
 
     public boolean isUnique(PlanNode node, List<Integer> columns) {

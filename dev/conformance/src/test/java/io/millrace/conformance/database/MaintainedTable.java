@@ -27,14 +27,14 @@ final class MaintainedTable {
 
     /** Creates table {@code name} in the session. */
     MaintainedTable(SqlSession session, String name, String sql, List<InputTable> inputs) {
-        script =
-                session.planInserts(List.of(statement("CREATE OR REPLACE MATERIALIZED VIEW " + name + " AS " + sql)));
+        script = session.planInserts(List.of(statement("CREATE OR REPLACE MATERIALIZED VIEW " + name + " AS " + sql)));
         table = script.sinks().get(0);
         List<String> names =
                 table.columns().stream().map(PlannedTable.Column::name).toList();
         key = table.primaryKey().stream().mapToInt(names::indexOf).toArray();
-        visibleColumns = (int)
-                names.stream().filter(column -> !MaintainedTables.isHidden(column)).count();
+        visibleColumns = (int) names.stream()
+                .filter(column -> !MaintainedTables.isHidden(column))
+                .count();
         query = new NativeQuery(script, visibleColumns, inputs);
     }
 
@@ -105,7 +105,8 @@ final class MaintainedTable {
     TableData topic(List<Row> changes) {
         List<Change> records = new ArrayList<>();
         for (Row change : changes) {
-            RowKind kind = key.length == 0 ? RowKind.INSERT : isAddition(change) ? RowKind.UPDATE_AFTER : RowKind.DELETE;
+            RowKind kind =
+                    key.length == 0 ? RowKind.INSERT : isAddition(change) ? RowKind.UPDATE_AFTER : RowKind.DELETE;
             List<@Nullable Object> values = new ArrayList<>();
             keyFirst()
                     .forEach(column -> values.add(
@@ -117,9 +118,8 @@ final class MaintainedTable {
 
     private IntStream keyFirst() {
         return IntStream.concat(
-                IntStream.of(key),
-                IntStream.range(0, table.columns().size())
-                        .filter(column -> IntStream.of(key).noneMatch(other -> other == column)));
+                IntStream.of(key), IntStream.range(0, table.columns().size()).filter(column -> IntStream.of(key)
+                        .noneMatch(other -> other == column)));
     }
 
     private List<@Nullable Object> keyOf(Row row) {

@@ -86,8 +86,9 @@ class RandomMaintainedTablesTest {
         Map<String, Integer> kinds = new TreeMap<>();
         List<String> findings = new ArrayList<>();
         for (long seed = from; seed < from + seeds; seed++) {
-            String sql =
-                    new QueryMaker(Choices.ofSeed(seed), InputTables.ALL).query().sql();
+            String sql = new QueryMaker(Choices.ofSeed(seed), InputTables.ALL)
+                    .query()
+                    .sql();
             Optional<String> finding;
             try {
                 MaintainedTable table = create(sql);
@@ -165,12 +166,13 @@ class RandomMaintainedTablesTest {
         return switch (Math.floorMod(seed, 3)) {
             case 0 -> "SELECT *, %s IS NULL AS missing FROM base".formatted(column);
             case 1 -> "SELECT COUNT(*) AS total, COUNT(%s) AS known FROM base".formatted(column);
-            default -> "SELECT %1$s IS NULL AS missing, COUNT(*) AS total FROM base GROUP BY %1$s IS NULL"
-                    .formatted(column);
+            default ->
+                "SELECT %1$s IS NULL AS missing, COUNT(*) AS total FROM base GROUP BY %1$s IS NULL".formatted(column);
         };
     }
 
     private static String difference(MaintainedTable table, Cut cut, List<String> expected, List<String> actual) {
-        return "key %s, %s%n  database %s%n  engine   %s".formatted(table.table().primaryKey(), cut, expected, actual);
+        return "key %s, %s%n  database %s%n  engine   %s"
+                .formatted(table.table().primaryKey(), cut, expected, actual);
     }
 }

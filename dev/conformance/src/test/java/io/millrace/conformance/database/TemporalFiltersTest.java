@@ -115,7 +115,8 @@ class TemporalFiltersTest {
         PlannedScript both = session.planInserts(List.of(
                 statement("CREATE MATERIALIZED VIEW kept AS SELECT * FROM fresh"),
                 statement("INSERT INTO log SELECT * FROM fresh")));
-        Plan plan = SoundPlan.of(PlanReader.read(both.planJson()), scan -> Set.of(RowKind.INSERT), sink -> true, Map.of())
+        Plan plan = SoundPlan.of(
+                        PlanReader.read(both.planJson()), scan -> Set.of(RowKind.INSERT), sink -> true, Map.of())
                 .plan();
 
         Map<Boolean, List<PlanNode>> bySink = new HashMap<>();
@@ -123,7 +124,8 @@ class TemporalFiltersTest {
         assertThat(bySink.get(true)).anyMatch(TemporalFilter.class::isInstance);
         assertThat(bySink.get(false))
                 .noneMatch(TemporalFilter.class::isInstance)
-                .anyMatch(node -> node instanceof Calc calc && String.valueOf(calc.condition()).contains("NOW"));
+                .anyMatch(node -> node instanceof Calc calc
+                        && String.valueOf(calc.condition()).contains("NOW"));
         assertThat(plan.nodes()).filteredOn(TableSourceScan.class::isInstance).hasSize(1);
     }
 

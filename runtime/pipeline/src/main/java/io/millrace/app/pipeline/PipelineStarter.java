@@ -1,7 +1,6 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.app.flink.FlinkPlan;
-import io.millrace.engine.run.Alignment;
 import io.millrace.connect.file.FileLocation;
 import io.millrace.connect.kafka.ServedVersion;
 import io.millrace.data.ErrorCode;
@@ -12,6 +11,7 @@ import io.millrace.dataflow.DeadLetters;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphCompiler;
 import io.millrace.engine.graph.NodeCoverage;
+import io.millrace.engine.run.Alignment;
 import io.millrace.engine.run.Follower;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.expression.user.FunctionClasses;
@@ -63,7 +63,10 @@ public final class PipelineStarter {
      * @param beforeFlink called before it runs on Flink, which writes over what is in its served tables
      * @param alignment how it agrees with the other pipelines of its project; null if it need not
      */
-    public record Place(boolean isBeside, Runnable beforeFlink, @Nullable Alignment alignment) {
+    public record Place(
+            boolean isBeside,
+            Runnable beforeFlink,
+            @Nullable Alignment alignment) {
         public static final Place ALONE = new Place(false, () -> {});
 
         public Place(boolean isBeside, Runnable beforeFlink) {
@@ -122,14 +125,14 @@ public final class PipelineStarter {
                 Graph graph = compiler.link();
                 // Last: the folder with the state is taken, and given back by the pipeline.
                 PipelineSettings settings = PipelineSettings.of(workers, placed)
-.withAlignment(place.alignment())
+                        .withAlignment(place.alignment())
                         .withState(
                                 states == null
                                         ? null
                                         : states.open(
                                                 name, script, RestartPolicy.of(script, traits), place.isBeside()));
-                GraphView view =
-                        new GraphView(graph, new NodeLabels(compiler.plan()), new EventTimes(plan, script.configuration()));
+                GraphView view = new GraphView(
+                        graph, new NodeLabels(compiler.plan()), new EventTimes(plan, script.configuration()));
                 return new NativeRun(name, graph, view, alertTables(script), settings, version);
             }
         }

@@ -104,7 +104,8 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
             JsonNode sink = CompiledPlanJson.sinkTable(node);
             for (JsonNode column : sink.at("/resolvedTable/schema/columns")) {
                 String type = column.path("dataType").asText();
-                if (type.endsWith(NOT_NULL) && isNullable(script, sink, column.path("name").asText())) {
+                if (type.endsWith(NOT_NULL)
+                        && isNullable(script, sink, column.path("name").asText())) {
                     ((ObjectNode) column).put("dataType", type.substring(0, type.length() - NOT_NULL.length()));
                     SinkMarker.KEEPS_NULL_CHECK.set(node);
                     isChanged = true;
@@ -119,6 +120,7 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
         return script.sinks().stream()
                 .filter(table -> table.isServed() && table.identifier().equals(identifier))
                 .flatMap(table -> table.columns().stream())
-                .anyMatch(planned -> planned.name().equals(column) && !planned.type().endsWith(NOT_NULL));
+                .anyMatch(planned ->
+                        planned.name().equals(column) && !planned.type().endsWith(NOT_NULL));
     }
 }
