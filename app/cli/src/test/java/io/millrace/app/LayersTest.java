@@ -64,7 +64,7 @@ class LayersTest {
                         CREATE TABLE balances AS SELECT account, SUM(amount) AS balance FROM (
                           SELECT account, amount FROM credits UNION ALL SELECT account, -amount FROM debits) GROUP BY account""");
                 // The volume makes every result a change, so that all of them are in the topic.
-                write("total.sql", "CREATE TABLE total AS SELECT account / 1000000 AS part, SUM(balance) AS total, SUM(balance * balance) AS volume FROM balances GROUP BY account / 1000000");
+                write("total.sql", "CREATE TABLE total AS SELECT COALESCE(SUM(balance), 0) AS total, SUM(balance * balance) AS volume FROM balances");
                 RunningFolder.until("there is a total", () -> up.get("/api/tables/total").findValuesAsText("total").equals(List.of("0")));
                 readBothSides(up);
             });

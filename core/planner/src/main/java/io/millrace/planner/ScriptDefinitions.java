@@ -1,5 +1,8 @@
 package io.millrace.planner;
 
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import io.millrace.data.MillraceException;
 import io.millrace.planner.Definitions.Definition;
 import io.millrace.planner.StatementNames.Mention;
 import io.millrace.planner.StatementNames.Name;
@@ -16,6 +19,10 @@ import java.util.Set;
  */
 final class ScriptDefinitions {
     private Definitions definitions = new Definitions();
+
+    /** Null if there is no project that plans the results of queries. */
+    private @Nullable Function<Definition, SqlStatement> declarations;
+
     private final Map<Name, Definition> created = new HashMap<>();
     private final Set<Name> own = new HashSet<>();
 
@@ -26,8 +33,9 @@ final class ScriptDefinitions {
         scripts.forEach(script -> definitions.add(script, true));
     }
 
-    void set(Definitions project) {
+    void set(Definitions project, @Nullable Function<Definition, SqlStatement> ofResults) {
         definitions = project;
+        declarations = ofResults;
     }
 
     /** Creates what a statement needs, or makes way for what it creates. */
@@ -80,24 +88,27 @@ final class ScriptDefinitions {
             return;
         }
         try {
-            // The query of a table is needed only to find its columns, so its names are its own.
-            Map<Name, Definition> scope = isResult ? new HashMap<>() : bound;
-            for (SqlStatement statement : definition.statements()) {
-                StatementNames.used(statement).forEach(use -> define(use, environment, scope));
-            }
-            if (isResult) {
+            if (isResult && declarations != null) {
+                SqlStatement declaration = declarations.apply(definition);
                 drop(name, environment);
-                environment.defineTable(environment.withFiles(definition.create()));
-                created.put(name, definition);
-                bound.values().stream()
-                        .filter(earlier -> scope.containsKey(earlier.place().name()))
-                        .toList()
-                        .forEach(earlier -> create(earlier, environment, new HashMap<>()));
-            } else if (!exists) {
-                drop(name, environment);
-                definition.statements().forEach(statement -> environment.define(environment.withFiles(statement)));
-                created.put(name, definition);
+                environment.define(declaration);
+            } else {
+                for (SqlStatement statement : definition.statements()) {
+                    StatementNames.used(statement).forEach(use -> define(use, environment, bound));
+                }
+                if (!exists) {
+                    drop(name, environment);
+                    for (SqlStatement statement : definition.statements()) {
+                        SqlStatement planned = environment.withFiles(statement);
+                        if (statement.kind() == StatementKind.CREATE_TABLE_AS) {
+                            environment.defineTable(planned);
+                        } else {
+                            environment.define(planned);
+                        }
+                    }
+                }
             }
+            created.put(name, definition);
         } finally {
             pending.remove(definition);
         }
@@ -111,7 +122,7 @@ final class ScriptDefinitions {
                 if (!own.contains(name) && !created.containsKey(name)) {
                     create(definition, environment, new HashMap<>());
                 }
-            } catch (SqlError e) {
+            } catch (MillraceException e) {
                 // The statement that uses it gets the error.
             }
         }

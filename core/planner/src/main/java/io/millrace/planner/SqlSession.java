@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import java.util.function.Function;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.data.SecretOptions;
@@ -168,7 +169,16 @@ public final class SqlSession {
 
     /** The same for all definitions of a project, in place of those known so far. */
     public void know(Definitions project) {
-        definitions.set(project);
+        definitions.set(project, null);
+    }
+
+    /**
+     * The same for a project that plans its maintained tables.
+     *
+     * @param declarations gives the statement that declares the result of a CREATE TABLE ... AS
+     */
+    public void know(Definitions project, Function<Definitions.Definition, SqlStatement> declarations) {
+        definitions.set(project, declarations);
     }
 
     /**

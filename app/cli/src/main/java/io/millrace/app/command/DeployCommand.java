@@ -1,5 +1,6 @@
 package io.millrace.app.command;
 
+import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.access.AuditEntry;
 import io.millrace.access.AuditSpool;
@@ -109,8 +110,10 @@ final class DeployCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         Terminal terminal = new Terminal();
         Path file = script.files().get(0).toAbsolutePath().normalize();
-        Path folder = file.getParent();
-        String name = RunCommand.nameOf(file);
+        Path folder = StandaloneScript.projectOf(file);
+        String name = folder.equals(file.getParent())
+                ? RunCommand.nameOf(file)
+                : ProjectFiles.relative(folder, file.resolveSibling(RunCommand.nameOf(file))).replace('/', '.');
         String brokers = login.brokers(broker).orElseGet(() -> FolderClaim.broker(folder));
         try (Journal journal = new Journal(FolderClaim.journalToWrite(folder), java.util.List::of);
                 PipelineRuntime runtime = PipelineRuntime.create(brokers, terminal)) {

@@ -42,9 +42,8 @@ final class ExplainCommand implements Callable<Integer> {
             Script read = script.read(places);
             boolean hasQueries =
                     read.statements().stream().anyMatch(statement -> statement.kind() == StatementKind.QUERY);
-            for (PlannedScript planned : hasQueries
-                    ? plans(read, session(runtime, places))
-                    : List.of(StandaloneScript.plan(read, runtime::plan))) {
+            for (PlannedScript planned :
+                    hasQueries ? plans(read, session(runtime, places)) : List.of(StandaloneScript.planAsServed(read, runtime::plan))) {
                 explain(planned, runtime);
             }
         }
@@ -53,7 +52,7 @@ final class ExplainCommand implements Callable<Integer> {
 
     private SqlSession session(PipelineRuntime runtime, Map<String, String> places) {
         SqlSession session = runtime.session();
-        session.know(new ProjectScripts(Path.of(""), script.variables(places)).definitions());
+        new ProjectScripts(Path.of(""), script.variables(places)).introduce(session, runtime);
         return session;
     }
 

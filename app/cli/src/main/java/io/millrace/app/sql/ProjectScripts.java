@@ -1,5 +1,8 @@
 package io.millrace.app.sql;
 
+import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.planner.SqlSession;
+import io.millrace.planner.catalog.ProjectPlanner;
 import java.util.Objects;
 import io.millrace.planner.Definitions;
 import io.millrace.planner.catalog.ProjectCatalog;
@@ -49,9 +52,10 @@ public final class ProjectScripts {
         return catalog().files().stream().map(ProjectFile::script).filter(Objects::nonNull).toList();
     }
 
-    /** What the files define. */
-    public Definitions definitions() {
-        return catalog().definitions();
+    /** Makes what the files define known to a session. */
+    public void introduce(SqlSession session, PipelineRuntime runtime) {
+        ProjectCatalog catalog = catalog();
+        session.know(catalog.definitions(), new ProjectPlanner(catalog, runtime::plan)::declaration);
     }
 
     private synchronized ProjectCatalog catalog() {

@@ -88,7 +88,7 @@ public final class StatementRunner implements AutoCloseable {
         this.running = new RunningTables(Optional::empty, options.format(), out);
         this.planner = new PlannerThread(() -> {
             SqlSession session = runtime.session();
-            session.know(project.definitions());
+            project.introduce(session, runtime);
             return session;
         });
     }

@@ -1,5 +1,6 @@
 package io.millrace.engine.recovery;
 
+import java.util.HexFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -53,6 +54,19 @@ class EpochLogTest {
         EpochLogReader.Contents read = EpochLogReader.read(folder, NODES, 1);
         assertThat(read.epochs()).containsExactly(first, epoch(2));
         assertThat(read.arrived()).isEqualTo(1);
+    }
+
+    @Test
+    void readsAndWritesTheStoredFormOfUpstreamWatermarks() throws IOException {
+        EpochRecord record = new EpochRecord(
+                1, 1_000, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(new EpochRecord.SourceWatermark(1, 77)));
+        try (EpochLog log = new EpochLog(folder, NODES, 1)) {
+            log.append(record);
+        }
+        assertThat(HexFormat.of().formatHex(Files.readAllBytes(folder.path(StateFolder.epochs(1)))))
+                .isEqualTo("4d5245504f4300010000003fc601d43c04000000000000000100000000000003e80000000000000000"
+ + "00000000000000000000000000000001000c536f75726365207261746573000000000000004d");
+        assertThat(EpochLogReader.read(folder, NODES, 1).epochs()).containsExactly(record);
     }
 
     /** What arrives late after a restart is noted before the first new epoch, when a snapshot may already have begun a new file. */

@@ -126,7 +126,7 @@ public final class ProjectCatalog {
      * A value that changes whenever the pipeline may get another plan or another error: its statements, and the files that it depends
      * on.
      */
-    public Object fingerprint(Pipeline pipeline) {
+    public Set<Object> fingerprint(Pipeline pipeline) {
         Set<Object> parts = new LinkedHashSet<>();
         addFingerprint(pipeline, parts);
         return parts;

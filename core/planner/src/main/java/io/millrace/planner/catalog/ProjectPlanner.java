@@ -29,26 +29,43 @@ import java.util.stream.Collectors;
 public final class ProjectPlanner {
     private final ProjectCatalog catalog;
     private final Function<Script, PlannedScript> planner;
-    private final Function<String, Optional<PlannedTable>> running;
+    private final Placement placement;
     private final Map<Pipeline, PlannedScript> plans = new HashMap<>();
     private final Map<Pipeline, SqlError> errors = new HashMap<>();
 
     /** The tables that are being planned for a reader, outermost first. */
     private final List<Mention> path = new ArrayList<>();
 
-    /** @param planner plans one script, such as {@code Planner.plan} with its options */
-    public ProjectPlanner(ProjectCatalog catalog, Function<Script, PlannedScript> planner) {
-        this(catalog, planner, table -> Optional.empty());
+    /** What the plans of readers depend on besides the SQL: where and how the pipelines run. */
+    public interface Placement {
+        /** All run natively in one server, and none has run before. */
+        Placement TOGETHER = new Placement() {};
+
+        /** A table by name as it is maintained now. Its readers use that while its SQL has an error. */
+        default Optional<PlannedTable> running(String table) {
+            return Optional.empty();
+        }
+
+        /** The plan that a pipeline runs for its newest one: it keeps an earlier release's plan for unchanged SQL. */
+        default PlannedScript effective(Pipeline pipeline, PlannedScript planned) {
+            return planned;
+        }
+
+        /** Whether a pipeline runs natively in the server, which is what passes watermarks from one table to the next. */
+        default boolean passesWatermarks(Pipeline pipeline, PlannedScript planned) {
+            return true;
+        }
     }
 
-    /** @param running a table by name as it is maintained now; its readers use that while its SQL has an error */
-    public ProjectPlanner(
-            ProjectCatalog catalog,
-            Function<Script, PlannedScript> planner,
-            Function<String, Optional<PlannedTable>> running) {
+    /** @param planner plans one script, such as {@code Planner.plan} with its options */
+    public ProjectPlanner(ProjectCatalog catalog, Function<Script, PlannedScript> planner) {
+        this(catalog, planner, Placement.TOGETHER);
+    }
+
+    public ProjectPlanner(ProjectCatalog catalog, Function<Script, PlannedScript> planner, Placement placement) {
         this.catalog = catalog;
         this.planner = planner;
-        this.running = running;
+        this.placement = placement;
     }
 
     public ProjectCatalog catalog() {
@@ -68,7 +85,7 @@ public final class ProjectPlanner {
         PlannedScript planned = plans.get(pipeline);
         if (planned == null) {
             try {
-                planned = planner.apply(script(pipeline));
+                planned = compile(pipeline);
             } catch (SqlError e) {
                 if (e.code() == ErrorCode.SQL) { // a file that is missing now may appear
                     errors.put(pipeline, e);
@@ -78,6 +95,51 @@ public final class ProjectPlanner {
             plans.put(pipeline, planned);
         }
         return planned;
+    }
+
+    private PlannedScript compile(Pipeline pipeline) {
+        PlannedScript planned = planner.apply(script(pipeline));
+        ScriptBuilder outline = catalog.outline(pipeline);
+        List<Definition> timed = withEventTime(outline);
+        boolean hasWatermarks = timed.isEmpty()
+                || (placement.passesWatermarks(pipeline, planned) && timed.stream().allMatch(this::passesWatermarks));
+        return hasWatermarks ? planned : withoutWatermarks(List.of(pipeline.file().source()), outline);
+    }
+
+    private boolean passesWatermarks(Definition table) {
+        Pipeline writer = catalog.source(table);
+        PlannedScript planned = plans.get(writer);
+        return planned == null || placement.passesWatermarks(writer, planned);
+    }
+
+    private List<Definition> withEventTime(ScriptBuilder outline) {
+        return outline.upstream().stream()
+                .filter(table -> table.isMaintained() && planned(table).eventTime() != null)
+                .toList();
+    }
+
+    /**
+     * Plans a script whose upstream tables bring no watermarks, because it or they run outside the server.
+     *
+     * @throws SqlError naming the table, if the script needs one
+     */
+    PlannedScript withoutWatermarks(List<SqlFile> own, ScriptBuilder outline) {
+        try {
+            return planner.apply(script(own, outline, false));
+        } catch (SqlError e) {
+            List<Definition> timed = withEventTime(outline);
+            if (timed.isEmpty()) {
+                throw e;
+            }
+            planner.apply(script(own, outline, true)); // throws an error that has nothing to do with watermarks
+            Mention place = timed.get(0).place();
+            throw place.error(
+                    "The watermark of the maintained table '" + place.name().text() + "' is needed by "
+                            + own.get(0).name() + ", but it is passed on only between pipelines that 'millrace up'"
+                            + " runs on the native engine",
+                    "Run both there, or make '" + place.name().text() + "' a view, or declare it in the reading file"
+                            + " with 'connector' = 'served' and a WATERMARK of its own.");
+        }
     }
 
     /**
@@ -91,7 +153,7 @@ public final class ProjectPlanner {
         }
         ScriptBuilder outline = catalog.outline(pipeline);
         outline.upstream().forEach(this::requireWriter);
-        return script(List.of(pipeline.file().source()), outline);
+        return script(List.of(pipeline.file().source()), outline, true);
     }
 
     /** The pipelines whose maintained tables this one reads by name. */
@@ -121,9 +183,9 @@ public final class ProjectPlanner {
     }
 
     /** @param own the files that the script is about; they come first */
-    Script script(List<SqlFile> own, ScriptBuilder outline) {
+    Script script(List<SqlFile> own, ScriptBuilder outline, boolean hasWatermarks) {
         Map<SqlStatement, SqlStatement> declarations = new HashMap<>();
-        outline.upstream().forEach(table -> declarations.put(table.create(), declaration(table)));
+        outline.upstream().forEach(table -> declarations.put(table.create(), declaration(table, hasWatermarks)));
         List<SqlStatement> statements = outline.statements().stream()
                 .map(statement -> declarations.getOrDefault(statement, statement))
                 .toList();
@@ -132,8 +194,24 @@ public final class ProjectPlanner {
         return new Script(List.copyOf(files), catalog.variables(), statements);
     }
 
-    private SqlStatement declaration(Definition definition) {
-        PlannedTable table = planned(definition);
+    /** The statement by which a query outside the server reads the result of a CREATE TABLE ... AS. */
+    public SqlStatement declaration(Definition definition) {
+        return declaration(definition, false);
+    }
+
+    private SqlStatement declaration(Definition definition, boolean hasWatermark) {
+        PlannedTable written = planned(definition);
+        PlannedTable table = hasWatermark
+                ? written
+                : new PlannedTable(
+                        written.identifier(),
+                        written.name(),
+                        false,
+                        written.columns(),
+                        written.primaryKey(),
+                        written.options(),
+                        true,
+                        false);
         String text = table.isServed() ? MaintainedTables.declaration(table) : externalDeclaration(table);
         return Script.of("the declaration of " + table.name(), text).statements().get(0);
     }
@@ -146,13 +224,14 @@ public final class ProjectPlanner {
         }
         path.add(place);
         try {
-            return plan(catalog.source(definition)).sinks().stream()
+            Pipeline writer = catalog.source(definition);
+            return placement.effective(writer, plan(writer)).sinks().stream()
                     .filter(table -> table.name().equals(name))
                     .findFirst()
                     .orElseThrow();
         } catch (MillraceException e) {
             boolean isCycle = String.valueOf(e.getMessage()).contains(ScriptBuilder.CYCLE);
-            return running.apply(name).filter(table -> !isCycle).orElseThrow(() -> e);
+            return placement.running(name).filter(table -> !isCycle).orElseThrow(() -> e);
         } finally {
             path.remove(path.size() - 1);
         }

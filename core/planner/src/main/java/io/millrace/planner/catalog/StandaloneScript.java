@@ -1,5 +1,7 @@
 package io.millrace.planner.catalog;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.millrace.planner.Definitions;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Script;
@@ -19,21 +21,46 @@ import java.util.function.Function;
 public final class StandaloneScript {
     private StandaloneScript() {}
 
-    /** @param script whose files are named by their paths */
+    /**
+     * Plans a script to run by itself.
+     *
+     * @param script whose files are named by their paths
+     */
     public static PlannedScript plan(Script script, Function<Script, PlannedScript> planner) {
+        return plan(script, planner, false);
+    }
+
+    /** Plans a script as it would run in its project's server, where upstream tables bring their watermarks. */
+    public static PlannedScript planAsServed(Script script, Function<Script, PlannedScript> planner) {
+        return plan(script, planner, true);
+    }
+
+    private static PlannedScript plan(Script script, Function<Script, PlannedScript> planner, boolean hasWatermarks) {
         SqlError alone = null;
-        if (isSelfContained(script)) {
+        if (outline(script, new Definitions()).unresolved().isEmpty()) {
             try {
                 return planner.apply(script);
             } catch (SqlError e) {
                 alone = e; // perhaps a function of another file
             }
         }
-        Script whole = complete(script, planner);
-        if (alone != null && whole.statements().equals(script.statements())) {
+        Path folder = projectOf(Path.of(script.files().get(0).name()));
+        ProjectCatalog catalog = catalog(folder, script);
+        ScriptBuilder outline = outline(script, catalog.definitions());
+        Path current = Path.of("").toAbsolutePath();
+        if (!outline.unresolved().isEmpty() && folder.startsWith(current) && !ProjectFiles.isProject(folder)) {
+            // A project that has never run is recognized by being the current folder.
+            catalog = catalog(current, script);
+            outline = outline(script, catalog.definitions());
+        }
+        catalog.requireReadable(outline.unresolved());
+        if (alone != null && outline.statements().equals(script.statements())) {
             throw alone;
         }
-        return planner.apply(whole);
+        ProjectPlanner project = new ProjectPlanner(catalog, planner);
+        return hasWatermarks
+                ? planner.apply(project.script(script.files(), outline, true))
+                : project.withoutWatermarks(script.files(), outline);
     }
 
     /** The folder of the project that a file belongs to: the nearest one with settings or data, or else the file's own. */
@@ -48,28 +75,13 @@ public final class StandaloneScript {
         return own;
     }
 
-    private static boolean isSelfContained(Script script) {
-        return outline(script, new Definitions()).unresolved().isEmpty();
-    }
-
-    private static Script complete(Script script, Function<Script, PlannedScript> planner) {
-        Path folder = projectOf(Path.of(script.files().get(0).name()));
-        ProjectCatalog catalog = catalog(folder, script);
-        ScriptBuilder outline = outline(script, catalog.definitions());
-        Path current = Path.of("").toAbsolutePath();
-        if (!outline.unresolved().isEmpty() && folder.startsWith(current) && !ProjectFiles.isProject(folder)) {
-            // A project that has never run is recognized by being the current folder.
-            catalog = catalog(current, script);
-            outline = outline(script, catalog.definitions());
-        }
-        catalog.requireReadable(outline.unresolved());
-        return new ProjectPlanner(catalog, planner).script(script.files(), outline);
-    }
-
     /** The project with the script's own statements in place of the same files. */
     private static ProjectCatalog catalog(Path folder, Script script) {
-        List<ProjectFile> files =
-                new ArrayList<>(ProjectCatalog.read(folder, script.variables()).files());
+        Map<String, String> variables = new HashMap<>(script.variables());
+        // Unless it was set, ${DATA} is the folder of the first file there, and the project's folder in the other files.
+        Path own = Path.of(script.files().get(0).name()).toAbsolutePath().normalize().resolveSibling("");
+        variables.replace("DATA", own.toString(), folder.toString());
+        List<ProjectFile> files = new ArrayList<>(ProjectCatalog.read(folder, variables).files());
         for (SqlFile given : script.files()) {
             Path path = Path.of(given.name()).toAbsolutePath().normalize();
             files.removeIf(file -> folder.resolve(file.path()).equals(path));

@@ -104,7 +104,7 @@ public final class PipelineStates {
     }
 
     /** The script as it is to be run: with the plan that its state belongs to, if another release has planned it otherwise. */
-    PlannedScript withStoredPlan(String pipeline, PlannedScript script) {
+    public PlannedScript withStoredPlan(String pipeline, PlannedScript script) {
         Set<String> known = versions(pipeline).all();
         if (known.contains(id(script))) {
             return script;

@@ -1,5 +1,6 @@
 package io.millrace.app.service;
 
+import java.util.HashSet;
 import java.util.HashMap;
 import io.millrace.backbone.TopicSpec;
 import org.apache.flink.configuration.Configuration;
@@ -32,8 +33,10 @@ final class AppendOnlyTables {
 
     private final Project project;
     private final TableTraits traits;
+    private final ProjectGraph graph;
 
-    AppendOnlyTables(Project project, TableTraits traits) {
+    AppendOnlyTables(Project project, TableTraits traits, ProjectGraph graph) {
+        this.graph = graph;
         this.project = project;
         this.traits = traits;
     }
@@ -43,11 +46,43 @@ final class AppendOnlyTables {
      * @throws HistoryLostException if starting this version would replace rows that it cannot compute again
      */
     void check(String pipeline, PlannedScript script, Set<String> maintained) {
-        List<PlannedTable> replaced = toReplace(pipeline, script, maintained);
-        String expired = replaced.isEmpty() ? null : expiredSource(script);
-        if (expired != null) {
-            throw new HistoryLostException(pipeline, script, replaced.get(0).name(), expired);
+        for (PlannedTable table : toReplace(pipeline, script, maintained)) {
+            String loss = loss(script, table, new HashSet<>(Set.of(ProjectGraph.topic(table))));
+            if (loss != null) {
+                throw new HistoryLostException(pipeline, script, table.name(), loss);
+            }
         }
+    }
+
+    /**
+     * What keeps a script, or a pipeline that reads its table, from computing its rows again; null if nothing does.
+     *
+     * @param rebuilt the topics of the tables that are computed again
+     */
+    private @Nullable String loss(PlannedScript script, PlannedTable table, Set<String> rebuilt) {
+        String expired = expiredSource(script, rebuilt);
+        if (expired != null) {
+            return "topic '" + expired + "' no longer has its oldest events";
+        }
+        for (PlannedScript reader : graph.readersOf(ProjectGraph.topic(table))) {
+            for (PlannedTable source : reader.sources()) {
+                if (!startsAtBeginning(source)) {
+                    return "a pipeline that reads it cannot read " + source.name() + " from its beginning again";
+                }
+            }
+            expired = expiredSource(reader, rebuilt);
+            if (expired != null) {
+                return "a pipeline that reads it also reads topic '" + expired + "', which no longer has its oldest events";
+            }
+            for (PlannedTable next : reader.sinks()) {
+                boolean isRebuilt = next.isServed() && next.primaryKey().isEmpty() && rebuilt.add(ProjectGraph.topic(next));
+                String loss = isRebuilt ? loss(reader, next, rebuilt) : null;
+                if (loss != null) {
+                    return loss;
+                }
+            }
+        }
+        return null;
     }
 
     /** Empties the tables that a version is about to compute from the beginning; returns their names. */
@@ -105,10 +140,10 @@ final class AppendOnlyTables {
     }
 
     /** A source topic that has lost its oldest events; null if there is none. */
-    private @Nullable String expiredSource(PlannedScript script) {
+    private @Nullable String expiredSource(PlannedScript script, Set<String> rebuilt) {
         for (PlannedTable source : script.sources()) {
             for (String name : topicsOf(source)) {
-                TopicInfo topic = describe(source, name);
+                TopicInfo topic = rebuilt.contains(name) ? null : describe(source, name);
                 if (topic != null
                         && !topic.config().getOrDefault("cleanup.policy", "").equals("compact")
                         && topic.earliestOffsets().values().stream().anyMatch(offset -> offset > 0)) {

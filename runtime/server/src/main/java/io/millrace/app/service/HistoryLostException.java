@@ -10,11 +10,10 @@ final class HistoryLostException extends MillraceException {
 
     private final transient PlannedScript script;
 
-    HistoryLostException(String pipeline, PlannedScript script, String table, String topic) {
+    HistoryLostException(String pipeline, PlannedScript script, String table, String reason) {
         super(
                 ErrorCode.DATA,
-                "This version of " + pipeline + " has to rebuild the table " + table + ", but topic '" + topic
-                        + "' no longer has its oldest events, so rows would be lost",
+                "This version of " + pipeline + " has to rebuild the table " + table + ", but " + reason + ", so rows would be lost",
                 "Undo the change, or run 'millrace reset " + pipeline + "' to rebuild from the events that are left.",
                 null);
         this.script = script;

@@ -64,6 +64,13 @@ final class ProjectGraph {
         return writers;
     }
 
+    /** The running versions of the pipelines that read a table. */
+    List<PlannedScript> readersOf(String topic) {
+        return shown.values().stream()
+                .filter(script -> on(topic, script.sources()).findAny().isPresent())
+                .toList();
+    }
+
     synchronized void planned(String pipeline, PlannedScript script) {
         newest.put(pipeline, script);
         declare(pipeline);

@@ -45,7 +45,6 @@ final class ProjectPipelineFactory implements PipelineFactory {
     private final ProjectPlans plans;
     private final ProjectGraph graph;
     private final AppendOnlyTables appendOnly;
-    private volatile Predicate<String> runsElsewhere = name -> false;
     private volatile PipelineAlerts alerts = PipelineAlerts.none();
 
     ProjectPipelineFactory(PipelineRuntime runtime, Project project, ServedTables served, Notices notices) {
@@ -56,7 +55,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.shown = new ShownTables(served);
         this.plans = new ProjectPlans(runtime, project);
         this.graph = new ProjectGraph(runtime.traits());
-        this.appendOnly = new AppendOnlyTables(project, runtime.traits());
+        this.appendOnly = new AppendOnlyTables(project, runtime.traits(), graph);
     }
 
     Project project() {
@@ -68,9 +67,8 @@ final class ProjectPipelineFactory implements PipelineFactory {
     }
 
     /** Said before pipelines start. The alerts of those whose files have gone since the last process end. */
-    void alertWith(PipelineAlerts newAlerts, Predicate<String> isRemote) {
+    void alertWith(PipelineAlerts newAlerts, Predicate<String> runsElsewhere) {
         alerts = newAlerts;
-        runsElsewhere = isRemote;
         served.setReadPoints(new ProjectReads(graph.timeline(), served));
         project.states().pipelines().stream()
                 .filter(name -> plans.catalog().pipeline(name).isEmpty() && !runsElsewhere.test(name))
@@ -107,8 +105,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     /** A reader has to know the writers of its tables before it takes anything, so those are planned first. */
     private void prepareUpstream(String name, PlannedScript script) {
         for (Pipeline other : plans.catalog().pipelines()) {
-            boolean isLocal = !runsElsewhere.test(ProjectFiles.pipelineName(other.file().path()));
-            if (isLocal && !other.statements().isEmpty() && !graph.knows(other.name()) && !other.name().equals(name)) {
+            if (!plans.isRemote(other) && !other.statements().isEmpty() && !graph.knows(other.name()) && !other.name().equals(name)) {
                 try {
                     plan(other.name(), other.file().source(), false);
                 } catch (MillraceException e) {

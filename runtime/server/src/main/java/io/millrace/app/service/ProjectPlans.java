@@ -1,5 +1,7 @@
 package io.millrace.app.service;
 
+import io.millrace.app.pipeline.EngineChoice;
+import io.millrace.engine.graph.NodeCoverage;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.Objects;
@@ -18,10 +20,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The plans of the project's newest catalog. Planning takes a whole core, so it is done for one pipeline at a time. */
-final class ProjectPlans {
+final class ProjectPlans implements ProjectPlanner.Placement {
     private final PipelineRuntime runtime;
     private final Project project;
     private volatile ProjectPlanner planner;
+    private volatile Set<String> remoteFiles = Set.of();
 
     ProjectPlans(PipelineRuntime runtime, Project project) {
         this.runtime = runtime;
@@ -29,7 +32,9 @@ final class ProjectPlans {
         this.planner = plannerOf(new ProjectCatalog(List.of(), Map.of(), ProjectCatalog.Options.DEFAULT));
     }
 
-    void use(ProjectCatalog catalog) {
+    /** @param remote the paths of the files that are deployed to clusters */
+    void use(ProjectCatalog catalog, Set<String> remote) {
+        remoteFiles = remote;
         planner = plannerOf(catalog);
     }
 
@@ -38,7 +43,7 @@ final class ProjectPlans {
     }
 
     private ProjectPlanner plannerOf(ProjectCatalog catalog) {
-        return new ProjectPlanner(catalog, runtime::plan, this::runningTable);
+        return new ProjectPlanner(catalog, runtime::plan, this);
     }
 
     /**
@@ -102,8 +107,27 @@ final class ProjectPlans {
         }
     }
 
-    /** A served table as the version that ran last declared it. */
-    private Optional<PlannedTable> runningTable(String table) {
+    /** Whether a pipeline's file is deployed to a cluster. */
+    boolean isRemote(Pipeline pipeline) {
+        return remoteFiles.contains(pipeline.file().path());
+    }
+
+    @Override
+    public PlannedScript effective(Pipeline pipeline, PlannedScript planned) {
+        return project.engine() == EngineChoice.FLINK || isRemote(pipeline)
+                ? planned
+                : project.states().withStoredPlan(pipeline.name(), planned);
+    }
+
+    @Override
+    public boolean passesWatermarks(Pipeline pipeline, PlannedScript planned) {
+        return project.engine() != EngineChoice.FLINK
+                && !isRemote(pipeline)
+                && runtime.coverage(planned).stream().allMatch(NodeCoverage::isNative);
+    }
+
+    @Override
+    public Optional<PlannedTable> running(String table) {
         return project.states().pipelines().stream()
                 .flatMap(name -> project.states().folderOf(name).map(state -> project.states().scriptOf(name, state)).stream())
                 .flatMap(script -> script.sinks().stream())

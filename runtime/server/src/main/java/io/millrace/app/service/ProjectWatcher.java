@@ -65,11 +65,6 @@ final class ProjectWatcher {
         return changes.isEmpty() && remoteFiles.equals(remoteFiles()) ? List.of() : update();
     }
 
-    /** Whether a pipeline's file is deployed to a cluster. */
-    boolean isRemote(Pipeline pipeline) {
-        return remoteFiles.contains(pipeline.file().path());
-    }
-
     boolean exists(ProjectFile file) {
         return files.containsKey(file.path());
     }
@@ -98,17 +93,17 @@ final class ProjectWatcher {
                 List.copyOf(files.values()),
                 project.variables(),
                 new ProjectCatalog.Options(project.runFolders(), this::hasStateAsOnePipeline));
-        plans.use(catalog);
         remoteFiles = remoteFiles();
+        plans.use(catalog, remoteFiles);
         Map<String, Pipeline> local = new LinkedHashMap<>();
-        catalog.pipelines().stream().filter(each -> !isRemote(each)).forEach(each -> local.put(each.name(), each));
+        catalog.pipelines().stream().filter(each -> !plans.isRemote(each)).forEach(each -> local.put(each.name(), each));
         List<Change> changes = new ArrayList<>();
         Map<String, Boolean> isBroken = new HashMap<>();
         for (Reported before : List.copyOf(reported.values())) {
             Pipeline pipeline = before.pipeline();
             // A typo can hide a statement, so nothing ends until its file is right again.
             boolean stays = local.containsKey(pipeline.name())
-                    || (!isRemote(pipeline)
+                    || (!plans.isRemote(pipeline)
                             && !pipeline.statements().isEmpty()
                             && isBroken.computeIfAbsent(pipeline.file().path(), plans::hasError));
             if (!stays) {
@@ -117,13 +112,24 @@ final class ProjectWatcher {
             }
         }
         for (Pipeline pipeline : local.values()) {
-            Reported now = new Reported(pipeline, catalog.fingerprint(pipeline));
+            Reported now = new Reported(pipeline, fingerprint(catalog, pipeline));
             Reported before = reported.put(pipeline.name(), now);
             if (before == null || !before.fingerprint().equals(now.fingerprint())) {
                 changes.add(new Change(pipeline, false));
             }
         }
         return changes;
+    }
+
+    /** A table that is written on a cluster brings no watermarks, so its readers get other plans. */
+    private Object fingerprint(ProjectCatalog catalog, Pipeline pipeline) {
+        Set<Object> parts = catalog.fingerprint(pipeline);
+        return List.of(
+                parts,
+                catalog.pipelines().stream()
+                        .filter(other -> plans.isRemote(other) && parts.containsAll(catalog.fingerprint(other)))
+                        .map(Pipeline::name)
+                        .toList());
     }
 
     /** Earlier releases ran every file as one pipeline. Such a file keeps its state, and is split at its next edit. */

@@ -165,7 +165,7 @@ public final class Service implements PipelineControl, AutoCloseable {
         shownElsewhere = now;
     }
 
-    private void remove(Pipeline pipeline, ProjectWatcher files, PipelineFactory factory) {
+    private void remove(Pipeline pipeline, ProjectWatcher files, ProjectPipelineFactory factory) {
         String name = pipeline.name();
         Supervisor gone = supervisors.remove(name);
         if (gone == null) {
@@ -173,7 +173,7 @@ public final class Service implements PipelineControl, AutoCloseable {
         }
         gone.close();
         factory.forget(name);
-        if (files.isRemote(pipeline)) {
+        if (factory.plans().isRemote(pipeline)) {
             // Its state stays, for when it comes back.
             shownElsewhere = Map.of();
             showElsewhere(factory);
