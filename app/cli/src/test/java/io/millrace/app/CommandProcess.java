@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A command line in a process of its own, with what it printed in files. */
-final class CommandProcess implements AutoCloseable {
+public final class CommandProcess implements AutoCloseable {
     /**
      * Put before a command. What a shell runs in the background ignores Ctrl-C, and so does every process below it, these
      * tests among them; GNU's {@code env} sets that right. Empty where there is none.
@@ -31,7 +31,7 @@ final class CommandProcess implements AutoCloseable {
     }
 
     /** @param folder the working directory, and where its output goes */
-    static CommandProcess start(Path folder, String... arguments) throws IOException {
+    public static CommandProcess start(Path folder, String... arguments) throws IOException {
         Path out = folder.resolve("stdout.txt");
         return start(folder, ProcessBuilder.Redirect.PIPE, ProcessBuilder.Redirect.to(out.toFile()), arguments);
     }
@@ -109,7 +109,7 @@ final class CommandProcess implements AutoCloseable {
         return Files.readString(outFile);
     }
 
-    String err() throws IOException {
+    public String err() throws IOException {
         return Files.readString(errFile);
     }
 
@@ -131,7 +131,7 @@ final class CommandProcess implements AutoCloseable {
         return process.exitValue();
     }
 
-    Process process() {
+    public Process process() {
         return process;
     }
 

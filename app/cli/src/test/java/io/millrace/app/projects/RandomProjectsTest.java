@@ -1,0 +1,301 @@
+package io.millrace.app.projects;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.app.projects.RandomProject.Relation;
+import io.millrace.base.FileTrees;
+import io.millrace.testkit.Await;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs random projects on the real server, several at a time, and compares them with DuckDB. Events are sent in rounds.
+ *
+ * <ul>
+ *   <li>During a round, one statement over all tables of a project has to give DuckDB's answer for one point of the input.
+ *   <li>After a round, a read that waits for acknowledged writes has to give the answer for exactly that point.
+ *   <li>Every state that a table's topic has ever committed has to be the answer for some point.
+ * </ul>
+ *
+ * Pipelines are restarted at random, and the process is killed with events in flight.
+ */
+@Tag("slow")
+class RandomProjectsTest {
+    private static final long FIRST_SEED = Long.getLong("oracle.from", 0);
+    private static final int SEEDS = Integer.getInteger("oracle.seeds", 6);
+    private static final int SEEDS_AT_A_TIME = Integer.getInteger("oracle.batch", 10);
+
+    /** A process is killed in the last of so many batches. A new one is slow for a while, so long runs may want more. */
+    private static final int BATCHES_PER_KILL = Integer.getInteger("oracle.batchesPerKill", 1);
+
+    private final Map<Long, String> failures = new TreeMap<>();
+    private final List<Case> cases = new ArrayList<>();
+    private int agreedReads;
+    private int warnedReads;
+    private int committedStates;
+    private int kills;
+
+    @TempDir
+    private Path root;
+
+    private Path folder;
+    private Server server;
+
+    private record Case(RandomProject project, Reference reference) {}
+
+    private interface Check {
+        /** What is wrong; null if nothing is. */
+        @Nullable
+        String of(Case each) throws Exception;
+    }
+
+    @Test
+    void everyStateIsTheAnswerForAPointOfTheInput() throws Exception {
+        long end = FIRST_SEED + SEEDS;
+        for (long first = FIRST_SEED; first < end; ) {
+            folder = Files.createDirectories(root.resolve("from" + first).resolve("sources")).getParent();
+            server = new Server(folder);
+            try {
+                for (int batch = 1; batch <= BATCHES_PER_KILL && first < end; batch++) {
+                    long last = Math.min(end, first + SEEDS_AT_A_TIME);
+                    run(first, last, batch == BATCHES_PER_KILL || last == end);
+                    first = last;
+                }
+            } catch (Exception | AssertionError e) {
+                throw new AssertionError("among the seeds from " + first + "; the server said:\n" + server.log(), e);
+            } finally {
+                server.close();
+            }
+            FileTrees.delete(folder);
+            System.out.printf(
+                    "Up to seed %d: %d reads at one point, %d with a warning, %d committed states, %d kills, failed: %s%n",
+                    first - 1, agreedReads, warnedReads, committedStates, kills, failures.keySet());
+        }
+        assertThat(failures.values()).isEmpty();
+        assertThat(agreedReads).as("reads without a warning").isGreaterThan(2 * warnedReads);
+    }
+
+    private void run(long first, long end, boolean isKilled) throws Exception {
+        Random random = new Random(first);
+        try (Connection duck = DriverManager.getConnection("jdbc:duckdb:")) {
+            Reference.prepare(duck);
+            cases.clear();
+            for (long seed = first; seed < end; seed++) {
+                RandomProject project = new RandomProject(seed);
+                cases.add(new Case(project, new Reference(duck, project)));
+            }
+            deploy();
+            int killedIn = isKilled ? random.nextInt(RandomInput.ROUNDS) : -1;
+            for (int round = 0; round < RandomInput.ROUNDS; round++) {
+                runRound(round, random, round == killedIn);
+            }
+            checkCommittedStates();
+            if (!isKilled) {
+                for (Case each : cases) {
+                    for (String path : each.project().files().keySet()) {
+                        Files.delete(folder.resolve(path));
+                    }
+                }
+            }
+        }
+    }
+
+    private void deploy() throws Exception {
+        List<NewTopic> topics = new ArrayList<>();
+        for (Case each : cases) {
+            each.project().input().sources().forEach(source -> topics.add(
+                    new NewTopic(source.name(), Optional.of(source.streams().size()), Optional.empty())));
+        }
+        server.admin().createTopics(topics).all().get();
+        for (Case each : cases) {
+            for (Map.Entry<String, String> file : each.project().files().entrySet()) {
+                Files.writeString(folder.resolve(file.getKey()), file.getValue());
+            }
+        }
+        awaitRunning();
+    }
+
+    private void awaitRunning() throws Exception {
+        Await.until("all tables are served", Server.LIMIT, () -> {
+            JsonNode pipelines = server.get("/api/pipelines").path("pipelines");
+            Set<String> tables = Set.copyOf(server.get("/api/tables").findValuesAsText("name"));
+            boolean areAllServed = true;
+            for (Case each : cases) {
+                for (JsonNode pipeline : pipelinesOf(each, pipelines)) {
+                    if (pipeline.path("state").asText().equals("failed")) {
+                        fail(each, "it does not run: " + pipeline.path("problem"));
+                    }
+                    areAllServed &= !pipeline.path("state").asText().equals("starting");
+                }
+                areAllServed &= failures.containsKey(each.project().seed())
+                        || each.project().tables().stream().allMatch(table -> tables.contains(table.name()));
+            }
+            return areAllServed;
+        });
+    }
+
+    private static List<JsonNode> pipelinesOf(Case each, JsonNode pipelines) {
+        return pipelines
+                .valueStream()
+                .filter(pipeline -> pipeline.path("name").asText().startsWith("p" + each.project().seed() + "_"))
+                .toList();
+    }
+
+    private void runRound(int round, Random random, boolean isKilled) throws Exception {
+        JsonNode pipelines = server.get("/api/pipelines").path("pipelines");
+        check(each -> {
+            List<RandomInput.Event> events = each.project().input().round(round);
+            int readAfter = isKilled ? -1 : random.nextInt(events.size());
+            String wrong = null;
+            for (int i = 0; i < events.size() - (isKilled ? 1 : 0); i++) {
+                send(each, events.get(i));
+                wrong = i == readAfter ? readDuring(each, round) : wrong;
+            }
+            if (random.nextInt(10) == 0) {
+                List<JsonNode> own = pipelinesOf(each, pipelines);
+                server.post("/api/pipelines/" + own.get(random.nextInt(own.size())).path("name").asText() + "/restart");
+            }
+            return wrong;
+        });
+        if (isKilled) {
+            // The last events of all projects are being processed at the moment of the kill.
+            check(each -> {
+                List<RandomInput.Event> events = each.project().input().round(round);
+                send(each, events.get(events.size() - 1));
+                return null;
+            });
+            server.close();
+            kills++;
+            server = new Server(folder);
+            awaitRunning();
+            check(each -> readDuring(each, round));
+        }
+        check(each -> readAfter(each, round));
+    }
+
+    private void send(Case each, RandomInput.Event event) throws Exception {
+        RandomInput.Source source = each.project().input().sourceOf(event.stream());
+        server.producer()
+                .send(new ProducerRecord<>(
+                        source.name(), source.streams().indexOf(event.stream()), bytes(event.key()), bytes(event.value())))
+                .get();
+    }
+
+    private @Nullable String readDuring(Case each, int round) throws SQLException {
+        try (Statement statement = server.sql().createStatement()) {
+            Map<String, List<String>> seen = read(each, statement, false);
+            List<List<Integer>> points = each.project().input().pointsOf(round);
+            if (statement.getWarnings() != null) {
+                warnedReads++;
+                return null; // each table by itself is checked in its topic
+            }
+            agreedReads++;
+            for (List<Integer> point : points) {
+                if (each.reference().at(point).equals(seen)) {
+                    return null;
+                }
+            }
+            return "in round " + round + ", a statement saw " + seen + ", which is the answer for none of " + points;
+        }
+    }
+
+    private @Nullable String readAfter(Case each, int round) throws Exception {
+        List<Map<String, List<String>>> seen = new ArrayList<>();
+        try (Statement statement = server.sql().createStatement()) {
+            Await.until("a read includes all writes of " + each.project(), Server.LIMIT, () -> {
+                try {
+                    return seen.add(read(each, statement, true));
+                } catch (SQLException e) {
+                    if (!String.valueOf(e.getMessage()).contains("within")) {
+                        throw e;
+                    }
+                    return false; // a busy machine
+                }
+            });
+        }
+        Map<String, List<String>> wanted = each.reference().at(each.project().input().pointBefore(round + 1));
+        return seen.get(0).equals(wanted)
+                ? null
+                : "after round " + round + ", the tables are\n" + seen.get(0) + "\nand not\n" + wanted;
+    }
+
+    private static Map<String, List<String>> read(Case each, Statement statement, boolean waits) throws SQLException {
+        statement.execute("SET millrace.read_your_writes = " + (waits ? "on" : "off"));
+        List<Relation> tables = each.project().tables();
+        return Reference.rows(statement, RandomProject.readAll(tables), tables);
+    }
+
+    private void checkCommittedStates() throws Exception {
+        Map<String, List<List<String>>> states = server.committedStates(cases.stream()
+                .map(Case::project)
+                .filter(project -> !failures.containsKey(project.seed()))
+                .flatMap(project -> project.tables().stream().filter(table -> !project.isPartitioned(table)))
+                .map(Relation::name)
+                .toList());
+        check(each -> {
+            for (Relation table : each.project().tables()) {
+                int round = 0;
+                for (List<String> state : states.getOrDefault(table.name(), List.of())) {
+                    committedStates++;
+                    round = firstRoundWith(each, table, state, round);
+                    if (round == RandomInput.ROUNDS) {
+                        return table.name() + " once had " + state + "; all its states: " + states.get(table.name());
+                    }
+                }
+            }
+            return null;
+        });
+    }
+
+    /** A table never returns to an earlier round. */
+    private static int firstRoundWith(Case each, Relation table, List<String> state, int from) throws SQLException {
+        for (int round : IntStream.range(from, RandomInput.ROUNDS).toArray()) {
+            for (List<Integer> point : each.project().input().pointsOf(round)) {
+                if (state.equals(each.reference().at(point).get(table.name()))) {
+                    return round;
+                }
+            }
+        }
+        return RandomInput.ROUNDS;
+    }
+
+    private void check(Check check) throws Exception {
+        for (Case each : cases) {
+            String wrong = failures.containsKey(each.project().seed()) ? null : check.of(each);
+            if (wrong != null) {
+                fail(each, wrong);
+            }
+        }
+    }
+
+    private void fail(Case each, String wrong) {
+        String report = wrong + "\n" + each.project();
+        if (failures.putIfAbsent(each.project().seed(), report) == null) {
+            System.out.println("FAILED: " + report);
+        }
+    }
+
+    private static byte @Nullable [] bytes(@Nullable String text) {
+        return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
+    }
+}

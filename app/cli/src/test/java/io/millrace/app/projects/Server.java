@@ -1,0 +1,154 @@
+package io.millrace.app.projects;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.app.CommandProcess;
+import io.millrace.app.service.FolderClaim;
+import io.millrace.kafka.ConsumerProfile;
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
+import io.millrace.kafka.ServedFormat;
+import io.millrace.serve.log.ExactJson;
+import io.millrace.testkit.Await;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Header;
+
+/** One life of {@code millrace up} in a process of its own, with clients of its ports. */
+final class Server implements AutoCloseable {
+    static final Duration LIMIT = Duration.ofMinutes(3);
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private final CommandProcess process;
+    private final FolderClaim.Place place;
+    private final KafkaClients clients;
+    private final Admin admin;
+    private final Producer<byte[], byte[]> producer;
+    private final Connection sql;
+
+    Server(Path folder) throws Exception {
+        process = CommandProcess.start(
+                folder, "up", "--port=0", "--sql-port=0", "--broker-port=0", "--registry-port=0", "--workers=1");
+        try {
+            Await.until("the server listens", LIMIT, () -> !process.process().isAlive()
+                    || FolderClaim.find(folder)
+                            .filter(found -> found.pid() == process.process().pid())
+                            .isPresent());
+            place = FolderClaim.find(folder).orElseThrow();
+            sql = DriverManager.getConnection("jdbc:" + place.sql() + "?sslmode=disable");
+        } catch (Exception | AssertionError e) {
+            process.close();
+            throw new AssertionError("the server did not start:\n" + process.err(), e);
+        }
+        clients = KafkaClients.of(place.broker(), "oracle");
+        admin = clients.admin();
+        producer = clients.producer(ProducerProfile.INTERACTIVE);
+    }
+
+    Admin admin() {
+        return admin;
+    }
+
+    Producer<byte[], byte[]> producer() {
+        return producer;
+    }
+
+    Connection sql() {
+        return sql;
+    }
+
+    String log() throws IOException {
+        return process.err();
+    }
+
+    JsonNode get(String path) throws Exception {
+        return send(request(path));
+    }
+
+    void post(String path) throws Exception {
+        send(request(path).POST(HttpRequest.BodyPublishers.noBody()));
+    }
+
+    private HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create(place.url()).resolve(path)).timeout(LIMIT);
+    }
+
+    private JsonNode send(HttpRequest.Builder request) throws Exception {
+        return ExactJson.MAPPER.readTree(
+                http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body());
+    }
+
+    /** For tables with one partition: their sorted rows after each transaction that their topics have. */
+    Map<String, List<List<String>>> committedStates(List<String> tables) throws IOException {
+        Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> events = new HashMap<>();
+        tables.forEach(table -> events.put(new TopicPartition(ServedFormat.topic(table), 0), new ArrayList<>()));
+        try (Consumer<byte[], byte[]> consumer = clients.consumer(ConsumerProfile.SCAN)) {
+            consumer.assign(events.keySet());
+            consumer.seekToBeginning(events.keySet());
+            Map<TopicPartition, Long> ends = consumer.endOffsets(events.keySet());
+            while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
+                var polled = consumer.poll(Duration.ofMillis(20));
+                events.forEach((partition, list) -> list.addAll(polled.records(partition)));
+            }
+        }
+        Map<String, List<List<String>>> states = new HashMap<>();
+        for (String table : tables) {
+            states.put(table, fold(events.getOrDefault(new TopicPartition(ServedFormat.topic(table), 0), List.of())));
+        }
+        return states;
+    }
+
+    private static List<List<String>> fold(List<ConsumerRecord<byte[], byte[]>> events) throws IOException {
+        List<List<String>> states = new ArrayList<>();
+        Map<Object, String> rows = new HashMap<>();
+        for (int i = 0; i < events.size(); i++) {
+            ConsumerRecord<byte[], byte[]> event = events.get(i);
+            Object key = event.key() == null ? event.offset() : ByteBuffer.wrap(event.key());
+            if (event.value() == null) {
+                rows.remove(key);
+            } else {
+                JsonNode row = ExactJson.MAPPER.readTree(event.value());
+                rows.put(key, row.path("g").asText("null") + "|" + row.path("k").asText("null") + "|" + row.path("v").asText("null"));
+            }
+            if (i + 1 == events.size() || !transaction(event).equals(transaction(events.get(i + 1)))) {
+                states.add(rows.values().stream().sorted().toList());
+            }
+        }
+        return states;
+    }
+
+    private static String transaction(ConsumerRecord<byte[], byte[]> event) {
+        ServedFormat.EpochHeader header = ServedFormat.EpochHeader.decode(
+                event.headers().lastHeader(InternalTopics.EPOCH_HEADER).value());
+        return header.writer() + " " + header.epoch();
+    }
+
+    /** Kills the process. */
+    @Override
+    public void close() throws SQLException {
+        process.close();
+        process.process().onExit().join();
+        producer.close(Duration.ZERO);
+        admin.close(Duration.ZERO);
+        sql.close();
+    }
+}
