@@ -1,6 +1,5 @@
 package io.millrace.connect.flink;
 
-import io.javalin.http.Context;
 import io.millrace.connect.kafka.ServedConnector;
 import io.millrace.connect.kafka.ServedTableFactory;
 import java.util.List;
