@@ -1,5 +1,6 @@
 package io.millrace.planner.catalog;
 
+import java.util.Optional;
 import io.millrace.planner.Definitions;
 import io.millrace.planner.Definitions.Definition;
 import io.millrace.planner.SqlError;
@@ -67,21 +68,14 @@ final class ScriptBuilder {
             return;
         }
         isInDefaultDatabase &= !Definitions.leavesDefaultDatabase(statement);
-        Mention subject = StatementNames.subject(statement).orElse(null);
-        boolean creates =
-                subject != null && statement.kind() != StatementKind.DROP && statement.kind() != StatementKind.ALTER;
+        boolean creates = statement.kind() != StatementKind.DROP && statement.kind() != StatementKind.ALTER;
+        Optional<Mention> created = creates ? StatementNames.subject(statement) : Optional.empty();
         if (isInDefaultDatabase) {
-            if (creates) {
-                path.add(subject);
-            }
+            created.ifPresent(path::add);
             StatementNames.used(statement).forEach(this::require);
-            if (creates) {
-                path.remove(path.size() - 1);
-            }
+            created.ifPresent(path::remove);
         }
-        if (creates) {
-            bound.put(subject.name(), statement);
-        }
+        created.ifPresent(subject -> bound.put(subject.name(), statement));
         ordered.add(statement);
     }
 
