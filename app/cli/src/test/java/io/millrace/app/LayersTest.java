@@ -58,14 +58,22 @@ class LayersTest {
                 Topics topics = new Topics(up.place().broker(), RunningFolder.LIMIT)) {
             topics.create(TopicSpec.of("transfers").withPartitions(3));
             transferWhile(up, () -> {
-                write("credits.sql", "CREATE TABLE credits AS SELECT payee AS account, SUM(amount) AS amount FROM transfers GROUP BY payee");
-                write("debits.sql", "CREATE TABLE debits AS SELECT payer AS account, SUM(amount) AS amount FROM transfers GROUP BY payer");
+                write(
+                        "credits.sql",
+                        "CREATE TABLE credits AS SELECT payee AS account, SUM(amount) AS amount FROM transfers GROUP BY payee");
+                write(
+                        "debits.sql",
+                        "CREATE TABLE debits AS SELECT payer AS account, SUM(amount) AS amount FROM transfers GROUP BY payer");
                 write("balances.sql", """
                         CREATE TABLE balances AS SELECT account, SUM(amount) AS balance FROM (
                           SELECT account, amount FROM credits UNION ALL SELECT account, -amount FROM debits) GROUP BY account""");
                 // The volume makes every result a change, so that all of them are in the topic.
-                write("total.sql", "CREATE TABLE total AS SELECT COALESCE(SUM(balance), 0) AS total, SUM(balance * balance) AS volume FROM balances");
-                RunningFolder.until("there is a total", () -> up.get("/api/tables/total").findValuesAsText("total").equals(List.of("0")));
+                write(
+                        "total.sql",
+                        "CREATE TABLE total AS SELECT COALESCE(SUM(balance), 0) AS total, SUM(balance * balance) AS volume FROM balances");
+                RunningFolder.until("there is a total", () -> up.get("/api/tables/total")
+                        .findValuesAsText("total")
+                        .equals(List.of("0")));
                 readBothSides(up);
             });
             assertReadsItsWrites(up);
@@ -78,11 +86,11 @@ class LayersTest {
                 assertThat(stale.path("warnings").toString()).contains("total is stale: pipeline debits has not run");
                 assertThat(stale.path("rows").get(0).path("total").asLong()).isZero();
                 String credits = up.text("/api/tables/credits");
-                RunningFolder.until("credits continue", () -> !up.text("/api/tables/credits").equals(credits));
+                RunningFolder.until("credits continue", () -> !up.text("/api/tables/credits")
+                        .equals(credits));
                 assertThat(up.get("/api/tables/credits").has("warnings")).isFalse();
-                RunningFolder.until(
-                        "balances say what they wait for",
-                        () -> up.text("/api/pipelines/balances").contains("credits and debits to reach the same point"));
+                RunningFolder.until("balances say what they wait for", () -> up.text("/api/pipelines/balances")
+                        .contains("credits and debits to reach the same point"));
                 up.post("/api/pipelines/debits/start", Map.of());
                 readBothSides(up);
             });
@@ -118,7 +126,8 @@ class LayersTest {
             statement.execute("SET millrace.read_your_writes = on");
             for (int i = 0; i < 10; i++) {
                 up.post("/api/topics/transfers", List.of(Map.of("payer", 1, "payee", 100 + transferred, "amount", 7)));
-                assertThat(up.get("/api/tables/balances/" + (100 + transferred) + "?wait=true").toString())
+                assertThat(up.get("/api/tables/balances/" + (100 + transferred) + "?wait=true")
+                                .toString())
                         .contains("\"balance\":7");
                 up.post("/api/topics/transfers", List.of(Map.of("payer", 1, "payee", 2, "amount", 1)));
                 transferred += 8;
@@ -175,7 +184,8 @@ class LayersTest {
                     .all()
                     .get();
             write("late.sql", late + 0);
-            RunningFolder.until("the edit waits", () -> up.text("/api/pipelines/late").contains("rows would be lost"));
+            RunningFolder.until(
+                    "the edit waits", () -> up.text("/api/pipelines/late").contains("rows would be lost"));
             fly(up, 5, "01 08:00");
             assertThat(counts(up, "late")).containsExactlyInAnyOrder("40", "60");
             up.post("/api/pipelines/late/reset", Map.of());
@@ -206,8 +216,8 @@ class LayersTest {
                         int amount = 1 + random.nextInt(9);
                         String event = "{\"payer\":%d,\"payee\":%d,\"amount\":%d}"
                                 .formatted(random.nextInt(10), random.nextInt(10), amount);
-                        var unused = producer.send(
-                                new ProducerRecord<>("transfers", partition, null, event.getBytes(StandardCharsets.UTF_8)));
+                        var unused = producer.send(new ProducerRecord<>(
+                                "transfers", partition, null, event.getBytes(StandardCharsets.UTF_8)));
                         transferred += amount;
                     }
                     producer.flush();

@@ -1,10 +1,10 @@
 package io.millrace.dataflow;
 
+import io.millrace.data.Batch;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
-import io.millrace.data.Batch;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

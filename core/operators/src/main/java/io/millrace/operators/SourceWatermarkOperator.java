@@ -1,7 +1,7 @@
 package io.millrace.operators;
 
-import io.millrace.dataflow.OperatorContext;
 import io.millrace.data.Batch;
+import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.dataflow.Output;
 import io.millrace.dataflow.StatelessOperator;

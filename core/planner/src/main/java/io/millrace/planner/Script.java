@@ -1,10 +1,10 @@
 package io.millrace.planner;
 
-import java.util.stream.Collectors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * SQL files cut into statements, in the order they run.

@@ -1,7 +1,5 @@
 package io.millrace.planner;
 
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.Definitions.Definition;
 import io.millrace.planner.StatementNames.Mention;
@@ -12,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The definitions of a project in an interactive session: a table, view, function or model is created when a statement first uses it. A

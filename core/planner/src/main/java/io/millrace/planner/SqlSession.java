@@ -1,6 +1,5 @@
 package io.millrace.planner;
 
-import java.util.function.Function;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.data.SecretOptions;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TableResult;

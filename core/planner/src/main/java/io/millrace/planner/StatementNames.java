@@ -53,6 +53,7 @@ public final class StatementNames {
         boolean hasSelect;
         boolean inFrom;
         boolean inWith;
+
         @Nullable
         String nextCommonTable;
     }
@@ -70,8 +71,8 @@ public final class StatementNames {
     /** The table, view, function or model that a CREATE, ALTER or DROP statement is about. */
     public static Optional<Mention> subject(SqlStatement statement) {
         List<SqlToken> tokens = statement.tokens();
-        boolean isDefinition =
-                Set.of("CREATE", "ALTER", "DROP").contains(upper(tokens.get(0))) && statement.members().isEmpty();
+        boolean isDefinition = Set.of("CREATE", "ALTER", "DROP").contains(upper(tokens.get(0)))
+                && statement.members().isEmpty();
         for (int i = 1; isDefinition && i < Math.min(tokens.size(), 6); i++) {
             String word = upper(tokens.get(i));
             Kind kind =
@@ -203,7 +204,8 @@ public final class StatementNames {
             scope.hasSelect |= word.equals("SELECT");
             scope.inFrom = false;
             scope.inWith = false;
-        } else if (word.equals("MODEL") && (isSymbol(endOfPath(at + 1) + 1, ",") || isSymbol(endOfPath(at + 1) + 1, ")"))
+        } else if (word.equals("MODEL")
+                && (isSymbol(endOfPath(at + 1) + 1, ",") || isSymbol(endOfPath(at + 1) + 1, ")"))
                 && tokens.get(at + 1).isIdentifier()) {
             return add(Kind.MODEL, at + 1);
         } else if (isSymbol(endOfPath(at) + 1, "(") && !word.equals("FROM") && !precedesRelation(at)) {
@@ -258,7 +260,9 @@ public final class StatementNames {
 
     private int endOfPath(int first) {
         int at = first;
-        while (isSymbol(at + 1, ".") && at + 2 < tokens.size() && tokens.get(at + 2).isIdentifier()) {
+        while (isSymbol(at + 1, ".")
+                && at + 2 < tokens.size()
+                && tokens.get(at + 2).isIdentifier()) {
             at += 2;
         }
         return at;

@@ -143,7 +143,8 @@ class SqlSessionTest {
         session.know(List.of(Script.of("a.sql", file.formatted("a")), Script.of("b.sql", file.formatted("b"))));
 
         for (String column : List.of("a", "b", "a")) {
-            assertThat(session.planQuery(statement("SELECT * FROM v" + column), true).columns())
+            assertThat(session.planQuery(statement("SELECT * FROM v" + column), true)
+                            .columns())
                     .extracting(PlannedTable.Column::name)
                     .containsExactly(column);
         }

@@ -1,7 +1,5 @@
 package io.millrace.app.command;
 
-import io.millrace.planner.catalog.ProjectFiles;
-import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.access.AuditEntry;
 import io.millrace.access.AuditSpool;
 import io.millrace.app.control.BrokerLoginOption;
@@ -14,6 +12,8 @@ import io.millrace.app.service.Journal;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedScript;
+import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.planner.catalog.StandaloneScript;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -113,7 +113,8 @@ final class DeployCommand implements Callable<Integer> {
         Path folder = StandaloneScript.projectOf(file);
         String name = folder.equals(file.getParent())
                 ? RunCommand.nameOf(file)
-                : ProjectFiles.relative(folder, file.resolveSibling(RunCommand.nameOf(file))).replace('/', '.');
+                : ProjectFiles.relative(folder, file.resolveSibling(RunCommand.nameOf(file)))
+                        .replace('/', '.');
         String brokers = login.brokers(broker).orElseGet(() -> FolderClaim.broker(folder));
         try (Journal journal = new Journal(FolderClaim.journalToWrite(folder), java.util.List::of);
                 PipelineRuntime runtime = PipelineRuntime.create(brokers, terminal)) {

@@ -42,8 +42,9 @@ final class ExplainCommand implements Callable<Integer> {
             Script read = script.read(places);
             boolean hasQueries =
                     read.statements().stream().anyMatch(statement -> statement.kind() == StatementKind.QUERY);
-            for (PlannedScript planned :
-                    hasQueries ? plans(read, session(runtime, places)) : List.of(StandaloneScript.planAsServed(read, runtime::plan))) {
+            for (PlannedScript planned : hasQueries
+                    ? plans(read, session(runtime, places))
+                    : List.of(StandaloneScript.planAsServed(read, runtime::plan))) {
                 explain(planned, runtime);
             }
         }

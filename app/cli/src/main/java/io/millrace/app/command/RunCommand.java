@@ -1,6 +1,5 @@
 package io.millrace.app.command;
 
-import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.app.pipeline.DeadLetterReport;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
@@ -14,6 +13,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Script;
+import io.millrace.planner.catalog.StandaloneScript;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

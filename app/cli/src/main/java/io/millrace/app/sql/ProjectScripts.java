@@ -1,24 +1,21 @@
 package io.millrace.app.sql;
 
 import io.millrace.app.pipeline.PipelineRuntime;
-import io.millrace.planner.SqlSession;
-import io.millrace.planner.catalog.ProjectPlanner;
-import java.util.Objects;
-import io.millrace.planner.Definitions;
-import io.millrace.planner.catalog.ProjectCatalog;
-import io.millrace.planner.catalog.ProjectFile;
-import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlFile;
+import io.millrace.planner.SqlSession;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.planner.catalog.ProjectPlanner;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The SQL files of a folder, whose tables can be asked for without defining them once more. */
@@ -49,7 +46,10 @@ public final class ProjectScripts {
 
     /** The files that can be read, in the order of their names. */
     public List<Script> read() {
-        return catalog().files().stream().map(ProjectFile::script).filter(Objects::nonNull).toList();
+        return catalog().files().stream()
+                .map(ProjectFile::script)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Makes what the files define known to a session. */
@@ -63,7 +63,8 @@ public final class ProjectScripts {
         for (Path file : list()) {
             String path = ProjectFiles.relative(Objects.requireNonNull(folder), file);
             if (file.toFile().length() <= MAX_BYTES) {
-                files.add(ProjectFile.read(path, () -> new SqlFile(path, SqlFile.read(file).text()), variables));
+                files.add(ProjectFile.read(
+                        path, () -> new SqlFile(path, SqlFile.read(file).text()), variables));
             }
         }
         for (ProjectFile file : files) {

@@ -48,9 +48,16 @@ final class RandomInput {
     }
 
     /** The row with this id after the event; {@code row} is null if the event deletes it. */
-    record Event(int stream, int number, long id, @Nullable Row row, @Nullable String key, @Nullable String value) {}
+    record Event(
+            int stream,
+            int number,
+            long id,
+            @Nullable Row row,
+            @Nullable String key,
+            @Nullable String value) {}
 
-    record Row(@Nullable String g, @Nullable Long k, @Nullable Long v, String ts) {
+    record Row(
+            @Nullable String g, @Nullable Long k, @Nullable Long v, String ts) {
         String json() {
             return "{\"g\":%s,\"k\":%s,\"v\":%s,\"ts\":\"%s\"}".formatted(g == null ? null : '"' + g + '"', k, v, ts);
         }

@@ -23,7 +23,12 @@ final class RandomProject {
      * @param timedBy the source whose watermark its {@code ts} follows; null if it has no such column
      * @param rows at most
      */
-    record Relation(String name, String sql, String reference, @Nullable String timedBy, int rows) {}
+    record Relation(
+            String name,
+            String sql,
+            String reference,
+            @Nullable String timedBy,
+            int rows) {}
 
     private final long seed;
     private final Random random;
@@ -86,7 +91,8 @@ final class RandomProject {
     /** One statement, for both databases, that gives every row of the tables as the table's name and a text. */
     static String readAll(List<Relation> tables) {
         return tables.stream()
-                .map(table -> "SELECT '" + table.name() + "', COALESCE(g, 'null') || '|' || COALESCE(CAST(k AS VARCHAR), 'null')"
+                .map(table -> "SELECT '" + table.name()
+                        + "', COALESCE(g, 'null') || '|' || COALESCE(CAST(k AS VARCHAR), 'null')"
                         + " || '|' || COALESCE(CAST(v AS VARCHAR), 'null') FROM " + table.name())
                 .collect(Collectors.joining(" UNION ALL "));
     }
@@ -152,7 +158,8 @@ final class RandomProject {
                                 on);
             case 13, 14 ->
                 "SELECT g, k, v FROM %s %s SELECT g, k, v FROM %s"
-                        .formatted(left, pick(List.of("UNION ALL", "UNION ALL", "UNION", "EXCEPT", "INTERSECT")), right);
+                        .formatted(
+                                left, pick(List.of("UNION ALL", "UNION ALL", "UNION", "EXCEPT", "INTERSECT")), right);
             default ->
                 "SELECT g, k, v FROM %s AS l WHERE %sEXISTS (SELECT 1 FROM %s AS r WHERE %s)"
                         .formatted(left, pick(List.of("", "NOT ")), right, on);
@@ -184,7 +191,8 @@ final class RandomProject {
     }
 
     private String aggregate() {
-        return "CAST(" + pick(List.of("COUNT(*)", "SUM(v)", "SUM(v)", "MIN(v)", "MAX(k)", "COUNT(g)", "COUNT(DISTINCT v)"))
+        return "CAST("
+                + pick(List.of("COUNT(*)", "SUM(v)", "SUM(v)", "MIN(v)", "MAX(k)", "COUNT(g)", "COUNT(DISTINCT v)"))
                 + " AS BIGINT)";
     }
 
@@ -203,12 +211,13 @@ final class RandomProject {
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder("seed " + seed + "\n");
-        files.forEach((path, sql) -> text.append("-- ").append(path).append('\n').append(sql));
+        files.forEach(
+                (path, sql) -> text.append("-- ").append(path).append('\n').append(sql));
         for (int round = 0; round < RandomInput.ROUNDS; round++) {
             text.append("-- round ").append(round).append('\n');
             input.round(round)
-                    .forEach(event -> text.append(
-                            "stream %d: %s %s%n".formatted(event.stream(), event.key(), event.value())));
+                    .forEach(event ->
+                            text.append("stream %d: %s %s%n".formatted(event.stream(), event.key(), event.value())));
         }
         return text.toString();
     }

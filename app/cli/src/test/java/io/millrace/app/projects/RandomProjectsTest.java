@@ -73,7 +73,8 @@ class RandomProjectsTest {
     void everyStateIsTheAnswerForAPointOfTheInput() throws Exception {
         long end = FIRST_SEED + SEEDS;
         for (long first = FIRST_SEED; first < end; ) {
-            folder = Files.createDirectories(root.resolve("from" + first).resolve("sources")).getParent();
+            folder = Files.createDirectories(root.resolve("from" + first).resolve("sources"))
+                    .getParent();
             server = new Server(folder);
             try {
                 for (int batch = 1; batch <= BATCHES_PER_KILL && first < end; batch++) {
@@ -123,8 +124,11 @@ class RandomProjectsTest {
     private void deploy() throws Exception {
         List<NewTopic> topics = new ArrayList<>();
         for (Case each : cases) {
-            each.project().input().sources().forEach(source -> topics.add(
-                    new NewTopic(source.name(), Optional.of(source.streams().size()), Optional.empty())));
+            each.project()
+                    .input()
+                    .sources()
+                    .forEach(source -> topics.add(new NewTopic(
+                            source.name(), Optional.of(source.streams().size()), Optional.empty())));
         }
         server.admin().createTopics(topics).all().get();
         for (Case each : cases) {
@@ -157,7 +161,9 @@ class RandomProjectsTest {
     private static List<JsonNode> pipelinesOf(Case each, JsonNode pipelines) {
         return pipelines
                 .valueStream()
-                .filter(pipeline -> pipeline.path("name").asText().startsWith("p" + each.project().seed() + "_"))
+                .filter(pipeline -> pipeline.path("name")
+                        .asText()
+                        .startsWith("p" + each.project().seed() + "_"))
                 .toList();
     }
 
@@ -173,7 +179,8 @@ class RandomProjectsTest {
             }
             if (random.nextInt(10) == 0) {
                 List<JsonNode> own = pipelinesOf(each, pipelines);
-                server.post("/api/pipelines/" + own.get(random.nextInt(own.size())).path("name").asText() + "/restart");
+                server.post("/api/pipelines/"
+                        + own.get(random.nextInt(own.size())).path("name").asText() + "/restart");
             }
             return wrong;
         });
@@ -197,7 +204,10 @@ class RandomProjectsTest {
         RandomInput.Source source = each.project().input().sourceOf(event.stream());
         server.producer()
                 .send(new ProducerRecord<>(
-                        source.name(), source.streams().indexOf(event.stream()), bytes(event.key()), bytes(event.value())))
+                        source.name(),
+                        source.streams().indexOf(event.stream()),
+                        bytes(event.key()),
+                        bytes(event.value())))
                 .get();
     }
 
@@ -233,7 +243,8 @@ class RandomProjectsTest {
                 }
             });
         }
-        Map<String, List<String>> wanted = each.reference().at(each.project().input().pointBefore(round + 1));
+        Map<String, List<String>> wanted =
+                each.reference().at(each.project().input().pointBefore(round + 1));
         return seen.get(0).equals(wanted)
                 ? null
                 : "after round " + round + ", the tables are\n" + seen.get(0) + "\nand not\n" + wanted;

@@ -21,7 +21,8 @@ final class Reference {
     Reference(Connection duck, RandomProject project) throws SQLException {
         this.duck = duck;
         this.project = project;
-        try (PreparedStatement insert = duck.prepareStatement("INSERT INTO events VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)")) {
+        try (PreparedStatement insert =
+                duck.prepareStatement("INSERT INTO events VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)")) {
             for (int round = 0; round < RandomInput.ROUNDS; round++) {
                 for (RandomInput.Event event : project.input().round(round)) {
                     RandomInput.Row row = event.row();
@@ -86,8 +87,9 @@ final class Reference {
             parts.add(source.name() + " AS MATERIALIZED (SELECT g, k, v, ts " + seen
                     + " QUALIFY present AND number = MAX(number) OVER (PARTITION BY id))");
             // A partition without events holds the watermark back.
-            parts.add("%s_watermark AS (SELECT CASE WHEN COUNT(*) = %d THEN MIN(ts) END FROM (SELECT MAX(ts) AS ts %s GROUP BY stream))"
-                    .formatted(source.name(), source.streams().size(), seen));
+            parts.add(
+                    "%s_watermark AS (SELECT CASE WHEN COUNT(*) = %d THEN MIN(ts) END FROM (SELECT MAX(ts) AS ts %s GROUP BY stream))"
+                            .formatted(source.name(), source.streams().size(), seen));
         }
         project.tables().forEach(table -> parts.add(table.name() + " AS MATERIALIZED (" + table.reference() + ")"));
         return parts.stream().collect(Collectors.joining(", ", "WITH ", " "));

@@ -22,7 +22,6 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,6 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.header.Header;
 
 /** One life of {@code millrace up} in a process of its own, with clients of its ports. */
 final class Server implements AutoCloseable {
@@ -49,10 +47,14 @@ final class Server implements AutoCloseable {
         process = CommandProcess.start(
                 folder, "up", "--port=0", "--sql-port=0", "--broker-port=0", "--registry-port=0", "--workers=1");
         try {
-            Await.until("the server listens", LIMIT, () -> !process.process().isAlive()
-                    || FolderClaim.find(folder)
-                            .filter(found -> found.pid() == process.process().pid())
-                            .isPresent());
+            Await.until(
+                    "the server listens",
+                    LIMIT,
+                    () -> !process.process().isAlive()
+                            || FolderClaim.find(folder)
+                                    .filter(found ->
+                                            found.pid() == process.process().pid())
+                                    .isPresent());
             place = FolderClaim.find(folder).orElseThrow();
             sql = DriverManager.getConnection("jdbc:" + place.sql() + "?sslmode=disable");
         } catch (Exception | AssertionError e) {
@@ -127,7 +129,10 @@ final class Server implements AutoCloseable {
                 rows.remove(key);
             } else {
                 JsonNode row = ExactJson.MAPPER.readTree(event.value());
-                rows.put(key, row.path("g").asText("null") + "|" + row.path("k").asText("null") + "|" + row.path("v").asText("null"));
+                rows.put(
+                        key,
+                        row.path("g").asText("null") + "|" + row.path("k").asText("null") + "|"
+                                + row.path("v").asText("null"));
             }
             if (i + 1 == events.size() || !transaction(event).equals(transaction(events.get(i + 1)))) {
                 states.add(rows.values().stream().sorted().toList());

@@ -1,6 +1,5 @@
 package io.millrace.connect.kafka;
 
-import org.apache.kafka.common.errors.TimeoutException;
 import io.millrace.base.Threads;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.ErrorCode;
@@ -27,6 +26,7 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -250,13 +250,17 @@ final class KafkaReader implements SourceReader {
     }
 
     private List<SourceBatch> lead(
-            Consumer<?, ?> own, ConsumerRecords<@Nullable ByteBuffer, @Nullable ByteBuffer> events, SharedReading shared) {
+            Consumer<?, ?> own,
+            ConsumerRecords<@Nullable ByteBuffer, @Nullable ByteBuffer> events,
+            SharedReading shared) {
         shared.prepareDecoder();
         Map<TopicPartition, SharedTail.Part> parts = new HashMap<>();
         for (PartitionSplit split : splits.values()) {
             var fetched = events.records(split.partition());
             if (!fetched.isEmpty() || hasMoved(own, split)) {
-                parts.put(split.partition(), shared.decode(split, fetched, own.position(split.partition(), PROBE_TIMEOUT)));
+                parts.put(
+                        split.partition(),
+                        shared.decode(split, fetched, own.position(split.partition(), PROBE_TIMEOUT)));
             }
         }
         return shared.lead(parts);

@@ -1,8 +1,8 @@
 package io.millrace.connect.kafka;
 
-import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.Lineage;
+import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;

@@ -1,10 +1,9 @@
 package io.millrace.connect.kafka;
 
-import java.util.function.Function;
-import io.millrace.dataflow.ChangedInputException;
 import io.millrace.connect.format.DecodingSource;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.ChangedInputException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceReader;
@@ -23,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -77,7 +77,11 @@ final class KafkaSource implements DecodingSource {
             TopicSetUp setUp) {}
 
     /** @param decodersFor for this request, or one that needs more columns */
-    KafkaSource(SourceRequest request, Scan scan, Function<SourceRequest, Supplier<EventDecoder>> decodersFor, boolean isInsertOnly) {
+    KafkaSource(
+            SourceRequest request,
+            Scan scan,
+            Function<SourceRequest, Supplier<EventDecoder>> decodersFor,
+            boolean isInsertOnly) {
         this.request = request;
         this.scan = scan;
         this.decoders = decodersFor.apply(request);
@@ -180,7 +184,8 @@ final class KafkaSource implements DecodingSource {
                 BrokerRetries.atStart(scan.properties(), request.table().name());
         Map<String, Long> ends = new HashMap<>();
         try (TopicDirectory topics = new TopicDirectory(scan.properties(), retries)) {
-            topics.ends(TopicDirectory.partitions(topics.describe(topicIds.keySet()).values()))
+            topics.ends(TopicDirectory.partitions(
+                            topics.describe(topicIds.keySet()).values()))
                     .forEach((partition, end) -> ends.put(PartitionSplit.nameOf(partition), end));
         }
         return ends;

@@ -1,6 +1,5 @@
 package io.millrace.connect.kafka;
 
-import java.util.Arrays;
 import io.millrace.connect.format.DecodeException;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.ErrorCode;
@@ -11,6 +10,7 @@ import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SplitOutput;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;

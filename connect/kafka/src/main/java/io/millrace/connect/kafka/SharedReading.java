@@ -53,7 +53,9 @@ final class SharedReading implements AutoCloseable {
     /** @param isUndisturbed false while the reader has something to attend to that only its own consumer can do */
     SharedTail.Role role(boolean isUndisturbed) {
         SharedTail current = tail;
-        if (!isUndisturbed || !output.wantsRowPositions() || !splits.values().stream().allMatch(PartitionSplit::canShare)) {
+        if (!isUndisturbed
+                || !output.wantsRowPositions()
+                || !splits.values().stream().allMatch(PartitionSplit::canShare)) {
             if (current != null) {
                 current.resign(this);
             }

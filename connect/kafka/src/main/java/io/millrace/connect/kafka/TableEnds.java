@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 
@@ -22,7 +21,8 @@ final class TableEnds {
 
     /** Starts at the present end of the topic, which nobody may be writing. */
     static TableEnds atEndOf(String topic, TopicDirectory topics) throws InterruptedException {
-        TopicDescription description = topics.topics(new TopicSelection(List.of(topic), null)).get(topic);
+        TopicDescription description =
+                topics.topics(new TopicSelection(List.of(topic), null)).get(topic);
         Map<String, Long> positions = new HashMap<>();
         topics.ends(TopicDirectory.partitions(List.of(description)))
                 .forEach((partition, end) -> positions.put(PartitionSplit.nameOf(partition), end));

@@ -1,6 +1,5 @@
 package io.millrace.connect.kafka;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Producer;
@@ -210,7 +210,13 @@ final class Transactions implements AutoCloseable {
                 part.ends.clear(); // of an attempt that was aborted
                 for (ProducerRecord<byte[], byte[]> event : part.events) {
                     boolean isServed = part.table.servedTopic() != null;
-                    send(own, part.table, isServed ? headers.mark(event) : event, event, isServed ? part.ends : null, failed);
+                    send(
+                            own,
+                            part.table,
+                            isServed ? headers.mark(event) : event,
+                            event,
+                            isServed ? part.ends : null,
+                            failed);
                 }
                 epochs.put(part.table, part.epoch);
             }

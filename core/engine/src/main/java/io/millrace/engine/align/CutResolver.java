@@ -104,7 +104,9 @@ final class CutResolver {
             int partitions = 0;
             for (SplitState split : splits) {
                 Long end = table.ends().positions().get(split.name().split());
-                if (split.name().source() == source && end != null && table.ends().logId().equals(split.logId())) {
+                if (split.name().source() == source
+                        && end != null
+                        && table.ends().logId().equals(split.logId())) {
                     partitions++;
                     limit(split, end, cut);
                 }
@@ -171,7 +173,9 @@ final class CutResolver {
     }
 
     private String disagreement() {
-        return upstream.stream().sorted().collect(Collectors.joining(" and ", upstream.size() == 1 ? "pipeline " : "pipelines ", ""))
+        return upstream.stream()
+                        .sorted()
+                        .collect(Collectors.joining(" and ", upstream.size() == 1 ? "pipeline " : "pipelines ", ""))
                 + " to reach the same point of the sources as its other inputs";
     }
 }

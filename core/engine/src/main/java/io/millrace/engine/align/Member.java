@@ -215,7 +215,9 @@ public final class Member {
         Map<String, Long> offsets = timeline.offsets(wanted);
         for (String key : keys) {
             Long offset = offsets.get(key);
-            if (offset != null && timeline.isShared(key) && !offset.equals(point.frontier().get(key))) {
+            if (offset != null
+                    && timeline.isShared(key)
+                    && !offset.equals(point.frontier().get(key))) {
                 return false;
             }
         }
@@ -254,7 +256,9 @@ public final class Member {
                 if (key != null && !cut.tableSources.contains(split.name().source())) {
                     // Two scans of one partition at different offsets agree with no other pipeline.
                     own.merge(key, split.position(), (a, b) -> a.equals(b) ? a : -Math.min(Math.abs(a), b));
-                    partitions.computeIfAbsent(split.logId() + " partitions", added -> new HashSet<>()).add(key);
+                    partitions
+                            .computeIfAbsent(split.logId() + " partitions", added -> new HashSet<>())
+                            .add(key);
                 }
             }
             // A reader that has not discovered a new partition yet must not agree with one that has.
@@ -357,7 +361,9 @@ public final class Member {
     }
 
     boolean showsPartialResults(@Nullable String pipeline) {
-        return pipeline().equals(pipeline) && pending.stream().anyMatch(cut -> cut.isPartial) && (isVisible || timeline.history(pipeline()).publisher() == null);
+        return pipeline().equals(pipeline)
+                && pending.stream().anyMatch(cut -> cut.isPartial)
+                && (isVisible || timeline.history(pipeline()).publisher() == null);
     }
 
     boolean mayTake(String pipeline, Point point) {

@@ -63,7 +63,10 @@ public final class Read {
         long deadline = System.nanoTime() + timeout.toNanos();
         List<Member> running = new ArrayList<>();
         synchronized (timeline) {
-            if (!await(() -> pipelines().stream().allMatch(name -> timeline.history(name).isCurrent()), deadline)) {
+            if (!await(
+                    () -> pipelines().stream()
+                            .allMatch(name -> timeline.history(name).isCurrent()),
+                    deadline)) {
                 return false;
             }
             for (String name : pipelines()) {

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param hasInput whether it has batches that an epoch may take
  * @param hasGoneBack whether its next events lie before the position, because the log was truncated or replaced
  */
-public record SplitState(SplitName name, @Nullable String logId, long position, long proposed, boolean hasInput, boolean hasGoneBack) {
+public record SplitState(
+        SplitName name, @Nullable String logId, long position, long proposed, boolean hasInput, boolean hasGoneBack) {
     /** The name of a partition in frontiers and ticks. */
     public static String keyOf(String logId, String split) {
         return logId + " " + split;

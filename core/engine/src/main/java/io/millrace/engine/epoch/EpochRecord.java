@@ -48,7 +48,8 @@ public record EpochRecord(
 
     /** The same epoch when it has run. */
     public EpochRecord with(List<Answers> newAnswers) {
-        return new EpochRecord(epoch, processingTimeMillis, opened, ranges, finished, endedSources, newAnswers, watermarks);
+        return new EpochRecord(
+                epoch, processingTimeMillis, opened, ranges, finished, endedSources, newAnswers, watermarks);
     }
 
     /**

@@ -50,7 +50,10 @@ final class AlignedCuts {
     private volatile @Nullable Commit incomplete;
 
     /** What an epoch takes; {@code cut} is null unless the epoch completes one. */
-    record Step(SourceFeeds.Taken taken, List<EpochRecord.SourceWatermark> watermarks, @Nullable Cut cut) {}
+    record Step(
+            SourceFeeds.Taken taken,
+            List<EpochRecord.SourceWatermark> watermarks,
+            @Nullable Cut cut) {}
 
     private record Commit(Cut cut, long epoch, List<Dataflow.SinkTime> times) {}
 

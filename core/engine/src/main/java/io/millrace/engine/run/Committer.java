@@ -115,7 +115,12 @@ final class Committer {
 
     /** An epoch that the sinks have. */
     private record Sent(
-            EpochRecord epoch, List<Written> batches, long rows, Acknowledgements prompt, Acknowledgements gathering, Runnable onArrival) {}
+            EpochRecord epoch,
+            List<Written> batches,
+            long rows,
+            Acknowledgements prompt,
+            Acknowledgements gathering,
+            Runnable onArrival) {}
 
     /** What some sinks say of an epoch. */
     private final class Acknowledgements {

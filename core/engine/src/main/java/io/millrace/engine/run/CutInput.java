@@ -86,12 +86,12 @@ final class CutInput {
                 split.feed().wanted.put(split.name().split(), limit);
             }
         }
-        long wanted = feeds.values().stream().mapToLong(feed -> feed.wanted.size()).sum();
+        long wanted =
+                feeds.values().stream().mapToLong(feed -> feed.wanted.size()).sum();
         boolean isReached = true;
         for (Map.Entry<Integer, SourceFeed> entry : feeds.entrySet()) {
             SourceFeed feed = entry.getValue();
-            feed.maxWantedBytes =
-                    Math.max(Math.min(MIN_SPLIT_BYTES, maxStepBytes), maxStepBytes / Math.max(1, wanted));
+            feed.maxWantedBytes = Math.max(Math.min(MIN_SPLIT_BYTES, maxStepBytes), maxStepBytes / Math.max(1, wanted));
             isReached &= cut.wholeSources().contains(entry.getKey()) ? feed.readersRunning == 0 : !feed.isAnyShort();
         }
         return isReached;
@@ -103,7 +103,8 @@ final class CutInput {
 
     /** Whether the cut's input does not fit into memory. */
     boolean overflows() {
-        return splits().stream().anyMatch(split -> split.feed().overflows(split.name().split()));
+        return splits().stream()
+                .anyMatch(split -> split.feed().overflows(split.name().split()));
     }
 
     List<SplitName> shortSplits() {

@@ -1,12 +1,12 @@
 package io.millrace.engine.run;
 
-import io.millrace.engine.align.Cut;
 import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SplitOutput;
+import io.millrace.engine.align.Cut;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.graph.Graph;
@@ -308,7 +308,9 @@ public final class EpochLoop implements AutoCloseable {
     }
 
     private long waitMillis() {
-        long timer = Math.min(isHeldUp ? Long.MAX_VALUE : dataflow.nextTimerMillis(), countersAreStale ? nextCountersMillis : Long.MAX_VALUE);
+        long timer = Math.min(
+                isHeldUp ? Long.MAX_VALUE : dataflow.nextTimerMillis(),
+                countersAreStale ? nextCountersMillis : Long.MAX_VALUE);
         timer = lasting == null ? timer : Math.min(timer, lasting.nextTimerMillis());
         long now = settings.clock().millis();
         return timer <= now ? 0 : Math.min(MAX_WAIT_MILLIS, timer - now);
@@ -326,8 +328,16 @@ public final class EpochLoop implements AutoCloseable {
                 .toList();
         runEpoch(
                 new EpochRecord(
-                        epoch + 1, now, opened, ranges, taken.finishedSplits(), taken.finishedSources(), List.of(), step.watermarks()),
-                taken.batches(), step.cut());
+                        epoch + 1,
+                        now,
+                        opened,
+                        ranges,
+                        taken.finishedSplits(),
+                        taken.finishedSources(),
+                        List.of(),
+                        step.watermarks()),
+                taken.batches(),
+                step.cut());
     }
 
     private void runEpoch(EpochRecord record, List<SourceFeeds.TakenBatch> batches, @Nullable Cut cut) {

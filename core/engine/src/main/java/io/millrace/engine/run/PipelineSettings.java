@@ -34,7 +34,11 @@ public record PipelineSettings(
 
     /** For a pipeline that runs alone. */
     public PipelineSettings(
-            int workers, int maxEpochRows, DeadLetters deadLetters, InstantSource clock, @Nullable StateSettings state) {
+            int workers,
+            int maxEpochRows,
+            DeadLetters deadLetters,
+            InstantSource clock,
+            @Nullable StateSettings state) {
         this(workers, maxEpochRows, deadLetters, clock, state, null);
     }
 

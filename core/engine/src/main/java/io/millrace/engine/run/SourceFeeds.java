@@ -1,15 +1,11 @@
 package io.millrace.engine.run;
 
-import java.util.function.Function;
-import java.util.function.Supplier;
-import io.millrace.engine.align.Cut;
-import io.millrace.data.Limits;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SplitOutput;
+import io.millrace.engine.align.Cut;
 import io.millrace.engine.epoch.EpochCut;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -23,6 +19,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,7 +192,8 @@ final class SourceFeeds {
                 SourceFeed feed = feed(source);
                 boolean isAnyShort = feed.isAnyShort();
                 feed.queues.forEach((split, queue) -> {
-                    boolean isAhead = (isAnyShort || (needed != null && !needed.equals(split))) && SourceFeed.isFull(queue);
+                    boolean isAhead =
+                            (isAnyShort || (needed != null && !needed.equals(split))) && SourceFeed.isFull(queue);
                     if ((queue.isHeldBack() || isAhead) && !feed.isShort(split)) {
                         names.add(split);
                     }

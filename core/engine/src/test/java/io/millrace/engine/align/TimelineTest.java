@@ -62,10 +62,9 @@ class TimelineTest {
         // Under steady load, without a moment of rest in which all could meet.
         Map<String, Long> before = Map.copyOf(ends);
         run(8_000, true, false);
-        pipelines.values().forEach(pipeline -> pipeline.included()
-                .forEach((source, offset) -> assertThat(offset)
-                        .as("%s keeps up with %s", pipeline.name, source)
-                        .isGreaterThan((before.get(source) + ends.get(source)) / 2)));
+        pipelines.values().forEach(pipeline -> pipeline.included().forEach((source, offset) -> assertThat(offset)
+                .as("%s keeps up with %s", pipeline.name, source)
+                .isGreaterThan((before.get(source) + ends.get(source)) / 2)));
 
         run(6_000, false, false);
         for (Pipeline pipeline : pipelines.values()) {
@@ -137,8 +136,8 @@ class TimelineTest {
             Map<Integer, String> tables = inputs.stream()
                     .filter(pipelines::containsKey)
                     .collect(Collectors.toMap(inputs::indexOf, input -> input));
-            member = timeline.join(
-                    new Member.Setup(name, tables, Map.of(), "", (topic, schema) -> true, EPOCH_ROWS, () -> {}, Map::of));
+            member = timeline.join(new Member.Setup(
+                    name, tables, Map.of(), "", (topic, schema) -> true, EPOCH_ROWS, () -> {}, Map::of));
         }
 
         void step(boolean isTimerDue) {
@@ -181,7 +180,10 @@ class TimelineTest {
                         .isEqualTo(offset));
             }
             member.completed(cut, splits(), Set.of());
-            long end = (inFlight.isEmpty() ? committed.lastKey() : inFlight.getLast().end()) + 1;
+            long end = (inFlight.isEmpty()
+                            ? committed.lastKey()
+                            : inFlight.getLast().end())
+                    + 1;
             inFlight.add(new Epoch(cut, end, included, positions.clone()));
         }
 

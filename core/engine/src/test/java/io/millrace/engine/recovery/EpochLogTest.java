@@ -1,6 +1,5 @@
 package io.millrace.engine.recovery;
 
-import java.util.HexFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -59,13 +59,20 @@ class EpochLogTest {
     @Test
     void readsAndWritesTheStoredFormOfUpstreamWatermarks() throws IOException {
         EpochRecord record = new EpochRecord(
-                1, 1_000, List.of(), List.of(), List.of(), List.of(), List.of(), List.of(new EpochRecord.SourceWatermark(1, 77)));
+                1,
+                1_000,
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(new EpochRecord.SourceWatermark(1, 77)));
         try (EpochLog log = new EpochLog(folder, NODES, 1)) {
             log.append(record);
         }
         assertThat(HexFormat.of().formatHex(Files.readAllBytes(folder.path(StateFolder.epochs(1)))))
                 .isEqualTo("4d5245504f4300010000003fc601d43c04000000000000000100000000000003e80000000000000000"
- + "00000000000000000000000000000001000c536f75726365207261746573000000000000004d");
+                        + "00000000000000000000000000000001000c536f75726365207261746573000000000000004d");
         assertThat(EpochLogReader.read(folder, NODES, 1).epochs()).containsExactly(record);
     }
 

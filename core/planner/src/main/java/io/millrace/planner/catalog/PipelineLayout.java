@@ -146,7 +146,8 @@ final class PipelineLayout {
         List<Pipeline> pipelines = new ArrayList<>();
         groups.forEach(group -> pipelines.add(pipeline(group, taken)));
         for (ProjectFile file : files) {
-            if (options.runs(file) && pipelines.stream().noneMatch(pipeline -> pipeline.file().equals(file))) {
+            if (options.runs(file)
+                    && pipelines.stream().noneMatch(pipeline -> pipeline.file().equals(file))) {
                 String name = ProjectFiles.pipelineName(file.path());
                 pipelines.add(new Pipeline(
                         taken.add(name) ? name : unique(name + ProjectFiles.ENDING, taken), file, List.of(), false));
@@ -158,8 +159,8 @@ final class PipelineLayout {
     private void order(SqlStatement statement, Set<SqlStatement> visited, Set<List<SqlStatement>> groups) {
         List<SqlStatement> group = groupOf(statement);
         if (visited.addAll(group)) {
-            group.forEach(member ->
-                    inputs.getOrDefault(member, List.of()).forEach(input -> order(input, visited, groups)));
+            group.forEach(
+                    member -> inputs.getOrDefault(member, List.of()).forEach(input -> order(input, visited, groups)));
             groups.add(group);
         }
     }

@@ -43,7 +43,8 @@ public final class ProjectCatalog {
             return !file.isInSubfolder()
                     || runFolders.stream()
                             .map(folder -> folder.replaceAll("^\\./|/+$", ""))
-                            .anyMatch(folder -> folder.equals(".") || file.path().startsWith(folder + "/"));
+                            .anyMatch(
+                                    folder -> folder.equals(".") || file.path().startsWith(folder + "/"));
         }
     }
 
@@ -157,8 +158,8 @@ public final class ProjectCatalog {
         }
         ScriptBuilder script = new ScriptBuilder(definitions, pipeline.statements());
         boolean hasAllOfFile = pipeline.file().statements().stream()
-                .allMatch(statement -> !statement.kind().fillsTables()
-                        || pipeline.statements().contains(statement));
+                .allMatch(statement ->
+                        !statement.kind().fillsTables() || pipeline.statements().contains(statement));
         for (SqlStatement statement : pipeline.file().statements()) {
             boolean isIncluded = statement.kind().fillsTables()
                     ? pipeline.statements().contains(statement)

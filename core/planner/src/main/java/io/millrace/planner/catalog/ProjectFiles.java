@@ -78,7 +78,9 @@ public final class ProjectFiles {
 
     /** The name of a file's pipeline: its path without the ending, with dots between folders. */
     public static String pipelineName(String relativePath) {
-        return relativePath.substring(0, relativePath.length() - ENDING.length()).replace('/', '.');
+        return relativePath
+                .substring(0, relativePath.length() - ENDING.length())
+                .replace('/', '.');
     }
 
     private static void visit(Path subfolder, List<Path> files, List<Path> subfolders) {

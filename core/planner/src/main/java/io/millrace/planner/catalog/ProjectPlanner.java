@@ -1,9 +1,9 @@
 package io.millrace.planner.catalog;
 
-import io.millrace.planner.MaintainedTables;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.Definitions.Definition;
+import io.millrace.planner.MaintainedTables;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.planner.Script;
@@ -102,8 +102,11 @@ public final class ProjectPlanner {
         ScriptBuilder outline = catalog.outline(pipeline);
         List<Definition> timed = withEventTime(outline);
         boolean hasWatermarks = timed.isEmpty()
-                || (placement.passesWatermarks(pipeline, planned) && timed.stream().allMatch(this::passesWatermarks));
-        return hasWatermarks ? planned : withoutWatermarks(List.of(pipeline.file().source()), outline);
+                || (placement.passesWatermarks(pipeline, planned)
+                        && timed.stream().allMatch(this::passesWatermarks));
+        return hasWatermarks
+                ? planned
+                : withoutWatermarks(List.of(pipeline.file().source()), outline);
     }
 
     private boolean passesWatermarks(Definition table) {
@@ -213,7 +216,9 @@ public final class ProjectPlanner {
                         true,
                         false);
         String text = table.isServed() ? MaintainedTables.declaration(table) : externalDeclaration(table);
-        return Script.of("the declaration of " + table.name(), text).statements().get(0);
+        return Script.of("the declaration of " + table.name(), text)
+                .statements()
+                .get(0);
     }
 
     private PlannedTable planned(Definition definition) {

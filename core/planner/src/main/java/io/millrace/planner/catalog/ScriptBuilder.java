@@ -1,6 +1,5 @@
 package io.millrace.planner.catalog;
 
-import java.util.Optional;
 import io.millrace.planner.Definitions;
 import io.millrace.planner.Definitions.Definition;
 import io.millrace.planner.SqlError;
@@ -15,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -95,7 +95,8 @@ final class ScriptBuilder {
             if (use.name().kind() == StatementNames.Kind.RELATION) {
                 throw cycle(use, definition, path);
             }
-        } else if (definition.create().kind() == StatementKind.CREATE_TABLE_AS && !fills.contains(definition.create())) {
+        } else if (definition.create().kind() == StatementKind.CREATE_TABLE_AS
+                && !fills.contains(definition.create())) {
             bound.put(use.name(), definition.create());
             upstream.add(definition);
             ordered.add(definition.create());
@@ -126,8 +127,7 @@ final class ScriptBuilder {
                 .map(each -> each.name().text() + " (" + each.position() + ")")
                 .collect(Collectors.joining(" reads "));
         return use.error(
-                CYCLE + ": " + members + " reads "
-                        + use.name().text(),
+                CYCLE + ": " + members + " reads " + use.name().text(),
                 "A table or view cannot depend on itself. Remove one of these references.");
     }
 }

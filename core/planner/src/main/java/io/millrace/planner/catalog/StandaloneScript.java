@@ -1,7 +1,5 @@
 package io.millrace.planner.catalog;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.millrace.planner.Definitions;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Script;
@@ -11,7 +9,9 @@ import io.millrace.planner.SqlStatement;
 import io.millrace.planner.StatementNames;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -78,10 +78,15 @@ public final class StandaloneScript {
     /** The project with the script's own statements in place of the same files. */
     private static ProjectCatalog catalog(Path folder, Script script) {
         Map<String, String> variables = new HashMap<>(script.variables());
-        // Unless it was set, ${DATA} is the folder of the first file there, and the project's folder in the other files.
-        Path own = Path.of(script.files().get(0).name()).toAbsolutePath().normalize().resolveSibling("");
+        // Unless it was set, ${DATA} is the folder of the first file there, and the project's folder in the other
+        // files.
+        Path own = Path.of(script.files().get(0).name())
+                .toAbsolutePath()
+                .normalize()
+                .resolveSibling("");
         variables.replace("DATA", own.toString(), folder.toString());
-        List<ProjectFile> files = new ArrayList<>(ProjectCatalog.read(folder, variables).files());
+        List<ProjectFile> files =
+                new ArrayList<>(ProjectCatalog.read(folder, variables).files());
         for (SqlFile given : script.files()) {
             Path path = Path.of(given.name()).toAbsolutePath().normalize();
             files.removeIf(file -> folder.resolve(file.path()).equals(path));

@@ -42,7 +42,9 @@ class ProjectCatalogTest {
     void aFileThatDefinesAllItUsesKeepsItsScript() throws IOException {
         String own = SOURCE + SINK + "CREATE VIEW unused AS SELECT 1;\n" + COPY;
         write("a.sql", own);
-        write("b.sql", "CREATE TABLE flights (other INT) WITH ('connector' = 'datagen'); CREATE VIEW origin AS SELECT 1");
+        write(
+                "b.sql",
+                "CREATE TABLE flights (other INT) WITH ('connector' = 'datagen'); CREATE VIEW origin AS SELECT 1");
 
         assertThat(texts(script("a"))).isEqualTo(texts(Script.of("a.sql", own)));
     }

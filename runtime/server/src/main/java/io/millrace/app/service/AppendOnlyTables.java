@@ -1,12 +1,9 @@
 package io.millrace.app.service;
 
-import java.util.HashSet;
-import java.util.HashMap;
-import io.millrace.backbone.TopicSpec;
-import org.apache.flink.configuration.Configuration;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicInfo;
+import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
 import io.millrace.connect.kafka.KafkaBackedConnector;
 import io.millrace.connect.kafka.ServedOptions;
@@ -17,9 +14,12 @@ import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.flink.configuration.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,10 +72,12 @@ final class AppendOnlyTables {
             }
             expired = expiredSource(reader, rebuilt);
             if (expired != null) {
-                return "a pipeline that reads it also reads topic '" + expired + "', which no longer has its oldest events";
+                return "a pipeline that reads it also reads topic '" + expired
+                        + "', which no longer has its oldest events";
             }
             for (PlannedTable next : reader.sinks()) {
-                boolean isRebuilt = next.isServed() && next.primaryKey().isEmpty() && rebuilt.add(ProjectGraph.topic(next));
+                boolean isRebuilt =
+                        next.isServed() && next.primaryKey().isEmpty() && rebuilt.add(ProjectGraph.topic(next));
                 String loss = isRebuilt ? loss(reader, next, rebuilt) : null;
                 if (loss != null) {
                     return loss;
@@ -125,7 +127,8 @@ final class AppendOnlyTables {
         for (PlannedTable table : tables) {
             TopicInfo topic = describe(table, ProjectGraph.topic(table));
             boolean isKeyed = !table.primaryKey().isEmpty();
-            if (topic != null && (isKeyed != topic.isCompacted() || (!isKeyed && rereads && topic.retainedOffsets() > 0))) {
+            if (topic != null
+                    && (isKeyed != topic.isCompacted() || (!isKeyed && rereads && topic.retainedOffsets() > 0))) {
                 replaced.add(table);
             }
         }
@@ -160,7 +163,9 @@ final class AppendOnlyTables {
         }
         if (traits.isFed(source)) {
             try (Topics topics = topics(source)) {
-                return topics.list().stream().filter(name -> name.startsWith(InternalTopics.FEED_PREFIX)).toList();
+                return topics.list().stream()
+                        .filter(name -> name.startsWith(InternalTopics.FEED_PREFIX))
+                        .toList();
             }
         }
         return traits.namedTopics(source).stream()

@@ -13,7 +13,8 @@ final class HistoryLostException extends MillraceException {
     HistoryLostException(String pipeline, PlannedScript script, String table, String reason) {
         super(
                 ErrorCode.DATA,
-                "This version of " + pipeline + " has to rebuild the table " + table + ", but " + reason + ", so rows would be lost",
+                "This version of " + pipeline + " has to rebuild the table " + table + ", but " + reason
+                        + ", so rows would be lost",
                 "Undo the change, or run 'millrace reset " + pipeline + "' to rebuild from the events that are left.",
                 null);
         this.script = script;

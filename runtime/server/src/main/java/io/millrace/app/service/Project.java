@@ -1,9 +1,9 @@
 package io.millrace.app.service;
 
-import java.util.List;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineStates;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**

@@ -58,9 +58,8 @@ final class ProjectGraph {
     Map<String, PlannedScript> writersFor(PlannedScript reader) {
         Set<String> read = topics(Stream.of(reader), PlannedScript::sources);
         Map<String, PlannedScript> writers = new TreeMap<>(newest);
-        writers.values()
-                .removeIf(script ->
-                        topics(Stream.of(script), PlannedScript::sinks).stream().noneMatch(read::contains));
+        writers.values().removeIf(script -> topics(Stream.of(script), PlannedScript::sinks).stream()
+                .noneMatch(read::contains));
         return writers;
     }
 

@@ -1,7 +1,5 @@
 package io.millrace.app.service;
 
-import io.millrace.planner.catalog.Pipeline;
-import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
@@ -20,6 +18,7 @@ import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.planner.SqlFile;
+import io.millrace.planner.catalog.Pipeline;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import java.time.Duration;
@@ -105,7 +104,10 @@ final class ProjectPipelineFactory implements PipelineFactory {
     /** A reader has to know the writers of its tables before it takes anything, so those are planned first. */
     private void prepareUpstream(String name, PlannedScript script) {
         for (Pipeline other : plans.catalog().pipelines()) {
-            if (!plans.isRemote(other) && !other.statements().isEmpty() && !graph.knows(other.name()) && !other.name().equals(name)) {
+            if (!plans.isRemote(other)
+                    && !other.statements().isEmpty()
+                    && !graph.knows(other.name())
+                    && !other.name().equals(name)) {
                 try {
                     plan(other.name(), other.file().source(), false);
                 } catch (MillraceException e) {

@@ -1,12 +1,9 @@
 package io.millrace.app.service;
 
 import io.millrace.app.pipeline.EngineChoice;
-import io.millrace.engine.graph.NodeCoverage;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.Objects;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.planner.Script;
@@ -16,7 +13,10 @@ import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectPlanner;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The plans of the project's newest catalog. Planning takes a whole core, so it is done for one pipeline at a time. */
@@ -129,7 +129,12 @@ final class ProjectPlans implements ProjectPlanner.Placement {
     @Override
     public Optional<PlannedTable> running(String table) {
         return project.states().pipelines().stream()
-                .flatMap(name -> project.states().folderOf(name).map(state -> project.states().scriptOf(name, state)).stream())
+                .flatMap(name ->
+                        project
+                                .states()
+                                .folderOf(name)
+                                .map(state -> project.states().scriptOf(name, state))
+                                .stream())
                 .flatMap(script -> script.sinks().stream())
                 .filter(sink -> sink.isServed() && sink.name().equals(table))
                 .findFirst();

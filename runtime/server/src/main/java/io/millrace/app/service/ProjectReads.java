@@ -106,7 +106,8 @@ final class ProjectReads implements ReadPoints {
     private static Map<Integer, Long> byPartition(LogEnds ends) {
         Map<Integer, Long> offsets = new HashMap<>();
         ends.positions()
-                .forEach((split, end) -> offsets.put(Integer.valueOf(split.substring(split.lastIndexOf('-') + 1)), end));
+                .forEach(
+                        (split, end) -> offsets.put(Integer.valueOf(split.substring(split.lastIndexOf('-') + 1)), end));
         return offsets;
     }
 

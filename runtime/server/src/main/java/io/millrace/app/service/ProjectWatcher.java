@@ -96,7 +96,9 @@ final class ProjectWatcher {
         remoteFiles = remoteFiles();
         plans.use(catalog, remoteFiles);
         Map<String, Pipeline> local = new LinkedHashMap<>();
-        catalog.pipelines().stream().filter(each -> !plans.isRemote(each)).forEach(each -> local.put(each.name(), each));
+        catalog.pipelines().stream()
+                .filter(each -> !plans.isRemote(each))
+                .forEach(each -> local.put(each.name(), each));
         List<Change> changes = new ArrayList<>();
         Map<String, Boolean> isBroken = new HashMap<>();
         for (Reported before : List.copyOf(reported.values())) {

@@ -1,34 +1,28 @@
 package io.millrace.app.service;
 
-import java.util.Set;
-import io.millrace.planner.catalog.Pipeline;
-import io.millrace.planner.catalog.ProjectCatalog;
-import io.millrace.planner.catalog.ProjectFile;
-import io.millrace.planner.catalog.ProjectFiles;
-import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.access.Audit;
 import io.millrace.access.AuditEntry;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.base.Threads;
-import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedTable;
-import io.millrace.planner.SqlFile;
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
+import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
@@ -143,7 +137,8 @@ public final class Service implements PipelineControl, AutoCloseable {
         }
         lastCatalog = catalog;
         List<String> paths = catalog.notRun().stream().map(ProjectFile::path).toList();
-        List<String> added = paths.stream().filter(path -> !notRun.contains(path)).toList();
+        List<String> added =
+                paths.stream().filter(path -> !notRun.contains(path)).toList();
         notRun = Set.copyOf(paths);
         if (!added.isEmpty()) {
             notices.say(
