@@ -5,6 +5,7 @@ import io.millrace.data.MillraceException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Files as tables: what a statement names in quotes where a table is expected, such as {@code FROM 'flights.csv'}. */
 @FunctionalInterface
@@ -46,9 +47,31 @@ public interface FileTables {
     /** Settings of a script, which may say where files are and who asks for them. */
     default void configure(Map<String, String> settings) {}
 
+    /**
+     * The column definitions for a table that is declared without any; empty if they cannot be inferred for its kind.
+     *
+     * @param file where it is declared
+     * @throws MillraceException if its data does not tell them
+     */
+    default Optional<String> columnsOf(Map<String, String> options, SqlFile file) {
+        return Optional.empty();
+    }
+
     /** The same, looking at each file once. */
     default FileTables once() {
         Map<List<Object>, Table> found = new HashMap<>();
-        return (path, options) -> found.computeIfAbsent(List.of(path, options), key -> find(path, options));
+        Map<List<Object>, Optional<String>> inferred = new HashMap<>();
+        FileTables each = this;
+        return new FileTables() {
+            @Override
+            public Table find(String path, Map<String, String> options) {
+                return found.computeIfAbsent(List.of(path, options), key -> each.find(path, options));
+            }
+
+            @Override
+            public Optional<String> columnsOf(Map<String, String> options, SqlFile file) {
+                return inferred.computeIfAbsent(List.of(options, file), key -> each.columnsOf(options, file));
+            }
+        };
     }
 }

@@ -33,7 +33,9 @@ final class NamedFiles {
     }
 
     /** The statement with names of tables for those of files; the files are looked at, and declared as they are now. */
-    SqlStatement declare(SqlStatement statement) {
+    SqlStatement declare(SqlStatement given) {
+        SqlStatement statement =
+                ColumnlessTable.of(given).map(table -> table.complete(files)).orElse(given);
         List<FileName> names = FileName.in(statement.tokens());
         if (names.isEmpty()) {
             return statement;

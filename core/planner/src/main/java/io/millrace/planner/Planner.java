@@ -76,6 +76,7 @@ public final class Planner {
     private static List<String> declarations(List<SqlStatement> statements, FileTables files) {
         List<String> declarations = new ArrayList<>();
         for (SqlStatement statement : statements) {
+            ColumnlessTable.of(statement).flatMap(table -> table.columns(files)).ifPresent(declarations::add);
             for (FileName name : FileName.in(statement.tokens())) {
                 try {
                     declarations.add(files.find(name.path(), name.options()).statement());

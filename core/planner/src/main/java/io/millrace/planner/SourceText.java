@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,6 +22,21 @@ record SourceText(SqlFile file, String text, List<Replacement> replacements) {
      * @param end offset after the value in the new text
      */
     record Replacement(int fileStart, int fileEnd, int start, int end) {}
+
+    /** The same with text that is not in the file, at an offset outside of any value. */
+    SourceText withInserted(int offset, String added) {
+        int inFile = fileOffset(offset, true);
+        List<Replacement> moved = new ArrayList<>();
+        replacements.stream().filter(each -> each.start() < offset).forEach(moved::add);
+        moved.add(new Replacement(inFile, inFile, offset, offset + added.length()));
+        for (Replacement each : replacements) {
+            if (each.start() >= offset) {
+                moved.add(new Replacement(
+                        each.fileStart(), each.fileEnd(), each.start() + added.length(), each.end() + added.length()));
+            }
+        }
+        return new SourceText(file, text.substring(0, offset) + added + text.substring(offset), moved);
+    }
 
     /** The place in the file of a stretch of the new text; a stretch inside a value is the whole variable. */
     SqlPosition position(int start, int end) {

@@ -120,6 +120,16 @@ public final class SqlStatement {
         return tokens;
     }
 
+    /** The same with more text at an offset; everything else keeps its place in the file. */
+    SqlStatement withInserted(int offset, String added) {
+        SourceText longer = source.withInserted(offset, added);
+        return new SqlStatement(
+                kind,
+                longer,
+                SqlLexer.tokens(longer.text().substring(start(), end() + added.length()), start()),
+                members);
+    }
+
     int start() {
         return tokens.get(0).start();
     }

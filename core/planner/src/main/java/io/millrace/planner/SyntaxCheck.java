@@ -20,10 +20,12 @@ final class SyntaxCheck {
     }
 
     private static void parse(PlanningEnvironment environment, SqlStatement given) {
-        SqlStatement statement = environment.withFiles(
-                given.isMaterialized()
-                        ? new MaterializedSyntax(given).asCreateTable()
-                        : MaterializedSyntax.asDropTable(given));
+        SqlStatement statement = ColumnlessTable.of(given).isPresent()
+                ? given
+                : environment.withFiles(
+                        given.isMaterialized()
+                                ? new MaterializedSyntax(given).asCreateTable()
+                                : MaterializedSyntax.asDropTable(given));
         try {
             environment.flink().getParser().parse(statement.text());
         } catch (SqlParserException e) {

@@ -34,7 +34,7 @@ final class ProjectOptions {
     }
 
     static PipelineRuntime runtime() {
-        return PipelineRuntime.create(BROKER, new Terminal());
+        return PipelineRuntime.createOffline(BROKER, new Terminal());
     }
 
     Opened open(PipelineRuntime runtime) {

@@ -6,6 +6,7 @@ import io.millrace.backbone.Topics;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,15 @@ final class BrokerTarget {
 
     String address() {
         return login.brokers(bootstrapServers).orElseGet(() -> FolderClaim.broker(folder.path()));
+    }
+
+    /** Whether it was named, or a running server has one. */
+    boolean isKnown() {
+        return bootstrapServers != null || FolderClaim.find(folder.path()).isPresent();
+    }
+
+    Path folder() {
+        return folder.path();
     }
 
     Topics topics() {

@@ -1,5 +1,6 @@
 package io.millrace.app.control;
 
+import io.millrace.app.pipeline.TopicColumns;
 import io.millrace.app.service.FolderClaim;
 import io.millrace.connect.registry.RegisteredSchema;
 import io.millrace.connect.registry.RegistryOptions;
@@ -7,6 +8,7 @@ import io.millrace.connect.registry.SchemaRegistry;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
+import io.millrace.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schema",
         description = {
-            "Write the CREATE TABLE statement for a topic whose schema is in the registry.",
+            "Write the CREATE TABLE statement for a topic: by its schema in the registry, or else by its JSON events.",
             "Without a name, show what the registry has."
         },
         mixinStandardHelpOptions = true,
@@ -42,22 +44,44 @@ public final class SchemaCommand implements Callable<Integer> {
     private @Nullable String url;
 
     @Mixin
-    private FolderOption folder = new FolderOption();
+    private BrokerTarget broker = new BrokerTarget();
 
     @Override
     public Integer call() {
-        RegistryOptions options = options(url == null ? FolderClaim.registry(folder.path()) : url);
+        RegistryOptions options = options(url == null ? FolderClaim.registry(broker.folder()) : url);
         SchemaRegistry registry = new SchemaRegistry(options);
         if (name == null) {
             registry.subjects().forEach(System.out::println);
             return 0;
         }
-        String subject = subject(name, registry);
+        String subject;
+        try {
+            subject = subject(name, registry);
+        } catch (MillraceException e) {
+            System.out.print(TableStatement.ofJson(name, inferredColumns(name, e)));
+            return 0;
+        }
         RegisteredSchema schema = latest(subject, registry, options).orElseThrow();
         String topic = subject.endsWith(VALUE) ? subject.substring(0, subject.length() - VALUE.length()) : subject;
         Optional<RegisteredSchema> key = latest(topic + "-key", registry, options);
         System.out.print(TableStatement.of(topic, schema, key));
         return 0;
+    }
+
+    /** @param withoutSchema thrown if the events do not help either */
+    private String inferredColumns(String topic, MillraceException withoutSchema) {
+        if (!broker.isKnown()) {
+            throw withoutSchema;
+        }
+        try {
+            return TopicColumns.infer(KafkaClients.of(broker.address(), "millrace-schema"), topic);
+        } catch (MillraceException e) {
+            throw new MillraceException(
+                    withoutSchema.code(),
+                    withoutSchema.getMessage() + " " + e.getMessage() + ".",
+                    withoutSchema.hint(),
+                    withoutSchema);
+        }
     }
 
     /** The newest schema, in the form in which its table can be told. */

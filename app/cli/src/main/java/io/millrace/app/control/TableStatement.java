@@ -29,25 +29,28 @@ final class TableStatement {
         if (table.format().startsWith("debezium")) {
             key.flatMap(known -> primaryKey(known, table)).ifPresent(lines::add);
         }
+        StringBuilder notes = new StringBuilder();
+        table.notes().forEach(note -> notes.append("-- ").append(note).append('\n'));
+        return notes + statement(topic, "  " + String.join(",\n  ", lines), table.format());
+    }
+
+    /** @param columns their definitions, indented */
+    static String ofJson(String topic, String columns) {
+        return "-- The columns are inferred from the newest events.\n" + statement(topic, columns, "json");
+    }
+
+    private static String statement(String topic, String columns, String format) {
         List<String> options = new ArrayList<>(List.of(
                 option("connector", "kafka"),
                 option("topic", topic),
                 option("properties.bootstrap.servers", "${BROKER}"),
                 option("scan.startup.mode", "earliest-offset"),
-                option("format", table.format())));
-        if (table.format().endsWith("confluent")) { // JSON says itself what is in it
-            options.add(option(table.format() + ".url", "${REGISTRY}"));
+                option("format", format)));
+        if (format.endsWith("confluent")) { // JSON says itself what is in it
+            options.add(option(format + ".url", "${REGISTRY}"));
         }
-        StringBuilder text = new StringBuilder();
-        table.notes().forEach(note -> text.append("-- ").append(note).append('\n'));
-        return text.append("CREATE TABLE ")
-                .append(EncodingUtils.escapeIdentifier(topic))
-                .append(" (\n  ")
-                .append(String.join(",\n  ", lines))
-                .append("\n) WITH (\n  ")
-                .append(String.join(",\n  ", options))
-                .append("\n);\n")
-                .toString();
+        return "CREATE TABLE " + EncodingUtils.escapeIdentifier(topic) + " (\n" + columns + "\n) WITH (\n  "
+                + String.join(",\n  ", options) + "\n);\n";
     }
 
     private static String option(String name, String value) {

@@ -45,10 +45,15 @@ public record DeclaredFile(String name, String body, List<String> doubts, String
         return stem.isEmpty() ? "files" : stem;
     }
 
-    private static String body(FoundTable found, Map<String, String> options) {
-        String columns = found.columns().stream()
+    /** The column definitions, one on each line. */
+    static String columns(FoundTable found) {
+        return found.columns().stream()
                 .map(column -> "  `" + column.name().replace("`", "``") + "` " + sql(column.type()))
                 .collect(Collectors.joining(",\n"));
+    }
+
+    private static String body(FoundTable found, Map<String, String> options) {
+        String columns = columns(found);
         String with = options.entrySet().stream()
                 .map(option ->
                         "  '" + option.getKey() + "' = '" + option.getValue().replace("'", "''") + "'")

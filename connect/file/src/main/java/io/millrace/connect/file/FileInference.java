@@ -1,5 +1,6 @@
 package io.millrace.connect.file;
 
+import io.millrace.base.Json;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.FileSample;
 import io.millrace.connect.format.Formats;
@@ -9,6 +10,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.data.NotNativeException;
 import io.millrace.dataflow.TableDefinition;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -72,6 +74,29 @@ public final class FileInference {
             throw new MillraceException(ErrorCode.IO, "file cannot be read: " + e.getMessage(), null, e)
                     .with("path", files.get(0));
         }
+    }
+
+    /** The column definitions, one on each line, for events that are JSON objects; empty if there is none. Other events are ignored. */
+    public static String columnsOfJson(List<byte[]> events) {
+        ByteArrayOutputStream lines = new ByteArrayOutputStream();
+        for (byte[] event : events) {
+            try {
+                if (Json.mapper().readTree(event).isObject()) {
+                    // Outside of strings, where they cannot be, line ends are only spacing.
+                    for (byte next : event) {
+                        lines.write(next == '\n' || next == '\r' ? ' ' : next);
+                    }
+                    lines.write('\n');
+                }
+            } catch (IOException e) {
+                // It becomes a dead letter when the table is read.
+            }
+        }
+        Map<String, String> json = Map.of(FactoryUtil.FORMAT.key(), "json");
+        TableOptions options = new TableOptions(new TableDefinition("", "", RowType.of(), List.of(), List.of(), json));
+        FileSample sample = new FileSample(Path.of(""), lines.toByteArray(), true, "");
+        return DeclaredFile.columns(
+                Formats.find(options, FactoryUtil.FORMAT).orElseThrow().find(List.of(sample)));
     }
 
     private static List<Path> files(String path) {

@@ -134,7 +134,8 @@ public final class ProjectPlanner {
             if (timed.isEmpty()) {
                 throw e;
             }
-            planner.apply(script(own, outline, true)); // throws an error that has nothing to do with watermarks
+            // Throws an error that has nothing to do with watermarks.
+            var unused = planner.apply(script(own, outline, true));
             Mention place = timed.get(0).place();
             throw place.error(
                     "The watermark of the maintained table '" + place.name().text() + "' is needed by "

@@ -4,17 +4,27 @@ import io.millrace.connect.file.DeclaredFile;
 import io.millrace.connect.file.FileInference;
 import io.millrace.connect.file.FileLocation;
 import io.millrace.planner.FileTables;
+import io.millrace.planner.SqlFile;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Files that statements name, by what the connectors find in them. What is doubtful is said once. */
 final class FoundFiles implements FileTables {
     private final Terminal terminal;
+    private final boolean mayConnect;
     private final Set<String> said = new HashSet<>();
 
-    FoundFiles(Terminal terminal) {
+    /** @param mayConnect whether a broker may be asked for the events of a topic */
+    FoundFiles(Terminal terminal, boolean mayConnect) {
         this.terminal = terminal;
+        this.mayConnect = mayConnect;
+    }
+
+    @Override
+    public Optional<String> columnsOf(Map<String, String> options, SqlFile file) {
+        return TopicColumns.of(options, file, mayConnect, terminal);
     }
 
     @Override

@@ -27,9 +27,9 @@ public final class PipelineRuntime implements AutoCloseable {
     private final TableTraits traits;
     private final PipelineStarter starter;
 
-    private PipelineRuntime(UserLibraries libraries, String bootstrapServers, Terminal terminal) {
+    private PipelineRuntime(UserLibraries libraries, String bootstrapServers, Terminal terminal, boolean isOnline) {
         this.libraries = libraries;
-        this.plannerOptions = plannerOptions(libraries).withFiles(new FoundFiles(terminal));
+        this.plannerOptions = plannerOptions(libraries).withFiles(new FoundFiles(terminal, isOnline));
         this.bootstrapServers = bootstrapServers;
         System.setProperty(ServedOptions.BOOTSTRAP_SERVERS_PROPERTY, bootstrapServers);
         this.traits = new TableTraits(libraries.classLoader());
@@ -46,7 +46,12 @@ public final class PipelineRuntime implements AutoCloseable {
     /** @param bootstrapServers the log of served tables and dead letters */
     public static PipelineRuntime create(String bootstrapServers, Terminal terminal) {
         Tracing.startIfAsked();
-        return new PipelineRuntime(UserLibraries.load(), bootstrapServers, terminal);
+        return new PipelineRuntime(UserLibraries.load(), bootstrapServers, terminal, true);
+    }
+
+    /** The same for planning without a connection to any broker. */
+    public static PipelineRuntime createOffline(String bootstrapServers, Terminal terminal) {
+        return new PipelineRuntime(UserLibraries.load(), bootstrapServers, terminal, false);
     }
 
     /** Loads Flink's planner for statements one at a time. */

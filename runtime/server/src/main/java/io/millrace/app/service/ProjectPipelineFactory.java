@@ -8,6 +8,7 @@ import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.RestartPolicy;
 import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.app.pipeline.Serving;
+import io.millrace.app.pipeline.TopicColumns;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
@@ -17,6 +18,7 @@ import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
+import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlFile;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.serve.table.ServedTable;
@@ -76,7 +78,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     @Override
     public synchronized @Nullable PlannedScript plan(String name, SqlFile file, boolean thoroughly) {
-        PlannedScript planned = plans.plan(name);
+        PlannedScript planned = planOrCreateTopic(name);
         if (planned == null) {
             return null;
         }
@@ -91,6 +93,20 @@ final class ProjectPipelineFactory implements PipelineFactory {
         owners.claim(name, served(planned));
         graph.planned(name, planned);
         return planned;
+    }
+
+    /** Columns are inferred from events, which cannot be sent before their topic exists. */
+    private @Nullable PlannedScript planOrCreateTopic(String name) {
+        try {
+            return plans.plan(name);
+        } catch (SqlError e) {
+            if (e.getCause() instanceof TopicColumns.NoEventsException empty) {
+                createTopics(
+                        name,
+                        List.of(new PlannedTable("", "", false, List.of(), List.of(), empty.options(), true, false)));
+            }
+            throw e;
+        }
     }
 
     private void checkHistory(String name, PlannedScript planned) {
@@ -130,10 +146,14 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     @Override
     public void prepare(String name, PlannedScript script) {
+        createTopics(name, script.tables());
+    }
+
+    private void createTopics(String name, List<PlannedTable> tables) {
         if (!project.ownsLog()) {
             return;
         }
-        List<TopicSpec> wanted = NamedTopics.on(project.bootstrapServers(), script.tables(), runtime.traits());
+        List<TopicSpec> wanted = NamedTopics.on(project.bootstrapServers(), tables, runtime.traits());
         if (wanted.isEmpty()) {
             return;
         }

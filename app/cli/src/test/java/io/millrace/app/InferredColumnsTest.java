@@ -1,0 +1,75 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A JSON topic may be declared without its columns. */
+@Tag("slow")
+class InferredColumnsTest {
+    private static final String SOURCE = """
+            CREATE TABLE sales %s WITH ('connector' = 'kafka', 'topic' = 'sales',
+              'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset', 'format' = 'json');
+            """;
+
+    /** The stored format. */
+    private static final String KEPT = """
+              `shop` ROW<`city` STRING>,
+              `items` BIGINT,
+              `sold_at` TIMESTAMP(3)
+            """;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void columnsAreInferredOnceFromTheEvents() throws Exception {
+        Files.writeString(folder.resolve("sources.sql"), SOURCE.formatted("(WATERMARK FOR sold_at AS sold_at)"));
+        Files.writeString(folder.resolve("daily.sql"), """
+                CREATE TABLE daily AS SELECT shop.city, SUM(items) AS items
+                FROM TUMBLE(TABLE sales, DESCRIPTOR(sold_at), INTERVAL '1' DAY) GROUP BY shop.city, window_start, window_end""");
+        try (RunningFolder up = new RunningFolder(folder, 1)) {
+            assertThat(up.text("/api/pipelines/daily")).contains("sources.sql:1:14", "no JSON objects yet", "waiting");
+            CommandRun sent = CommandRun.of(
+                    "send",
+                    "--folder=" + folder,
+                    "sales",
+                    "{\"shop\": {\"city\": \"Oslo\"},\n \"items\": 2, \"sold_at\": \"2024-05-01T09:30:00.250\"}");
+            assertThat(sent.exitCode()).as(sent.err()).isZero();
+            up.post("/api/pipelines/daily/start", Map.of());
+            up.post("/api/topics/sales", List.of(Map.of("sold_at", "2024-05-02 00:00:00", "added", true)));
+
+            assertThat(up.get("/api/tables/daily?wait=true").path("rows").toString())
+                    .isEqualTo("[{\"city\":\"Oslo\",\"items\":2}]");
+            assertThat(CommandRun.of("schema", "--folder=" + folder, "sales").out())
+                    .contains("CREATE TABLE `sales`", "`items` BIGINT", "`added` BOOLEAN", "'format' = 'json'");
+        }
+        assertThat(folder.resolve(".millrace/columns/sales.sql")).hasContent(KEPT.stripTrailing() + "\n");
+    }
+
+    @Test
+    void checkUsesWhatIsKeptAndKeepsThePlacesOfErrors() throws Exception {
+        Files.writeString(folder.resolve("a.sql"), SOURCE.formatted("(WATERMARK FOR sold AS sold)") + """
+                CREATE TABLE n AS SELECT SUM(items) AS n FROM sales""");
+        assertThat(check()).contains("a.sql:1:14", "cannot be inferred without a broker", "millrace schema sales");
+
+        Files.createDirectories(folder.resolve(".millrace/columns"));
+        Files.writeString(folder.resolve(".millrace/columns/sales.sql"), KEPT);
+        assertThat(check()).contains("a.sql:1:", "'sold'");
+        Files.writeString(
+                folder.resolve("a.sql"), SOURCE.formatted("").replace("'format'", "'formt' = '', 'format'") + """
+                CREATE TABLE n AS SELECT SUM(items) AS n FROM sales""");
+        assertThat(check()).contains("a.sql:2:90", "formt");
+    }
+
+    private String check() {
+        CommandRun run = CommandRun.of("check", folder.toString());
+        return run.out() + run.err();
+    }
+}
