@@ -164,6 +164,19 @@ class LayersTest {
         }
     }
 
+    /** Found by {@code RandomProjectsTest}: the row came a second later, and until then the tables were empty. */
+    @Test
+    void aTotalOverNoRowsIsThereFromTheFirstPoint() throws Exception {
+        write("sources.sql", "CREATE TABLE flights (delay INT, departed TIMESTAMP(3))" + topic("flights"));
+        write("total.sql", "CREATE TABLE total AS SELECT COUNT(*) AS n FROM flights");
+        try (RunningFolder up = new RunningFolder(folder, 1)) {
+            assertThat(counts(up, "total")).containsExactly("0");
+            write("again.sql", "CREATE TABLE again AS SELECT COUNT(*) AS n FROM total WHERE n > 0");
+            RunningFolder.until("it is served", () -> up.text("/api/tables").contains("again"));
+            assertThat(counts(up, "again")).containsExactly("0");
+        }
+    }
+
     @Test
     void anEditThatWouldLoseRowsWaitsForAReset() throws Exception {
         String late = "CREATE TABLE late AS SELECT delay AS n FROM flights WHERE delay > ";

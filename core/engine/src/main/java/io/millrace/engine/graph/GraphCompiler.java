@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  * once; then they are linked, and exchanges and unions become edges.
  */
 public final class GraphCompiler implements AutoCloseable {
+    /** Whether a total over no rows is emitted with the first epoch, so that every epoch's result equals the query. Set by the runtime. */
+    public static final ConfigOption<Boolean> TOTALS_AT_ONCE =
+            ConfigOptions.key("millrace.internal.totals-at-once").booleanType().defaultValue(false);
+
     private final Plan planned;
     /** The same with what the planner got wrong put right. */
     private final Plan plan;

@@ -204,11 +204,11 @@ final class OperatorTable {
         } else if (node instanceof ChangelogNormalize normalize) {
             return ChangelogNormalizeOperator.factory(normalize, input(normalize, 0), expressions);
         } else if (node instanceof GroupAggregate aggregate) {
-            return GroupAggregateOperator.factory(aggregate, input(aggregate, 0), expressions);
+            return GroupAggregateOperator.factory(aggregate, input(aggregate, 0), expressions, totalWaitMillis());
         } else if (node instanceof LocalGroupAggregate aggregate) {
             return LocalGroupAggregateOperator.factory(aggregate, input(aggregate, 0), expressions);
         } else if (node instanceof GlobalGroupAggregate aggregate) {
-            return GlobalGroupAggregateOperator.factory(aggregate, input(aggregate, 0), expressions);
+            return GlobalGroupAggregateOperator.factory(aggregate, input(aggregate, 0), expressions, totalWaitMillis());
         } else if (node instanceof IncrementalGroupAggregate aggregate) {
             return IncrementalGroupAggregateOperator.factory(aggregate, input(aggregate, 0), expressions);
         } else if (node instanceof WindowTableFunction function) {
@@ -301,6 +301,10 @@ final class OperatorTable {
         boolean isUpsert = kinds.contains(RowKind.UPDATE_AFTER) && !kinds.contains(RowKind.UPDATE_BEFORE);
         return WatermarkAssignerOperator.factory(
                 pushed, timeColumn, scan.outputType(), isUpsert, idleTimeoutMillis(pushed), expressions);
+    }
+
+    private long totalWaitMillis() {
+        return configuration.get(GraphCompiler.TOTALS_AT_ONCE) ? 0 : GroupAggregateOperator.TOTAL_WAIT_MILLIS;
     }
 
     private long idleTimeoutMillis(Ability.WatermarkPushDown pushed) {

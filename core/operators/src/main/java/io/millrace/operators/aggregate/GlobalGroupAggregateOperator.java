@@ -17,7 +17,12 @@ public final class GlobalGroupAggregateOperator extends GroupOperator {
 
     private GlobalGroupAggregateOperator(Factory factory) {
         super(new GroupChanges(
-                factory.calls, factory.keyTypes, factory.grouping, factory.generateUpdateBefore, factory.ttlMillis));
+                factory.calls,
+                factory.keyTypes,
+                factory.grouping,
+                factory.generateUpdateBefore,
+                factory.ttlMillis,
+                factory.totalWaitMillis));
         this.firstAccumulator = factory.grouping.length;
     }
 
@@ -29,7 +34,13 @@ public final class GlobalGroupAggregateOperator extends GroupOperator {
      */
     public static OperatorFactory factory(
             GlobalGroupAggregate node, RowType inputType, ExpressionCompiler expressions) {
-        return new Factory(node, inputType, expressions);
+        return factory(node, inputType, expressions, GroupAggregateOperator.TOTAL_WAIT_MILLIS);
+    }
+
+    /** The same with another wait before a total over no rows is emitted. */
+    public static OperatorFactory factory(
+            GlobalGroupAggregate node, RowType inputType, ExpressionCompiler expressions, long totalWaitMillis) {
+        return new Factory(node, inputType, expressions, totalWaitMillis);
     }
 
     private static final class Factory implements OperatorFactory {
@@ -38,8 +49,10 @@ public final class GlobalGroupAggregateOperator extends GroupOperator {
         private final int[] grouping;
         private final boolean generateUpdateBefore;
         private final long ttlMillis;
+        private final long totalWaitMillis;
 
-        Factory(GlobalGroupAggregate node, RowType inputType, ExpressionCompiler expressions) {
+        Factory(GlobalGroupAggregate node, RowType inputType, ExpressionCompiler expressions, long totalWaitMillis) {
+            this.totalWaitMillis = totalWaitMillis;
             this.ttlMillis = StateTtl.millis(node);
             this.calls = AggregateCalls.of(
                     node.aggregateCalls(),

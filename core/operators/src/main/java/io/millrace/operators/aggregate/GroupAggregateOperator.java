@@ -13,11 +13,19 @@ import org.apache.flink.table.types.logical.RowType;
 
 /** Aggregates by key without windows; emits, at the end of an epoch, how each group touched has changed. */
 public final class GroupAggregateOperator extends GroupOperator {
+    /** How long after the first epoch a total over no rows is emitted by default, in processing time. */
+    public static final long TOTAL_WAIT_MILLIS = 1_000;
+
     private final boolean needRetraction;
 
     private GroupAggregateOperator(Factory factory) {
         super(new GroupChanges(
-                factory.calls, factory.keyTypes, factory.grouping, factory.generateUpdateBefore, factory.ttlMillis));
+                factory.calls,
+                factory.keyTypes,
+                factory.grouping,
+                factory.generateUpdateBefore,
+                factory.ttlMillis,
+                factory.totalWaitMillis));
         this.needRetraction = factory.needRetraction;
     }
 
@@ -28,7 +36,13 @@ public final class GroupAggregateOperator extends GroupOperator {
      * @param expressions finds the functions of users
      */
     public static OperatorFactory factory(GroupAggregate node, RowType inputType, ExpressionCompiler expressions) {
-        return new Factory(node, inputType, expressions);
+        return factory(node, inputType, expressions, TOTAL_WAIT_MILLIS);
+    }
+
+    /** The same with another wait before a total over no rows is emitted. */
+    public static OperatorFactory factory(
+            GroupAggregate node, RowType inputType, ExpressionCompiler expressions, long totalWaitMillis) {
+        return new Factory(node, inputType, expressions, totalWaitMillis);
     }
 
     private static final class Factory implements OperatorFactory {
@@ -37,9 +51,11 @@ public final class GroupAggregateOperator extends GroupOperator {
         private final int[] grouping;
         private final boolean generateUpdateBefore;
         private final long ttlMillis;
+        private final long totalWaitMillis;
         private final boolean needRetraction;
 
-        Factory(GroupAggregate node, RowType inputType, ExpressionCompiler expressions) {
+        Factory(GroupAggregate node, RowType inputType, ExpressionCompiler expressions, long totalWaitMillis) {
+            this.totalWaitMillis = totalWaitMillis;
             this.ttlMillis = StateTtl.millis(node);
             this.calls = AggregateCalls.of(
                     node.aggregateCalls(), node.needRetractions(), inputType, node.needRetraction(), null, expressions);

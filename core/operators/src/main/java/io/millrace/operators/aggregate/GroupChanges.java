@@ -26,13 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A total, which is the one group of an aggregate without keys, is there without rows as well, and stays when the last of them
  * goes: {@code COUNT(*)} of nothing is 0. So that a total is not put out before its rows had time to come, the row of no rows waits
- * for the end of the input, for {@link #TOTAL_WAIT_MILLIS} at most.
+ * for the end of the input, for a {@linkplain GroupAggregateOperator#TOTAL_WAIT_MILLIS short time} at most.
  */
 final class GroupChanges {
     private static final int VERSION = 3;
-
-    /** After the first epoch, in processing time. */
-    static final long TOTAL_WAIT_MILLIS = 1_000;
 
     private final AggregateState state;
     private final KeyTable keys;
@@ -41,6 +38,7 @@ final class GroupChanges {
     private final boolean countsRows;
     private final boolean generateUpdateBefore;
     private final TimeToLive ttl;
+    private final long totalWaitMillis;
     private @Nullable OperatorContext context;
 
     /** When a total without rows is put out; Long.MIN_VALUE: the first epoch is still to come. */
@@ -62,7 +60,9 @@ final class GroupChanges {
             List<LogicalType> keyTypes,
             int[] grouping,
             boolean generateUpdateBefore,
-            long ttlMillis) {
+            long ttlMillis,
+            long totalWaitMillis) {
+        this.totalWaitMillis = totalWaitMillis;
         this.isTotal = grouping.length == 0;
         this.state = ttlMillis == 0 || isTotal ? calls.createForResults() : calls.create();
         this.keys = new KeyTable(keyTypes);
@@ -91,7 +91,7 @@ final class GroupChanges {
         forgetExpired();
         if (isTotal && keys.size() == 0) {
             if (totalDueMillis == Long.MIN_VALUE) {
-                totalDueMillis = now() + TOTAL_WAIT_MILLIS;
+                totalDueMillis = now() + totalWaitMillis;
             }
             if (watermarkMillis == Long.MAX_VALUE || totalDueMillis <= now()) {
                 touch(new Batch(new Column[0], null, 1));
