@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * @param out what went to standard output
  * @param err what went to standard error
  */
-record CommandRun(int exitCode, String out, String err) {
+public record CommandRun(int exitCode, String out, String err) {
 
     /** Runs a command line; plans are cached below the module's target folder. */
     static synchronized CommandRun of(String... arguments) {
@@ -41,7 +41,7 @@ record CommandRun(int exitCode, String out, String err) {
     }
 
     /** A folder for plans that goes with the build. */
-    static Path cache() {
+    public static Path cache() {
         return Path.of("target", "test-plans").toAbsolutePath();
     }
 

@@ -3,8 +3,16 @@ package io.millrace.app.projects;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.app.CommandRun;
+import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.projects.RandomProject.Relation;
 import io.millrace.base.FileTrees;
+import io.millrace.planner.SqlError;
+import io.millrace.planner.SqlFile;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectPlanner;
 import io.millrace.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,6 +21,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,12 +57,16 @@ class RandomProjectsTest {
     /** A process is killed in the last of so many batches. A new one is slow for a while, so long runs may want more. */
     private static final int BATCHES_PER_KILL = Integer.getInteger("oracle.batchesPerKill", 1);
 
+    /** The status of many pipelines is expensive for a server that is busy starting them. */
+    private static final Duration ASK_INTERVAL = Duration.ofMillis(500);
+
     private final Map<Long, String> failures = new TreeMap<>();
     private final List<Case> cases = new ArrayList<>();
     private int agreedReads;
     private int warnedReads;
     private int committedStates;
     private int kills;
+    private long askedNanos = System.nanoTime();
 
     @TempDir
     private Path root;
@@ -75,7 +88,7 @@ class RandomProjectsTest {
         for (long first = FIRST_SEED; first < end; ) {
             folder = Files.createDirectories(root.resolve("from" + first).resolve("sources"))
                     .getParent();
-            server = new Server(folder);
+            server = new Server(folder, 0);
             try {
                 for (int batch = 1; batch <= BATCHES_PER_KILL && first < end; batch++) {
                     long last = Math.min(end, first + SEEDS_AT_A_TIME);
@@ -131,6 +144,7 @@ class RandomProjectsTest {
                             source.name(), Optional.of(source.streams().size()), Optional.empty())));
         }
         server.admin().createTopics(topics).all().get();
+        planAhead();
         for (Case each : cases) {
             for (Map.Entry<String, String> file : each.project().files().entrySet()) {
                 Files.writeString(folder.resolve(file.getKey()), file.getValue());
@@ -139,9 +153,34 @@ class RandomProjectsTest {
         awaitRunning();
     }
 
+    /** Fills the plan cache, since Flink's planner is several times as fast in this process, where it has run before. */
+    private void planAhead() {
+        System.setProperty("millrace.cache", CommandRun.cache().toString());
+        Map<String, String> variables = Map.of("BROKER", server.broker());
+        try (PipelineRuntime runtime = PipelineRuntime.createOffline(server.broker(), new Terminal())) {
+            for (Case each : cases) {
+                List<ProjectFile> files = new ArrayList<>();
+                each.project()
+                        .files()
+                        .forEach((path, sql) -> files.add(ProjectFile.read(
+                                path, () -> new SqlFile(folder.resolve(path).toString(), sql), variables)));
+                ProjectCatalog catalog = new ProjectCatalog(files, variables, ProjectCatalog.Options.DEFAULT);
+                try {
+                    catalog.pipelines().forEach(new ProjectPlanner(catalog, runtime::plan)::plan);
+                } catch (SqlError e) {
+                    fail(each, "it cannot be planned: " + e.render());
+                }
+            }
+        }
+    }
+
     private void awaitRunning() throws Exception {
         Await.until("all tables are served", Server.LIMIT, () -> {
+            if (System.nanoTime() - askedNanos < ASK_INTERVAL.toNanos()) {
+                return false;
+            }
             JsonNode pipelines = server.get("/api/pipelines").path("pipelines");
+            askedNanos = System.nanoTime();
             Set<String> tables = Set.copyOf(server.get("/api/tables").findValuesAsText("name"));
             boolean areAllServed = true;
             for (Case each : cases) {
@@ -193,7 +232,7 @@ class RandomProjectsTest {
             });
             server.close();
             kills++;
-            server = new Server(folder);
+            server = new Server(folder, server.brokerPort());
             awaitRunning();
             check(each -> readDuring(each, round));
         }

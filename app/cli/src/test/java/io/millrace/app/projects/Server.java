@@ -43,9 +43,17 @@ final class Server implements AutoCloseable {
     private final Producer<byte[], byte[]> producer;
     private final Connection sql;
 
-    Server(Path folder) throws Exception {
+    /** @param brokerPort 0 for a free one */
+    Server(Path folder, int brokerPort) throws Exception {
         process = CommandProcess.start(
-                folder, "up", "--port=0", "--sql-port=0", "--broker-port=0", "--registry-port=0", "--workers=1");
+                folder,
+                "up",
+                folder.toString(),
+                "--port=0",
+                "--sql-port=0",
+                "--broker-port=" + brokerPort,
+                "--registry-port=0",
+                "--workers=1");
         try {
             Await.until(
                     "the server listens",
@@ -64,6 +72,14 @@ final class Server implements AutoCloseable {
         clients = KafkaClients.of(place.broker(), "oracle");
         admin = clients.admin();
         producer = clients.producer(ProducerProfile.INTERACTIVE);
+    }
+
+    String broker() {
+        return place.broker();
+    }
+
+    int brokerPort() {
+        return Integer.parseInt(broker().substring(broker().lastIndexOf(':') + 1));
     }
 
     Admin admin() {

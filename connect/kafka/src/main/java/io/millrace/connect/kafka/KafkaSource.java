@@ -188,6 +188,15 @@ final class KafkaSource implements DecodingSource {
                             topics.describe(topicIds.keySet()).values()))
                     .forEach((partition, end) -> ends.put(PartitionSplit.nameOf(partition), end));
         }
+        ends.forEach((split, end) -> {
+            if (end > 0 && !splitsByName.containsKey(split) && scan.range().isEndless(request)) {
+                throw new MillraceException(
+                        ErrorCode.UNAVAILABLE,
+                        "partition " + split + " is new, and is not read yet",
+                        "It is found within 'scan.topic-partition-discovery.interval', or when the pipeline restarts.",
+                        null);
+            }
+        });
         return ends;
     }
 

@@ -344,11 +344,17 @@ public final class Member {
         return keys;
     }
 
-    Map<String, Long> latestOffsets() {
-        Map<String, Long> latest = new HashMap<>(setup.latestOffsets().get());
+    /** @param known where partitions end, as far as other members were asked; gets those of this one */
+    Map<String, Long> latestOffsets(Map<String, Long> known) {
+        Set<String> own;
         synchronized (timeline) {
-            latest.keySet().retainAll(keys);
+            own = keys;
         }
+        if (!known.keySet().containsAll(own)) {
+            setup.latestOffsets().get().forEach(known::putIfAbsent);
+        }
+        Map<String, Long> latest = new HashMap<>(known);
+        latest.keySet().retainAll(own);
         return latest;
     }
 

@@ -77,8 +77,9 @@ public final class Read {
             }
         }
         Map<String, Map<String, Long>> ends = new HashMap<>();
+        Map<String, Long> known = new HashMap<>();
         for (Member member : running) {
-            ends.put(member.pipeline(), member.latestOffsets());
+            ends.put(member.pipeline(), member.latestOffsets(known));
         }
         synchronized (timeline) {
             return await(() -> topics.stream().allMatch(topic -> includes(topic, ends)), deadline);

@@ -54,18 +54,22 @@ final class ProjectReads implements ReadPoints {
                         null);
             }
             List<String> warnings = warnings(tables);
-            ReadPoint present = served.present(tables, includeAcknowledged);
-            Map<String, TableMoment> moments = new LinkedHashMap<>(present.moments());
-            if (read.needsPoint()) {
-                Map<String, TableMoment> agreed = atOnePoint(read, byTopic);
-                if (agreed == null) {
-                    warnings.add(names(tables) + " could not be read at the same point of their sources, because a"
-                            + " pipeline is behind or does not run. Their rows may not agree.");
-                } else {
-                    moments.putAll(agreed);
-                }
+            // A point is also the fastest way to learn that the tables have applied what their pipelines committed.
+            boolean needsPoint = read.needsPoint();
+            Map<String, TableMoment> agreed = needsPoint || includeAcknowledged ? atOnePoint(read, byTopic) : Map.of();
+            if (agreed == null && needsPoint) {
+                warnings.add(names(tables) + " could not be read at the same point of their sources, because a"
+                        + " pipeline is behind or does not run. Their rows may not agree.");
             }
-            warnings.addAll(present.warnings());
+            Map<String, TableMoment> moments = new HashMap<>(agreed == null ? Map.of() : agreed);
+            List<ServedTable> others = tables.stream()
+                    .filter(table -> !moments.containsKey(table.descriptor().name()))
+                    .toList();
+            if (!others.isEmpty()) {
+                ReadPoint present = served.present(others, includeAcknowledged);
+                moments.putAll(present.moments());
+                warnings.addAll(present.warnings());
+            }
             warnings.addAll(betweenPoints(tables));
             return new ReadPoint(moments, warnings.stream().distinct().toList());
         } catch (InterruptedException e) {
