@@ -19,6 +19,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -204,6 +205,67 @@ class LayersTest {
             up.post("/api/pipelines/late/reset", Map.of());
             RunningFolder.until("both are rebuilt", () -> counts(up, "worst").equals(List.of("1", "1")));
             assertThat(counts(up, "late")).containsExactlyInAnyOrder("5", "60");
+        }
+    }
+
+    @Test
+    void aStepThatDoesNotFitIntoMemoryIsDividedAndEndsRight() throws Exception {
+        write("sources.sql", "CREATE TABLE flights (delay INT, departed TIMESTAMP(3))" + topic("flights"));
+        write("late.sql", "CREATE TABLE late AS SELECT delay FROM flights");
+        System.setProperty("millrace.max-step-bytes", "20000");
+        try (RunningFolder up = new RunningFolder(folder, 1)) {
+            for (int part = 0; part < 10; part++) {
+                up.post("/api/topics/flights", Collections.nCopies(10_000, Map.of("delay", part)));
+            }
+            counts(up, "late");
+            write("both.sql", """
+                    CREATE TABLE twice AS SELECT SUM(delay) AS n FROM (SELECT delay FROM late UNION ALL SELECT delay FROM flights)""");
+            RunningFolder.until("it is served", () -> up.text("/api/tables").contains("twice"));
+            assertThat(counts(up, "twice")).containsExactly("900000");
+            assertThat(up.get("/api/pipelines/both").path("epochs").asInt()).isGreaterThan(3);
+        } finally {
+            System.clearProperty("millrace.max-step-bytes");
+        }
+    }
+
+    @Test
+    void errorsStopOnlyWhatTheyMakeWrong() throws Exception {
+        String layers = """
+                CREATE MATERIALIZED VIEW totals AS SELECT delay %% 2 AS odd, SUM(delay) AS %s FROM flights GROUP BY delay %% 2;
+                CREATE %s VIEW flown AS SELECT COUNT(*) AS n FROM flights;
+                """;
+        write("sources.sql", "CREATE TABLE flights (delay INT, arrived AS PROCTIME())" + topic("flights"));
+        write("models/layers.sql", layers.formatted("minutes", "MATERIALIZED"));
+        write("worst.sql", "CREATE TABLE worst AS SELECT MAX(minutes) AS n FROM totals");
+        write("seen.sql", """
+                CREATE TABLE seen AS SELECT f.delay AS n FROM flights AS f
+                LEFT JOIN totals FOR SYSTEM_TIME AS OF f.arrived AS t ON f.delay = t.odd""");
+        write("old/copy.sql", "CREATE TABLE copied AS SELECT * FROM flights");
+        write("migrations/1.sql", "CREATE MATERIALIZED VIEW theirs AS SELECT x::int FROM elsewhere");
+        try (RunningFolder up = new RunningFolder(folder, 4)) {
+            fly(up, 4, "01 08:00");
+            assertThat(counts(up, "worst")).containsExactly("4");
+            assertThat(counts(up, "seen")).containsExactly("4");
+            assertThat(up.text("/api/tables")).doesNotContain("copied", "theirs");
+
+            write("models/layers.sql", layers.formatted("minutes", "MATERIALISED"));
+            RunningFolder.until(
+                    "the typo is shown", () -> up.text("/api/pipelines/totals").contains("layers.sql:2:"));
+            fly(up, 6, "01 08:00");
+            assertThat(counts(up, "flown")).containsExactly("2");
+            assertThat(counts(up, "worst")).containsExactly("10");
+
+            write("models/layers.sql", layers.formatted("waited", "MATERIALIZED"));
+            RunningFolder.until(
+                    "the reader stops", () -> up.text("/api/pipelines/worst").contains("has no column 'minutes'"));
+            fly(up, 8, "01 08:00");
+            assertThat(counts(up, "flown")).containsExactly("3");
+            JsonNode stale = up.get("/api/tables/worst");
+            assertThat(stale.path("rows").findValuesAsText("n")).containsExactly("10");
+            assertThat(stale.path("warnings").toString()).contains("worst is stale");
+
+            write("worst.sql", "CREATE TABLE worst AS SELECT MAX(waited) AS n FROM totals");
+            RunningFolder.until("it has followed", () -> counts(up, "worst").equals(List.of("18")));
         }
     }
 

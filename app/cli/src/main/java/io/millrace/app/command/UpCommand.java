@@ -14,6 +14,8 @@ import io.millrace.app.service.Journal;
 import io.millrace.app.service.Project;
 import io.millrace.app.service.Publisher;
 import io.millrace.app.service.Service;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.io.IOException;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -100,7 +103,7 @@ final class UpCommand implements Callable<Integer> {
         int workers = engine.workers();
         Said said = new Said(terminal);
 
-        alerts.read(name -> Files.exists(folder.resolve(name + ".sql")), terminal);
+        alerts.read(this::mayBePipeline, terminal);
         FolderClaim.Place other = standby.predecessor(folder).orElse(null);
         if (other != null) {
             standby.inheritPorts(other);
@@ -119,6 +122,15 @@ final class UpCommand implements Callable<Integer> {
             }
             return run(claim, service, ready, address, said);
         }
+    }
+
+    /** Whether a file or a table has the name; the catalog cannot be read before the variables are known. */
+    private boolean mayBePipeline(String name) {
+        Pattern defined = Pattern.compile("(?i:TABLE|VIEW|INTO|EXISTS)\\s+`?" + Pattern.quote(name) + "(?!\\w)");
+        return Files.isDirectory(folder)
+                && ProjectCatalog.read(folder, variables).files().stream()
+                        .anyMatch(file -> ProjectFiles.pipelineName(file.path()).equals(name)
+                                || defined.matcher(file.source().text()).find());
     }
 
     /** @param ready what this process has set up as a standby; null if it was none */

@@ -96,6 +96,9 @@ public final class Read {
             return false;
         }
         for (String pipeline : timeline.pipelinesBehind(topic)) {
+            if (!last.frontier().containsKey(Point.keyOf(pipeline))) {
+                continue; // its table is only looked up, or read like any other topic
+            }
             for (Map.Entry<String, Long> end :
                     endsByPipeline.getOrDefault(pipeline, Map.of()).entrySet()) {
                 if (Math.abs(last.frontier().getOrDefault(end.getKey(), 0L)) < end.getValue()) {

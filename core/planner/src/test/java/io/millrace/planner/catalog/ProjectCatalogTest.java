@@ -154,6 +154,17 @@ class ProjectCatalogTest {
                 .containsExactly("flights");
     }
 
+    @Test
+    void aFileThatRanAsOnePipelineIsRecognizedByItsPlan() throws IOException {
+        write("a.sql", SOURCE + SINK + COPY);
+        PlannedScript planned = plan("a");
+
+        assertThat(Script.of("a.sql", "-- a comment\n" + SOURCE + SINK + COPY).isSourceOf(planned))
+                .isTrue();
+        assertThat(Script.of("a.sql", SOURCE + SINK + COPY + COPY).isSourceOf(planned))
+                .isFalse();
+    }
+
     private void write(String path, String text) throws IOException {
         Path file = folder.resolve(path);
         Files.createDirectories(file.getParent());

@@ -33,8 +33,12 @@ final class ProjectWatcher {
     private final Map<String, Reported> reported = new LinkedHashMap<>();
     private Set<String> remoteFiles = Set.of();
 
-    /** A pipeline is new or may have another plan, or it is gone. */
-    record Change(Pipeline pipeline, boolean isGone) {}
+    /**
+     * A pipeline is new or may have another plan, or it is gone.
+     *
+     * @param isInOtherFile whether its own file is unchanged
+     */
+    record Change(Pipeline pipeline, boolean isGone, boolean isInOtherFile) {}
 
     private record Reported(Pipeline pipeline, Object fingerprint) {}
 
@@ -110,14 +114,18 @@ final class ProjectWatcher {
                             && isBroken.computeIfAbsent(pipeline.file().path(), plans::hasError));
             if (!stays) {
                 reported.remove(pipeline.name());
-                changes.add(new Change(pipeline, true));
+                changes.add(new Change(pipeline, true, false));
             }
         }
         for (Pipeline pipeline : local.values()) {
             Reported now = new Reported(pipeline, fingerprint(catalog, pipeline));
             Reported before = reported.put(pipeline.name(), now);
             if (before == null || !before.fingerprint().equals(now.fingerprint())) {
-                changes.add(new Change(pipeline, false));
+                SqlFile source = pipeline.file().source();
+                changes.add(new Change(
+                        pipeline,
+                        false,
+                        before != null && before.pipeline().file().source().equals(source)));
             }
         }
         return changes;

@@ -118,7 +118,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                 } else {
                     boolean isKnown = supervisors.containsKey(pipeline.name());
                     String what = isKnown ? " has changed: the new version runs." : " is new: it runs.";
-                    save(pipeline, factory, title(pipeline) + what);
+                    save(pipeline, factory, change.isInOtherFile() ? "" : title(pipeline) + what);
                 }
             }
             sayWhatDoesNotRun(factory.plans().catalog());

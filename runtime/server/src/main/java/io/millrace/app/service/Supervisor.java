@@ -332,7 +332,7 @@ final class Supervisor implements AutoCloseable {
             next.want(null);
             closeRun();
             factory.forget(name);
-            say(name + ".sql has no INSERT INTO, so nothing of it runs.");
+            say(name + ".sql fills no table, so it starts no pipeline.");
             view = new View(State.FINISHED, null, null, null);
             return;
         }
@@ -340,10 +340,12 @@ final class Supervisor implements AutoCloseable {
         script = planned;
         resetAttempts();
         if (view.state() == State.STOPPED) {
-            say(notice + " It stays stopped.");
+            say((notice.isEmpty() ? name + " has a new version." : notice) + " It stays stopped.");
         } else if (isSame && (view.run() != null || view.state() == State.FINISHED)) {
             view = new View(view.state(), null, view.run(), view.last());
-            say(name + " goes on: the new version of its file does the same.");
+            if (!notice.isEmpty()) {
+                say(name + " goes on: the new version of its file does the same.");
+            }
         } else if (view.run() == null && running != null) {
             // Nothing runs that could go on until this one has caught up.
             PipelineFactory.Versions versions = factory.versions(name, planned);

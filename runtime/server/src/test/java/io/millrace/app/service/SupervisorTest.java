@@ -104,7 +104,7 @@ class SupervisorTest {
         Await.until("it is no pipeline", () -> !supervisor.isPipeline());
         await(State.FINISHED);
         assertThat(factory.log).endsWith("close shop", "forget shop");
-        assertThat(said).endsWith("shop.sql has no INSERT INTO, so nothing of it runs.");
+        assertThat(said).endsWith("shop.sql fills no table, so it starts no pipeline.");
 
         save("SELECT 2");
         await(State.RUNNING);
