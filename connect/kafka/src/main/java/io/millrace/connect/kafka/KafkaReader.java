@@ -166,7 +166,7 @@ final class KafkaReader implements SourceReader {
                 ConsumerRecords<@Nullable ByteBuffer, @Nullable ByteBuffer> events =
                         poll(own, isAnyPaused, renewal, output);
                 if (events == null) {
-                    shared.close(); // positions or topics are other ones now
+                    shared.leave(); // positions or topics are other ones now
                     continue;
                 }
                 emit(

@@ -62,7 +62,7 @@ final class SharedReading implements AutoCloseable {
             return SharedTail.Role.ALONE;
         }
         if (current == null || !partitions.equals(splits.keySet())) {
-            close();
+            leave();
             partitions = Set.copyOf(splits.keySet());
             current = SharedTail.join(source.sharingKey(partitions), this, needed);
             tail = current;
@@ -189,11 +189,15 @@ final class SharedReading implements AutoCloseable {
     }
 
     /** Leaves the tail; the next {@link #role} joins one again. */
-    @Override
-    public void close() {
+    void leave() {
         if (tail != null) {
             tail.leave(this);
             tail = null;
         }
+    }
+
+    @Override
+    public void close() {
+        leave();
     }
 }
