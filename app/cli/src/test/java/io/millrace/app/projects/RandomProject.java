@@ -109,9 +109,11 @@ final class RandomProject {
             return new Relation(name, sql, sql, a.timedBy(), a.rows());
         }
         Relation b = relation();
-        String sql = kind < 9 ? ofOne(kind, a.name()) : ofTwo(kind, a.name(), b.name());
+        // Within one query Flink's planner derives keys and kinds of changes, which a table in between would hide.
+        String from = random.nextInt(3) == 0 ? "(" + ofOne(2 + random.nextInt(6), a.name()) + ")" : a.name();
+        String sql = kind < 9 ? ofOne(kind, from) : ofTwo(kind, from, b.name());
         boolean isJoin = kind >= 9 && kind < 13;
-        int rows = kind < 9 ? Math.min(a.rows(), SOURCE_ROWS) : isJoin ? a.rows() * b.rows() : a.rows() + b.rows();
+        int rows = kind < 9 ? SOURCE_ROWS : isJoin ? a.rows() * b.rows() : a.rows() + b.rows();
         return new Relation(name, sql, sql, null, rows);
     }
 
