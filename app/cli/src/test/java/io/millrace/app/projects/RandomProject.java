@@ -131,10 +131,10 @@ final class RandomProject {
             case 4 -> "SELECT MAX(g) AS g, %s AS k, %s AS v FROM %s".formatted(aggregate(), aggregate(), from);
             case 5 -> "SELECT DISTINCT g, k % 2 AS k, v % 2 AS v FROM " + from;
             case 6, 7 ->
-                ("SELECT g, %s AS k, v FROM (SELECT g, k, v, ROW_NUMBER() OVER (%sORDER BY %s) AS place FROM %s) AS ranked"
+                ("SELECT g, %s FROM (SELECT g, k, v, ROW_NUMBER() OVER (%sORDER BY %s) AS place FROM %s) AS ranked"
                                 + " WHERE place <= %d")
                         .formatted(
-                                pick(List.of("k", "place")),
+                                pick(List.of("k, v", "place AS k, v", "k, place AS v", "k, place AS v")),
                                 pick(List.of("", "PARTITION BY g ", "PARTITION BY k ")),
                                 order,
                                 from,
