@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 
 /** {@code millrace up} on a thread of this process, on free ports, and a client of its API. */
 final class RunningFolder implements AutoCloseable {
@@ -23,16 +24,19 @@ final class RunningFolder implements AutoCloseable {
     private final FolderClaim.Place place;
 
     /** Returns when so many pipelines have started, or failed to. */
-    RunningFolder(Path folder, int pipelines) throws Exception {
+    RunningFolder(Path folder, int pipelines, String... options) throws Exception {
         System.setProperty("millrace.cache", CommandRun.cache().toString());
-        thread = new Thread(() -> Main.run(
-                "up",
-                folder.toString(),
-                "--port=0",
-                "--sql-port=0",
-                "--broker-port=0",
-                "--registry-port=0",
-                "--workers=1"));
+        thread = new Thread(() -> Main.run(Stream.concat(
+                        Stream.of(
+                                "up",
+                                folder.toString(),
+                                "--port=0",
+                                "--sql-port=0",
+                                "--broker-port=0",
+                                "--registry-port=0",
+                                "--workers=1"),
+                        Stream.of(options))
+                .toArray(String[]::new)));
         thread.start();
         try {
             Await.until(

@@ -44,6 +44,11 @@ public final class Definitions {
             return create().kind() == StatementKind.CREATE_TABLE_AS && isServed();
         }
 
+        /** Whether clients write it; see {@link EditableSyntax}. */
+        public boolean isEditable() {
+            return statements.size() == 1 && EditableSyntax.isEditable(create());
+        }
+
         private boolean isServed() {
             Optional<String> connector = StatementNames.option(create(), "connector");
             return connector.isEmpty()
@@ -62,6 +67,11 @@ public final class Definitions {
 
     /** Adds what a file defines in the default database. */
     public void add(Script script, boolean isInUse) {
+        add(script, isInUse, true);
+    }
+
+    /** @param runs false in a subfolder that does not run, where a table without options may be a migration for another database */
+    public void add(Script script, boolean isInUse, boolean runs) {
         Set<Name> written = new HashSet<>();
         script.statements().forEach(each -> StatementNames.written(each).forEach(table -> written.add(table.name())));
         Map<Name, Definition> own = new LinkedHashMap<>();
@@ -86,7 +96,12 @@ public final class Definitions {
                         new ArrayList<>(name.kind() == StatementNames.Kind.FUNCTION ? loads : List.of());
                 statements.add(statement);
                 own.putIfAbsent(
-                        name, new Definition(subject, List.copyOf(statements), written.contains(name), isInUse));
+                        name,
+                        new Definition(
+                                subject,
+                                List.copyOf(statements),
+                                written.contains(name),
+                                isInUse && (runs || !EditableSyntax.isPlainTable(statement))));
             }
         }
         own.forEach((name, definition) ->
@@ -126,6 +141,14 @@ public final class Definitions {
             }
         }
         return Optional.of(best.get(0));
+    }
+
+    /** All definitions of tables and views, in the order of their files. */
+    public List<Definition> relations() {
+        return byName.entrySet().stream()
+                .filter(entry -> entry.getKey().kind() == StatementNames.Kind.RELATION)
+                .flatMap(entry -> entry.getValue().stream())
+                .toList();
     }
 
     /** One definition of each name, also where that is ambiguous. */

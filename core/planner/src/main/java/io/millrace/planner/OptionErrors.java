@@ -163,7 +163,10 @@ final class OptionErrors {
                     options.equals("properties.bootstrap.servers")
                             ? "Add 'properties.bootstrap.servers' = '${BROKER}' to the table's WITH clause; ${BROKER} is the"
                                     + " broker that Millrace has found or started."
-                            : "Add it to the " + (isModel ? "model" : "table") + "'s WITH clause.");
+                            : "Add it to the " + (isModel ? "model" : "table") + "'s WITH clause."
+                                    + (options.equals("connector") && !isModel
+                                            ? " A table that clients edit needs a PRIMARY KEY instead."
+                                            : ""));
         }
 
         /** A message of the connector's own: at the option that it names, where it names one. */

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -34,6 +35,9 @@ final class PlanningEnvironment {
     private final Map<String, SqlStatement> declarations = new LinkedHashMap<>();
 
     private final Map<String, SqlStatement> models = new LinkedHashMap<>();
+
+    /** The definitions of the editable tables that are declared as served tables. */
+    private final Map<StatementNames.Name, SqlStatement> editable = new LinkedHashMap<>();
 
     /** The jars that statements brought along. */
     private final Set<String> jars = new LinkedHashSet<>();
@@ -112,11 +116,18 @@ final class PlanningEnvironment {
     void define(SqlStatement given) {
         SqlStatement statement = MaterializedSyntax.asDropTable(given);
         served.forgetDropped();
-        if (ServedCatalog.covers(statement)) {
-            declareServed(statement);
-        } else {
-            execute(statement, textOfDefinition(statement));
+        List<SqlStatement> templates = editableTemplates(statement);
+        templates.forEach(template -> redefine(template, false));
+        try {
+            if (ServedCatalog.covers(statement)) {
+                declareServed(statement, textOfDefinition(statement));
+            } else {
+                execute(statement, textOfDefinition(statement));
+            }
+        } finally {
+            templates.forEach(template -> redefine(template, true));
         }
+        StatementNames.subject(statement).ifPresent(subject -> editable.remove(subject.name()));
         served.forgetDropped();
         if (statement.bringsJars()) {
             jars.addAll(statement.literalsAfter("JAR"));
@@ -134,9 +145,42 @@ final class PlanningEnvironment {
         }
     }
 
-    private void declareServed(SqlStatement statement) {
+    /** Defines an editable table as the served table that queries read. */
+    void defineEditable(SqlStatement statement) {
+        declareServed(statement, EditableSyntax.asServed(statement));
+        StatementNames.Name name =
+                StatementNames.subject(statement).orElseThrow().name();
+        editable.put(name, statement);
+        declarations.put(qualified(List.of(name.text())), statement);
+    }
+
+    /** The editable tables that a statement copies with LIKE. It must not inherit the options that make them served tables. */
+    private List<SqlStatement> editableTemplates(SqlStatement statement) {
+        return editable.isEmpty() || statement.kind() != StatementKind.CREATE_TABLE
+                ? List.of()
+                : StatementNames.used(statement).stream()
+                        .filter(this::isEditable)
+                        .map(use -> Objects.requireNonNull(editable.get(use.name())))
+                        .toList();
+    }
+
+    private boolean isEditable(StatementNames.Mention use) {
+        return editable.containsKey(use.name())
+                && qualified(List.of(use.name().text())).startsWith(ErrorTranslation.DEFAULT_PATH);
+    }
+
+    private void redefine(SqlStatement table, boolean isServed) {
+        environment.getCatalogManager().dropTable(identifier(table), true);
+        if (isServed) {
+            declareServed(table, EditableSyntax.asServed(table));
+        } else {
+            execute(table, EditableSyntax.asTemplate(table));
+        }
+    }
+
+    private void declareServed(SqlStatement statement, String text) {
         try {
-            served.declare(statement, textOfDefinition(statement));
+            served.declare(statement, text);
         } catch (Exception | LinkageError e) { // Flink lets a checked exception of its parser through.
             throw errors.translate(e, statement);
         }
@@ -161,6 +205,11 @@ final class PlanningEnvironment {
         }
         if (statement.kind() == StatementKind.CREATE_CATALOG) {
             return Secrets.resolve(statement.text(), value -> value.replace("'", "''")); // it is opened at once
+        }
+        if (EditableSyntax.isEditable(statement)
+                && qualified(List.of("")).startsWith(ErrorTranslation.DEFAULT_PATH)
+                && StatementNames.subject(statement).isPresent()) {
+            return EditableSyntax.asTemplate(statement);
         }
         StringBuilder text = new StringBuilder(statement.text());
         boolean inMemory = environment
@@ -211,6 +260,14 @@ final class PlanningEnvironment {
 
     /** Parses and validates an INSERT, or a CREATE TABLE ... AS, and keeps it for {@link #compile}. */
     void validateInsert(SqlStatement statement) {
+        for (StatementNames.Mention target : StatementNames.written(statement)) {
+            if (statement.kind() == StatementKind.INSERT && isEditable(target)) {
+                throw target.error(
+                        "The table '" + target.name().text()
+                                + "' has no connector, so it is an editable table, which a pipeline cannot write",
+                        "Send the INSERT to the running 'millrace up' with psql or 'millrace sql', or give the table a 'connector'.");
+            }
+        }
         try {
             if (statement.kind() == StatementKind.CREATE_TABLE_AS) {
                 if (!created.add(target(statement)) && statement.isMaterialized()) {

@@ -3,15 +3,18 @@ package io.millrace.planner;
 import io.millrace.data.NearestName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Plans a script with Flink's planner. The first class on the way to a plan that loads Flink. */
 final class ScriptCompiler {
     private final Script script;
     private final PlanningEnvironment environment;
+    private final Set<SqlStatement> editable;
     private final List<SqlStatement> inserts = new ArrayList<>();
 
     private ScriptCompiler(Script script, PlannerOptions options) {
         this.script = script;
+        this.editable = EditableSyntax.usedIn(script.statements());
         this.environment = PlanningEnvironment.create(options);
     }
 
@@ -39,7 +42,11 @@ final class ScriptCompiler {
 
     private PlannedScript run() {
         for (SqlStatement statement : script.statements()) {
-            apply(environment.withFiles(statement));
+            if (editable.contains(statement)) {
+                environment.defineEditable(statement);
+            } else {
+                apply(environment.withFiles(statement));
+            }
         }
         if (inserts.isEmpty()) {
             throw nothingToRun(script);

@@ -102,6 +102,8 @@ final class ScriptDefinitions {
                         SqlStatement planned = environment.withFiles(statement);
                         if (statement.kind() == StatementKind.CREATE_TABLE_AS) {
                             environment.defineTable(planned);
+                        } else if (definition.isEditable()) {
+                            environment.defineEditable(statement);
                         } else {
                             environment.define(planned);
                         }

@@ -5,9 +5,11 @@ import io.millrace.serve.http.SqlQueries;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.Pace;
+import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.wire.WireServer;
 import java.net.Socket;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** SQL over served tables. It opens within milliseconds: DuckDB is loaded by the first query that needs it. */
 public final class SqlEndpoint implements AutoCloseable {
@@ -16,14 +18,28 @@ public final class SqlEndpoint implements AutoCloseable {
     private final HttpQueries queries;
 
     SqlEndpoint(HttpAddress address, ServedTables tables, long memoryBytes, Predicate<Socket> isFromHere) {
+        this(address, tables, memoryBytes, isFromHere, null);
+    }
+
+    SqlEndpoint(
+            HttpAddress address,
+            ServedTables tables,
+            long memoryBytes,
+            Predicate<Socket> isFromHere,
+            @Nullable ProjectEdits edits) {
         this.database = new DuckDatabase(tables, memoryBytes, new Pace(tables));
-        this.server = new WireServer(address, tables, database, isFromHere);
+        this.server = new WireServer(address, tables, database, isFromHere, edits);
         this.queries = new HttpQueries(tables, database);
     }
 
     /** Listens on the port, or on any free one if it is taken. */
     public static SqlEndpoint open(HttpAddress address, ServedTables tables) {
-        return new SqlEndpoint(address, tables, Runtime.getRuntime().maxMemory() / 4, SqlEndpoint::isFromHere);
+        return open(address, tables, null);
+    }
+
+    /** @param edits what clients of the port can change; null for nothing */
+    public static SqlEndpoint open(HttpAddress address, ServedTables tables, @Nullable ProjectEdits edits) {
+        return new SqlEndpoint(address, tables, Runtime.getRuntime().maxMemory() / 4, SqlEndpoint::isFromHere, edits);
     }
 
     static boolean isFromHere(Socket socket) {

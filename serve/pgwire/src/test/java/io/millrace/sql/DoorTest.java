@@ -9,6 +9,9 @@ import io.millrace.access.Access;
 import io.millrace.access.AccessFolder;
 import io.millrace.access.Role;
 import io.millrace.serve.http.HttpAddress;
+import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import io.millrace.testkit.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,7 +22,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Instant;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +69,45 @@ class DoorTest {
             }
             users.removeUser("ann");
             Await.until("her connection ends", () -> !ann.isValid(30));
+        }
+    }
+
+    @Test
+    void writesAndDdlNeedTheirRoles() throws Exception {
+        AccessFolder users = new AccessFolder(folder);
+        users.certify(List.of("127.0.0.1"), Instant.now());
+        Map<Role, String> passwords = new EnumMap<>(Role.class);
+        for (Role role : Role.values()) {
+            passwords.put(role, users.addUser(role.word(), role, ""));
+        }
+        ProjectEdits empty = new ProjectEdits() {
+            @Override
+            public EditableTable table(String name) {
+                throw new SqlFailure(SqlState.UNKNOWN_TABLE, "no table " + name);
+            }
+
+            @Override
+            public Defined define(String text, Runnable checkCanceled) {
+                throw new SqlFailure(SqlState.UNKNOWN_TABLE, "no view");
+            }
+
+            @Override
+            public boolean allowsAnonymousDdl() {
+                return true;
+            }
+        };
+        HttpAddress address = new HttpAddress("127.0.0.1", 0, Set.of(), Access.open(folder));
+        try (SqlEndpoint far = new SqlEndpoint(address, Shop.TABLES, 1 << 20, socket -> false, empty)) {
+            for (Role role : Role.values()) {
+                try (Connection db = Shop.connect(
+                        far,
+                        "sslmode=verify-full&sslrootcert=" + users.trusted() + "&user=" + role.word() + "&password="
+                                + passwords.get(role))) {
+                    assertThat(Shop.error(db, "DELETE FROM t")).startsWith(role == Role.READ ? "42501" : "42P01");
+                    assertThat(Shop.error(db, "DROP MATERIALIZED VIEW v"))
+                            .startsWith(role == Role.OPERATE ? "42P01" : "42501");
+                }
+            }
         }
     }
 

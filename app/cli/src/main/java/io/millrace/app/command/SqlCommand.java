@@ -37,7 +37,8 @@ import picocli.CommandLine.ParentCommand;
             "Run statements: those given, those of a file, or those that are typed.",
             "Where the input ends, the rows that are left at its end are printed; else each as it comes, until Ctrl-C. Tables"
                     + " that the SQL files of the folder define are known.",
-            "While 'millrace up' runs the folder, it answers queries over served tables, and SUBSCRIBE TABLE follows their changes."
+            "While 'millrace up' runs the folder, it answers queries over served tables, and SUBSCRIBE TABLE follows their changes.",
+            "It also runs INSERT, UPDATE and DELETE of editable tables, and CREATE and DROP MATERIALIZED VIEW."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -148,6 +149,7 @@ final class SqlCommand implements Callable<Integer> {
     }
 
     private void prompt(StatementRunner runner) throws IOException, InterruptedException {
+        runner.loadPlanner();
         boolean debug = root != null && root.isDebug();
         Path history = Path.of(System.getProperty("user.home"), HISTORY_FILE);
         try (org.jline.terminal.Terminal screen =

@@ -4,6 +4,7 @@ import io.millrace.app.pipeline.Serving;
 import io.millrace.app.pipeline.SqlService;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.serve.http.HttpAddress;
+import io.millrace.sql.edit.ProjectEdits;
 import picocli.CommandLine.Option;
 
 /** Where clients of PostgreSQL read the served tables. */
@@ -19,5 +20,10 @@ final class SqlPortOptions {
     /** Where the page listens, SQL does too, for the same users. */
     SqlService open(HttpAddress page, Serving serving, Terminal terminal) {
         return SqlService.start(page.withPort(port), serving, terminal);
+    }
+
+    /** The same for the process that runs a project, whose clients can change it. */
+    SqlService open(HttpAddress page, Serving serving, ProjectEdits edits, Terminal terminal) {
+        return SqlService.start(page.withPort(port), serving, edits, terminal);
     }
 }

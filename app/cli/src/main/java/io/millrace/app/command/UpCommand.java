@@ -81,6 +81,12 @@ final class UpCommand implements Callable<Integer> {
     @Mixin
     private SqlPortOptions sqlPort = new SqlPortOptions();
 
+    @Option(
+            names = "--allow-ddl",
+            description =
+                    "Let SQL clients without a login run CREATE and DROP MATERIALIZED VIEW, which write and remove files in the folder.")
+    private boolean allowsDdl;
+
     @Mixin
     private ServiceConnectOptions connect = new ServiceConnectOptions();
 
@@ -144,7 +150,7 @@ final class UpCommand implements Callable<Integer> {
                 ConnectService plugins = connect.open(address, kafka.bootstrapServers(), terminal);
                 Journal journal = claim == null ? null : new Journal(claim.journal(), service::names);
                 Stage stage = stage(project(claim, kafka, schemas), ready, service, address, terminal);
-                SqlService sql = sqlPort.open(address, stage.serving(), terminal)) {
+                SqlService sql = sqlPort.open(address, stage.serving(), service.edits(allowsDdl), terminal)) {
             said.journal = journal;
             Serving serving = stage.serving();
             stage.listen(address, terminal);

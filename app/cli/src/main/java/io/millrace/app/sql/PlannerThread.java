@@ -5,7 +5,7 @@ import io.millrace.planner.SqlSession;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -15,10 +15,15 @@ import java.util.function.Supplier;
  */
 final class PlannerThread implements AutoCloseable {
     private final ExecutorService thread = Executors.newSingleThreadExecutor(Threads.daemonFactory("planner"));
-    private final Future<SqlSession> session;
+    private final FutureTask<SqlSession> session;
 
     PlannerThread(Supplier<SqlSession> load) {
-        this.session = thread.submit(load::get);
+        this.session = new FutureTask<>(load::get);
+    }
+
+    /** Begins to load the session, unless that has begun. */
+    void load() {
+        thread.execute(session);
     }
 
     /**
@@ -27,6 +32,7 @@ final class PlannerThread implements AutoCloseable {
      * @throws RuntimeException what the session throws
      */
     <T> T ask(Function<SqlSession, T> question) throws InterruptedException {
+        load();
         try {
             return thread.submit(() -> question.apply(session.get())).get();
         } catch (ExecutionException e) {

@@ -5,6 +5,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlFile;
 import io.millrace.planner.SqlSession;
+import io.millrace.planner.StatementNames;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
@@ -58,7 +59,17 @@ public final class ProjectScripts {
         session.know(catalog.definitions(), new ProjectPlanner(catalog, runtime::plan)::declaration);
     }
 
+    /** Whether a table is one that only the server writes: an editable or a maintained table. */
+    boolean isWrittenByServer(StatementNames.Mention table) {
+        return catalog()
+                .definitions()
+                .resolve(table)
+                .filter(found -> found.isEditable() || found.isMaintained())
+                .isPresent();
+    }
+
     private synchronized ProjectCatalog catalog() {
+        unread.clear();
         List<ProjectFile> files = new ArrayList<>();
         for (Path file : list()) {
             String path = ProjectFiles.relative(Objects.requireNonNull(folder), file);

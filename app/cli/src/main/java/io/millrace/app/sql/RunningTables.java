@@ -4,13 +4,17 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.SqlStatement;
 import io.millrace.planner.StatementKind;
+import io.millrace.planner.StatementNames;
+import io.millrace.planner.ViewStatement;
 import java.io.PrintStream;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.HashSet;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -26,6 +30,8 @@ final class RunningTables {
     private static final Pattern SUBSCRIBE = Pattern.compile("(?i)subscribe\\b");
 
     private final Supplier<Optional<String>> url;
+    private final ProjectScripts project;
+    private final Set<String> ownNames = new HashSet<>();
     private final ResultFormat format;
     private final PrintStream out;
 
@@ -35,7 +41,8 @@ final class RunningTables {
     private volatile boolean isCanceled;
     private volatile @Nullable Statement current;
 
-    RunningTables(Supplier<Optional<String>> url, ResultFormat format, PrintStream out) {
+    RunningTables(Supplier<Optional<String>> url, ProjectScripts project, ResultFormat format, PrintStream out) {
+        this.project = project;
         this.url = url;
         this.format = format;
         this.out = out;
@@ -44,6 +51,10 @@ final class RunningTables {
     /** Prints the rows of a statement; false if it is not for the running process. */
     boolean answer(SqlStatement statement) {
         String text = statement.text();
+        if (change(statement)) {
+            return true;
+        }
+        statement.definedName().ifPresent(ownNames::add);
         boolean follows = SUBSCRIBE.matcher(text).lookingAt();
         hasOwnDefinitions |= !follows && !statement.kind().givesRows() && statement.kind() != StatementKind.OTHER;
         boolean isPlainQuery = statement.kind() == StatementKind.QUERY && !hasOwnDefinitions && !text.contains("/*+");
@@ -58,11 +69,52 @@ final class RunningTables {
         return place.isPresent() && ask(place.get(), text, follows);
     }
 
+    /** Sends a statement that changes the project, and prints its command tag; false if it is no such statement. */
+    private boolean change(SqlStatement statement) {
+        String verb = statement.tokens().get(0).text().toUpperCase(Locale.ROOT);
+        boolean isWrite = verb.equals("UPDATE")
+                || verb.equals("DELETE")
+                || (statement.kind() == StatementKind.INSERT
+                        && StatementNames.written(statement).stream()
+                                .anyMatch(table ->
+                                        !ownNames.contains(table.name().text()) && project.isWrittenByServer(table)));
+        boolean isDdl = ViewStatement.matches(statement) && !hasOwnDefinitions;
+        Optional<String> place = isWrite || isDdl ? url.get() : Optional.empty();
+        if (isWrite && place.isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "This " + verb + " needs a 'millrace up' that runs the folder",
+                    "Start one, or name its folder with --project; leave out --broker and --engine.",
+                    null);
+        } else if (place.isEmpty()) {
+            return false;
+        }
+        try (Connection connection = connect(place.get());
+                Statement sent = connection.createStatement()) {
+            current = sent;
+            sent.setEscapeProcessing(false);
+            long count = sent.executeLargeUpdate(statement.text());
+            for (SQLWarning warning = sent.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+                System.err.println(warning.getMessage());
+            }
+            out.println(isDdl ? verb + " MATERIALIZED VIEW" : verb + (verb.equals("INSERT") ? " 0 " : " ") + count);
+            out.flush();
+            return true;
+        } catch (SQLException e) {
+            throw failure(e);
+        } finally {
+            current = null;
+        }
+    }
+
+    private static Connection connect(String place) throws SQLException {
+        return DriverManager.getConnection("jdbc:" + place + "?sslmode=disable&preferQueryMode=simple");
+    }
+
     private boolean ask(String place, String text, boolean follows) {
         isCanceled = false;
         FetchedRows rows = new FetchedRows(text, format, out);
-        try (Connection connection =
-                        DriverManager.getConnection("jdbc:" + place + "?sslmode=disable&preferQueryMode=simple");
+        try (Connection connection = connect(place);
                 Statement statement = connection.createStatement()) {
             current = statement;
             statement.setEscapeProcessing(false);

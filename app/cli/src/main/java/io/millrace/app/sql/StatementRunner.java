@@ -67,7 +67,7 @@ public final class StatementRunner implements AutoCloseable {
     }
 
     /**
-     * Begins to load the planner.
+     * The planner is loaded by the first statement that needs it.
      *
      * @param beforeStart sees to it that a plan finds what it needs, such as a broker
      * @param project files whose tables are known from the start
@@ -85,7 +85,7 @@ public final class StatementRunner implements AutoCloseable {
         this.out = out;
         this.terminal = terminal;
         this.project = project;
-        this.running = new RunningTables(Optional::empty, options.format(), out);
+        this.running = new RunningTables(Optional::empty, project, options.format(), out);
         this.planner = new PlannerThread(() -> {
             SqlSession session = runtime.session();
             project.introduce(session, runtime);
@@ -99,7 +99,7 @@ public final class StatementRunner implements AutoCloseable {
      * @param url of its SQL port; empty while none runs
      */
     public void askRunning(Supplier<Optional<String>> url) {
-        running = new RunningTables(url, options.format(), out);
+        running = new RunningTables(url, project, options.format(), out);
     }
 
     /**
@@ -292,6 +292,11 @@ public final class StatementRunner implements AutoCloseable {
     private static ZoneId zone(Map<String, String> configuration) {
         String zone = configuration.getOrDefault("table.local-time-zone", "default");
         return zone.equals("default") ? ZoneId.systemDefault() : ZoneId.of(zone);
+    }
+
+    /** Begins to load the planner, so that it is ready when a statement has been typed. */
+    public void loadPlanner() {
+        planner.load();
     }
 
     /** Ends what runs, and leaves out the statements after it. */

@@ -62,6 +62,7 @@ public final class Read {
     public boolean awaitAcknowledged(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
         List<Member> running = new ArrayList<>();
+        Map<String, Long> writes = new HashMap<>();
         synchronized (timeline) {
             if (!await(
                     () -> pipelines().stream()
@@ -74,6 +75,14 @@ public final class Read {
                 if (member != null) {
                     running.add(member);
                 }
+                Point last = timeline.history(name).last();
+                // Without sources, as for a table that clients write, what is acknowledged is its last point.
+                if (member != null
+                        && last != null
+                        && member.keys().isEmpty()
+                        && member.tableSources().isEmpty()) {
+                    writes.put(Point.keyOf(name), last.id());
+                }
             }
         }
         Map<String, Map<String, Long>> ends = new HashMap<>();
@@ -82,11 +91,11 @@ public final class Read {
             ends.put(member.pipeline(), member.latestOffsets(known));
         }
         synchronized (timeline) {
-            return await(() -> topics.stream().allMatch(topic -> includes(topic, ends)), deadline);
+            return await(() -> topics.stream().allMatch(topic -> includes(topic, ends, writes)), deadline);
         }
     }
 
-    private boolean includes(String topic, Map<String, Map<String, Long>> endsByPipeline) {
+    private boolean includes(String topic, Map<String, Map<String, Long>> endsByPipeline, Map<String, Long> writes) {
         String writer = timeline.writerOf(topic);
         if (writer == null) {
             return true;
@@ -94,6 +103,11 @@ public final class Read {
         Point last = timeline.history(writer).last();
         if (last == null) {
             return false;
+        }
+        for (Map.Entry<String, Long> write : writes.entrySet()) {
+            if (last.frontier().getOrDefault(write.getKey(), Long.MAX_VALUE) < write.getValue()) {
+                return false;
+            }
         }
         for (String pipeline : timeline.pipelinesBehind(topic)) {
             if (!last.frontier().containsKey(Point.keyOf(pipeline))) {

@@ -4,6 +4,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.Definitions;
 import io.millrace.planner.Definitions.Definition;
+import io.millrace.planner.EditableSyntax;
 import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlFile;
 import io.millrace.planner.SqlStatement;
@@ -13,6 +14,8 @@ import io.millrace.planner.StatementNames.Mention;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The SQL files of a project at one moment: what they define, and the pipelines that they make. Immutable, and made without Flink's
@@ -54,7 +58,7 @@ public final class ProjectCatalog {
         this.options = options;
         for (ProjectFile file : files) {
             if (file.script() != null) {
-                definitions.add(file.script(), isInUse(file));
+                definitions.add(file.script(), isInUse(file), options.runs(file));
             }
         }
         this.pipelines = PipelineLayout.of(this.files, definitions, options);
@@ -117,7 +121,88 @@ public final class ProjectCatalog {
                 .toList();
     }
 
-    Optional<Pipeline> writerOf(SqlStatement statement) {
+    /** The same project with a file added or replaced. */
+    public ProjectCatalog with(ProjectFile file) {
+        List<ProjectFile> all = new ArrayList<>(files);
+        all.removeIf(other -> other.path().equals(file.path()));
+        all.add(file);
+        all.sort(Comparator.comparing(ProjectFile::path));
+        return new ProjectCatalog(all, variables, options);
+    }
+
+    public ProjectFile fileOf(Definition definition) {
+        return files.stream()
+                .filter(each -> each.source().equals(definition.file()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The places where statements use a table or view. */
+    public List<Mention> usesOf(Definition definition) {
+        List<Mention> uses = new ArrayList<>();
+        for (ProjectFile file : files) {
+            file.statements().stream()
+                    .takeWhile(statement -> !Definitions.leavesDefaultDatabase(statement))
+                    .flatMap(statement -> StatementNames.used(statement).stream())
+                    .filter(use -> use.name().equals(definition.place().name()) && means(use, definition))
+                    .forEach(uses::add);
+        }
+        return uses;
+    }
+
+    private boolean means(Mention use, Definition definition) {
+        try {
+            return definitions.resolve(use).filter(definition::isSameAs).isPresent();
+        } catch (SqlError e) {
+            return true; // it is one of several candidates
+        }
+    }
+
+    /**
+     * The editable tables that exist: those that a pipeline reads, and those in files that run, unless they only serve as templates or
+     * their name also means something else. A name occurs more than once if its definitions differ.
+     */
+    public List<Definition> editableTables() {
+        List<Definition> all = definitions.relations();
+        Set<SqlStatement> read = new HashSet<>();
+        if (all.stream().anyMatch(Definition::isEditable)) {
+            pipelines.forEach(pipeline -> read.addAll(editableReadBy(pipeline)));
+        }
+        List<Definition> found = new ArrayList<>();
+        for (Definition table : all) {
+            if (table.isEditable()
+                    && (read.contains(table.create()) || standsAlone(table, all))
+                    && found.stream().noneMatch(table::isSameAs)) {
+                found.add(table);
+            }
+        }
+        return found;
+    }
+
+    private boolean standsAlone(Definition table, List<Definition> all) {
+        List<Mention> uses = usesOf(table);
+        return options.runs(fileOf(table))
+                && !table.isWritten()
+                && (uses.isEmpty() || !uses.stream().allMatch(EditableSyntax::isTemplate))
+                && all.stream()
+                        .noneMatch(other -> other.isInUse()
+                                && !other.isEditable()
+                                && other.place().name().equals(table.place().name()));
+    }
+
+    /** The definitions of the editable tables that a pipeline reads. */
+    public Set<SqlStatement> editableReadBy(Pipeline pipeline) {
+        try {
+            return pipeline.statements().isEmpty()
+                    ? Set.of()
+                    : EditableSyntax.usedIn(outline(pipeline).statements());
+        } catch (MillraceException e) {
+            return Set.of(); // it is reported when the pipeline is planned
+        }
+    }
+
+    /** The pipeline that runs a statement. */
+    public Optional<Pipeline> writerOf(SqlStatement statement) {
         return pipelines.stream()
                 .filter(each -> each.statements().contains(statement))
                 .findFirst();
@@ -198,25 +283,33 @@ public final class ProjectCatalog {
     /** A name that seems undefined may be defined in a file that cannot be read, whose error is then the one to fix. */
     void requireReadable(List<Mention> unresolved) {
         for (Mention use : unresolved) {
-            Pattern definition = Pattern.compile("(?i:TABLE|VIEW|MODEL|EXISTS)\\s+`?"
-                    + Pattern.quote(use.name().text()) + "(?!\\w)");
-            for (ProjectFile file : files) {
-                MillraceException error = file.error();
-                if (error != null && definition.matcher(file.source().text()).find()) {
-                    throw error;
-                }
+            MillraceException error = errorHiding(use.name().text());
+            if (error != null) {
+                throw error;
             }
         }
+    }
+
+    /** Whether a file that cannot be read seems to define a name. */
+    public boolean mayBeInUnreadableFile(String name) {
+        return errorHiding(name) != null;
+    }
+
+    private @Nullable MillraceException errorHiding(String name) {
+        Pattern definition = Pattern.compile("(?i:TABLE|VIEW|MODEL|EXISTS)\\s+`?" + Pattern.quote(name) + "(?!\\w)");
+        for (ProjectFile file : files) {
+            MillraceException error = file.error();
+            if (error != null && definition.matcher(file.source().text()).find()) {
+                return error;
+            }
+        }
+        return null;
     }
 
     /** The pipeline that computes a table, also if it is in a subfolder that does not run. */
     Pipeline source(Definition table) {
         return writerOf(table.create()).orElseGet(() -> {
-            ProjectFile file = files.stream()
-                    .filter(each -> each.source().equals(table.file()))
-                    .findFirst()
-                    .orElseThrow();
-            return new Pipeline(table.place().name().text(), file, List.of(table.create()), true);
+            return new Pipeline(table.place().name().text(), fileOf(table), List.of(table.create()), true);
         });
     }
 }

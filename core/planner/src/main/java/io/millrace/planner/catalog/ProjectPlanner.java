@@ -198,6 +198,24 @@ public final class ProjectPlanner {
         return new Script(List.copyOf(files), catalog.variables(), statements);
     }
 
+    /** An editable table as its readers see it. Its column types come from the plan of a query that reads it. */
+    public PlannedTable editable(Definition table) {
+        String name = table.place().name().text();
+        ScriptBuilder outline = new ScriptBuilder(catalog.definitions(), List.of());
+        outline.add(table.create());
+        List<SqlStatement> statements = new ArrayList<>(outline.statements());
+        Script reader = Script.of(
+                "a reader of " + name,
+                "CREATE TABLE `$reader` (n INT) WITH ('connector' = 'blackhole'); INSERT INTO `$reader` SELECT 1 FROM "
+                        + quoted(name, "`"));
+        statements.addAll(reader.statements());
+        List<SqlFile> files =
+                statements.stream().map(SqlStatement::file).distinct().toList();
+        return planner.apply(new Script(files, catalog.variables(), statements))
+                .sources()
+                .get(0);
+    }
+
     /** The statement by which a query outside the server reads the result of a CREATE TABLE ... AS. */
     public SqlStatement declaration(Definition definition) {
         return declaration(definition, false);

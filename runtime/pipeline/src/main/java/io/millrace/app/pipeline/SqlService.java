@@ -2,7 +2,9 @@ package io.millrace.app.pipeline;
 
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.sql.SqlEndpoint;
+import io.millrace.sql.edit.ProjectEdits;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** SQL over the served tables of this process: the port for clients of PostgreSQL, and {@code POST /api/sql}. */
 public final class SqlService implements AutoCloseable {
@@ -16,7 +18,13 @@ public final class SqlService implements AutoCloseable {
 
     /** Starts on the port, or on any free one if it is taken. */
     public static SqlService start(HttpAddress address, Serving serving, Terminal terminal) {
-        SqlEndpoint endpoint = SqlEndpoint.open(address, serving.tables());
+        return start(address, serving, null, terminal);
+    }
+
+    /** @param edits what clients of the port can change; null for nothing */
+    public static SqlService start(
+            HttpAddress address, Serving serving, @Nullable ProjectEdits edits, Terminal terminal) {
+        SqlEndpoint endpoint = SqlEndpoint.open(address, serving.tables(), edits);
         serving.answerSql(endpoint.queries());
         if (address.port() != 0 && address.port() != endpoint.port()) {
             terminal.say("Port " + address.port() + " is taken; SQL is on port " + endpoint.port() + " instead.");

@@ -4,6 +4,7 @@ import io.millrace.app.pipeline.TableTraits;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.align.Member;
 import io.millrace.engine.align.Timeline;
 import io.millrace.engine.run.Alignment;
 import io.millrace.planner.PlannedScript;
@@ -84,6 +85,26 @@ final class ProjectGraph {
         newest.remove(pipeline);
         shown.remove(pipeline);
         declare(pipeline);
+    }
+
+    /** Joins the timeline as the writer of an editable table. */
+    Member joinAsWriter(String owner, PlannedTable table) {
+        timeline.declare(owner, Set.of(topic(table)), Set.of());
+        return timeline.join(new Member.Setup(
+                owner,
+                Map.of(),
+                Map.of(),
+                new Schema(List.of(table)),
+                (topic, schema) -> true,
+                Integer.MAX_VALUE,
+                () -> {},
+                Map::of));
+    }
+
+    /** Whether readers see the tables of this version of a pipeline. */
+    boolean shows(String pipeline, PlannedScript script) {
+        PlannedScript now = shown.get(pipeline);
+        return now != null && now.planJson().equals(script.planJson());
     }
 
     /** Flink has no epochs to take whole, so readers follow these tables as they follow any topic. */

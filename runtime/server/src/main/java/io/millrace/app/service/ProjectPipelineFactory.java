@@ -14,6 +14,7 @@ import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.align.Member;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.PlannedScript;
@@ -46,6 +47,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     private final ProjectPlans plans;
     private final ProjectGraph graph;
     private final AppendOnlyTables appendOnly;
+    private final EditableTables editable;
     private volatile PipelineAlerts alerts = PipelineAlerts.none();
 
     ProjectPipelineFactory(PipelineRuntime runtime, Project project, ServedTables served, Notices notices) {
@@ -57,6 +59,52 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.plans = new ProjectPlans(runtime, project);
         this.graph = new ProjectGraph(runtime.traits());
         this.appendOnly = new AppendOnlyTables(project, runtime.traits(), graph);
+        this.editable = new EditableTables(this, served, notices);
+    }
+
+    EditableTables editable() {
+        return editable;
+    }
+
+    ServedTables servedTables() {
+        return served;
+    }
+
+    void claimEditable(String owner, PlannedTable table) {
+        owners.claim(owner, Map.of(ProjectGraph.topic(table), table.name()));
+    }
+
+    /** Serves an editable table, and has its writer join the timeline. */
+    Member showEditable(String owner, PlannedTable table) {
+        PlannedTable written = new PlannedTable(
+                table.identifier(),
+                table.name(),
+                false,
+                table.columns(),
+                table.primaryKey(),
+                table.options(),
+                false,
+                true);
+        shown.show(owner, List.of(written));
+        return graph.joinAsWriter(owner, written);
+    }
+
+    boolean shows(String name, PlannedScript script) {
+        return graph.shows(name, script);
+    }
+
+    /** The names of the tables that running pipelines compute from a table. */
+    List<String> readersOf(String table) {
+        return graph.readersOf(ServedFormat.topic(table)).stream()
+                .flatMap(script -> script.sinks().stream())
+                .map(PlannedTable::name)
+                .toList();
+    }
+
+    /** Deletes the rows of a maintained table and the state of its pipeline, which has ended. */
+    void deleteTable(String pipeline, String table) {
+        project.states().delete(pipeline);
+        deleteTopics(Set.of(ServedFormat.topic(table)));
     }
 
     Project project() {
@@ -78,6 +126,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     @Override
     public synchronized @Nullable PlannedScript plan(String name, SqlFile file, boolean thoroughly) {
+        editable.requireUsable(name);
         PlannedScript planned = planOrCreateTopic(name);
         if (planned == null) {
             return null;
@@ -252,8 +301,13 @@ final class ProjectPipelineFactory implements PipelineFactory {
         shown.hide(name);
         graph.planned(name, script);
         project.states().delete(name);
+        deleteTopics(served(script).keySet());
+    }
+
+    /** Deletes the topics of tables, with those of their versions. */
+    private void deleteTopics(Set<String> tableTopics) {
         try (Topics topics = new Topics(project.bootstrapServers(), ANSWER)) {
-            Set<String> own = new HashSet<>(served(script).keySet());
+            Set<String> own = new HashSet<>(tableTopics);
             topics.list().stream()
                     .filter(topic -> own.stream().anyMatch(table -> ServedFormat.isVersionTopic(topic, table)))
                     .toList()
@@ -292,6 +346,11 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     @Override
     public synchronized void forget(String name) {
+        release(name);
+    }
+
+    /** Takes all tables from a pipeline, or from the writer of an editable table. */
+    void release(String name) {
         graph.forget(name);
         owners.keepOnly(name, Set.of());
         shown.hide(name);

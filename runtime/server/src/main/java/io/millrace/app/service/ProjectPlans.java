@@ -4,6 +4,7 @@ import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.graph.NodeCoverage;
+import io.millrace.planner.Definitions;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.planner.Script;
@@ -11,6 +12,7 @@ import io.millrace.planner.StatementKind;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectPlanner;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,6 +68,20 @@ final class ProjectPlans implements ProjectPlanner.Placement {
         }
         runtime.checkSyntax(script);
         return null;
+    }
+
+    synchronized PlannedTable editable(Definitions.Definition table) {
+        return planner.editable(table);
+    }
+
+    /** Plans a pipeline of a catalog that is not in use yet, and the pipelines that read its tables. */
+    synchronized PlannedScript tryOut(ProjectCatalog catalog, Pipeline pipeline) {
+        ProjectPlanner trial = plannerOf(catalog);
+        PlannedScript planned = trial.plan(pipeline);
+        catalog.pipelines().stream()
+                .filter(other -> !Collections.disjoint(readByName(other.name()), pipeline.writes()))
+                .forEach(trial::plan);
+        return planned;
     }
 
     /** The names of the tables that a pipeline defines by a query. */

@@ -16,11 +16,15 @@ import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -30,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.server.authorizer.Action;
 import org.jspecify.annotations.Nullable;
 
 /** The pipelines of a project, and what becomes of them when the files change. */
@@ -45,8 +50,14 @@ public final class Service implements PipelineControl, AutoCloseable {
     private volatile Supplier<List<ServedTable>> written = List::of;
     private PipelineAlerts alerts = PipelineAlerts.none();
     private volatile boolean isClosed;
-    private @Nullable ProjectCatalog lastCatalog;
+    private volatile @Nullable Started started;
+
+    /** The newest catalog whose changes have been handed to the pipelines. */
+    private volatile @Nullable ProjectCatalog lastCatalog;
+
     private Set<String> notRun = Set.of();
+
+    private record Started(EditableTables tables, ViewFiles views) {}
 
     public Service(Notices notices) {
         this(notices, RemotePipelines.NOTHING);
@@ -83,6 +94,35 @@ public final class Service implements PipelineControl, AutoCloseable {
         start(standby.handOver());
     }
 
+    /** What SQL clients can change, once it has started. */
+    public ProjectEdits edits(boolean allowsAnonymousDdl) {
+        return new ProjectEdits() {
+            @Override
+            public EditableTable table(String name) {
+                return requireStarted().tables().writer(name);
+            }
+
+            @Override
+            public Defined define(String text, Runnable checkCanceled) {
+                return requireStarted().views().run(text, checkCanceled);
+            }
+
+            @Override
+            public boolean allowsAnonymousDdl() {
+                return allowsAnonymousDdl;
+            }
+        };
+    }
+
+    private Started requireStarted() {
+        Started now = started;
+        if (now == null || isClosed) {
+            throw new SqlFailure(
+                    SqlState.SQL_UNAVAILABLE, "the server is starting or stopping", "Try again in a moment.");
+        }
+        return now;
+    }
+
     /** The served tables that its pipelines write. */
     public List<ServedTable> writtenTables() {
         return written.get();
@@ -98,6 +138,14 @@ public final class Service implements PipelineControl, AutoCloseable {
         List<ProjectWatcher.Change> all = files.first();
         factory.alertWith(alerts, elsewhere::has);
         showElsewhere(factory);
+        factory.editable().activate();
+        started = new Started(
+                factory.editable(),
+                new ViewFiles(
+                        factory,
+                        factory.servedTables(),
+                        () -> isClosed ? null : Objects.requireNonNullElseGet(lastCatalog, factory.plans()::catalog),
+                        this::statuses));
         all.forEach(change -> save(change.pipeline(), factory, ""));
         sayWhatDoesNotRun(factory.plans().catalog());
         Threads.startDaemon("sql-files", () -> follow(files, factory));
@@ -121,6 +169,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                     save(pipeline, factory, change.isInOtherFile() ? "" : title(pipeline) + what);
                 }
             }
+            factory.editable().update();
             sayWhatDoesNotRun(factory.plans().catalog());
         }
     }
@@ -284,6 +333,10 @@ public final class Service implements PipelineControl, AutoCloseable {
         }
         ending.forEach(Supervisor::end);
         ending.forEach(Supervisor::close);
+        Started now = started;
+        if (now != null) {
+            now.tables().close();
+        }
         elsewhere.close();
     }
 }

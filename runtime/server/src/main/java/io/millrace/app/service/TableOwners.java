@@ -22,7 +22,11 @@ final class TableOwners {
             if (!owner.equals(pipeline)) {
                 throw new MillraceException(
                         ErrorCode.IN_USE,
-                        "The served table " + table + " is written by " + owner + ".sql already",
+                        "The served table " + table
+                                + (owner.startsWith(EditableTables.OWNER_PREFIX)
+                                        ? " is an editable table"
+                                        : " is written by " + owner + ".sql")
+                                + " already",
                         "Give the table another name in one of the two files, or write both INSERT INTO in one file.",
                         null);
             }

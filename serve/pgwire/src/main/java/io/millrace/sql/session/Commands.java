@@ -63,22 +63,29 @@ final class Commands {
         });
     }
 
-    /** READ WRITE is accepted, since drivers say it unasked; it is the write that fails. */
+    /** READ WRITE is accepted on any server, since drivers say it unasked; it is the write that fails. */
     private Runnable modes(String setting, boolean isLocal) {
         List<String> levels = new ArrayList<>();
+        List<String> readOnly = new ArrayList<>();
         while (!tokens.isAtEnd()) {
             if (tokens.take("isolation", "level")) {
                 levels.add(Settings.ISOLATIONS.stream()
                         .filter(level -> tokens.take(level.split(" ")))
                         .findFirst()
                         .orElseThrow(tokens::unexpected));
-            } else if (!tokens.take("read", "only")
-                    && !tokens.take("read", "write")
-                    && !tokens.takeAny(",", "not", "deferrable")) {
+            } else if (tokens.take("read", "only") || tokens.take("read", "write")) {
+                readOnly.add(tokens.peek(-1).is("only") ? "on" : "off");
+            } else if (!tokens.takeAny(",", "not", "deferrable")) {
                 throw tokens.unexpected();
             }
         }
-        return () -> levels.forEach(level -> transaction.set(setting, level, isLocal));
+        return () -> {
+            levels.forEach(level -> transaction.set(setting, level, isLocal));
+            if (!isLocal || transaction.isOpen()) {
+                readOnly.forEach(value ->
+                        transaction.set(isLocal ? Settings.READ_ONLY : Settings.DEFAULT_READ_ONLY, value, isLocal));
+            }
+        };
     }
 
     private Prepared end(boolean commits) {

@@ -5,6 +5,7 @@ import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
+import io.millrace.sql.edit.Editor;
 import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.IndexScan;
 import io.millrace.sql.table.Rows;
@@ -47,6 +48,7 @@ public final class Session implements AutoCloseable {
             "reindex",
             "refresh",
             "lock");
+    private static final Set<String> ROLLING_BACK = Set.of("begin", "start", "rollback", "abort");
     private static final Set<String> FOREIGN = Set.of(
             "listen",
             "notify",
@@ -70,6 +72,15 @@ public final class Session implements AutoCloseable {
     private final Transaction transaction;
     private final Set<String> warnings = new LinkedHashSet<>();
 
+    /** Null where nothing can be changed. */
+    private @Nullable Editor editor;
+
+    /** The text of the statement that is being prepared, if it is DDL. */
+    private String ddlText = "";
+
+    /** Whether a later statement of the same message could roll back the present one. */
+    private boolean mayRollBack;
+
     public Session(
             ServedTables tables, DuckDatabase database, Settings settings, int processId, Cancellation cancellation) {
         this.tables = new SqlTables(tables);
@@ -77,6 +88,55 @@ public final class Session implements AutoCloseable {
         this.processId = processId;
         this.cancellation = cancellation;
         this.transaction = new Transaction(settings, cursors::endTransaction);
+    }
+
+    /** Lets the client write editable tables and define views, as far as its role allows. */
+    public void allowEdits(@Nullable Editor newEditor) {
+        editor = newEditor;
+    }
+
+    /**
+     * Prepares one of the statements of a client's message.
+     *
+     * @param statements all that the text has
+     */
+    public Prepared prepare(String text, List<List<Token>> statements, int index, List<@Nullable SqlType> declared) {
+        List<Token> statement = statements.get(index);
+        if (PreparedDdl.matches(statement)) {
+            int end = index + 1 < statements.size()
+                    ? text.offsetByCodePoints(
+                            0, statements.get(index + 1).get(0).offset())
+                    : text.length();
+            ddlText = text.substring(text.offsetByCodePoints(0, statement.get(0).offset()), end);
+        }
+        mayRollBack = statement.get(0).isOneOf(WRITING)
+                && statements.subList(index + 1, statements.size()).stream()
+                        .anyMatch(later -> later.get(0).isOneOf(ROLLING_BACK));
+        try {
+            return prepare(statement, declared);
+        } finally {
+            ddlText = "";
+        }
+    }
+
+    /** Fails unless a change can be committed at once, since nothing could undo it. */
+    void requireAutocommit(String action) {
+        if (settings().isReadOnly()) {
+            throw new SqlFailure(SqlState.READ_ONLY, "cannot execute " + action + " in a read-only transaction");
+        } else if (transaction.isOpen() || mayRollBack) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    action + " is not supported inside a transaction block",
+                    "Each statement is a transaction of its own. Turn autocommit on, and leave out BEGIN.");
+        }
+    }
+
+    void checkCanceled() {
+        cancellation.check();
+    }
+
+    void warn(String warning) {
+        warnings.add(warning);
     }
 
     /** @param declared the types of parameters, as far as the client has named them */
@@ -117,6 +177,15 @@ public final class Session implements AutoCloseable {
             Supplier<Subscription.Request> request = () -> Subscription.Request.of(statement, tables);
             return Prepared.giving(
                     () -> request.get().columns(), () -> new Subscription(request.get(), cancellation, warnings::add));
+        } else if (editor != null && tokens.takeAny("insert", "update", "delete")) {
+            return new PreparedWrite(this, editor, statement, declared);
+        } else if (editor != null && !ddlText.isEmpty()) {
+            return new PreparedDdl(this, editor, tokens.peek(), ddlText);
+        } else if (editor != null && tokens.peek().isOneOf(WRITING)) {
+            throw new SqlFailure(
+                    SqlState.READ_ONLY,
+                    "cannot execute " + verb + ": the project's files define its tables",
+                    "INSERT, UPDATE and DELETE write editable tables. CREATE and DROP MATERIALIZED VIEW are the only DDL.");
         } else if (tokens.peek().isOneOf(WRITING)) {
             throw SqlFailure.readOnly(verb);
         } else if (tokens.peek().isOneOf(FOREIGN)) {

@@ -23,6 +23,8 @@ public final class Settings {
 
     static final String ISOLATION = "transaction_isolation";
     static final String DEFAULT_ISOLATION = "default_transaction_isolation";
+    static final String READ_ONLY = "transaction_read_only";
+    static final String DEFAULT_READ_ONLY = "default_transaction_read_only";
     static final List<String> ISOLATIONS =
             List.of("read committed", "read uncommitted", "repeatable read", "serializable");
 
@@ -41,11 +43,9 @@ public final class Settings {
         know("idle_in_transaction_session_timeout", "0", matching(TIME.pattern()));
         know(ISOLATION, ISOLATIONS.get(0), matching(String.join("|", ISOLATIONS)));
         know(DEFAULT_ISOLATION, ISOLATIONS.get(0), matching(String.join("|", ISOLATIONS)));
-        know(
-                READ_YOUR_WRITES,
-                "off",
-                value ->
-                        value.matches("(?i)on|true|yes|1") ? "on" : value.matches("(?i)off|false|no|0") ? "off" : null);
+        know(READ_YOUR_WRITES, "off", Settings::onOrOff);
+        know(READ_ONLY, "on", Settings::onOrOff);
+        know(DEFAULT_READ_ONLY, "on", Settings::onOrOff);
         // Drivers set these. Every value that is accepted means the same here.
         know("search_path", "\"$user\", public", matching(".*public.*"));
         know("extra_float_digits", "1", matching("[123]"));
@@ -56,8 +56,6 @@ public final class Settings {
         fixed("IntervalStyle", "postgres", "postgres");
         fixed("bytea_output", "hex", "hex");
         fixed("standard_conforming_strings", "on", "on|true");
-        fixed("transaction_read_only", "on", "on|true");
-        fixed("default_transaction_read_only", "on", "on|true");
         fixed("jit", "off", "off|false");
         Map.of(
                         "server_version",
@@ -99,6 +97,19 @@ public final class Settings {
         KNOWN.forEach((name, known) -> values.put(name, known.initial()));
         values.put("session_authorization", user);
         return new Settings(values);
+    }
+
+    /** The same on a server that takes writes. */
+    public Settings writable() {
+        return with(READ_ONLY, "off").with(DEFAULT_READ_ONLY, "off");
+    }
+
+    boolean isReadOnly() {
+        return get(READ_ONLY).equals("on") || get(DEFAULT_READ_ONLY).equals("on");
+    }
+
+    private static @Nullable String onOrOff(String value) {
+        return value.matches("(?i)on|true|yes|1") ? "on" : value.matches("(?i)off|false|no|0") ? "off" : null;
     }
 
     private static void know(String name, String initial, Function<String, @Nullable String> accept) {

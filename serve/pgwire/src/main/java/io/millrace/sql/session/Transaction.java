@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A session's transaction. Nothing is written, so it only decides which moment is read, and how long settings and cursors last. */
+/** A session's transaction. Nothing is written inside one, so it only decides which moment is read, and how long settings and cursors last. */
 public final class Transaction {
     private final Runnable onEnd;
     private final Settings initial;
@@ -59,6 +59,8 @@ public final class Transaction {
         lasting = isLocal ? lasting : lasting.with(name, wanted);
         if (name.equalsIgnoreCase(Settings.DEFAULT_ISOLATION)) {
             set(Settings.ISOLATION, wanted, isLocal);
+        } else if (name.equalsIgnoreCase(Settings.DEFAULT_READ_ONLY)) {
+            set(Settings.READ_ONLY, wanted, isLocal);
         }
     }
 

@@ -2,6 +2,8 @@ package io.millrace.sql.wire;
 
 import io.millrace.access.Access;
 import io.millrace.access.User;
+import io.millrace.sql.edit.Editor;
+import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.session.Session;
 import io.millrace.sql.session.Settings;
 import io.millrace.sql.table.Cancellation;
@@ -48,7 +50,7 @@ final class Client implements Runnable {
             if (startup.read(server)) {
                 user = startup.logIn(server.isFromHere(socket));
                 loggedIn.complete(null);
-                converse(startup.settings());
+                converse(startup.settings(server.edits() != null));
             }
         } catch (SqlFailure e) {
             sayLast(e);
@@ -67,6 +69,14 @@ final class Client implements Runnable {
     private void converse(Settings settings) throws IOException {
         try (Session session = server.admit(settings, id, cancellation);
                 Conversation conversation = new Conversation(wire, session)) {
+            ProjectEdits edits = server.edits();
+            session.allowEdits(
+                    edits == null
+                            ? null
+                            : new Editor(
+                                    edits,
+                                    this::currentUser,
+                                    socket.getInetAddress().getHostAddress()));
             wire.begin('K').int32(id).int32(secret).end();
             conversation.ready();
             boolean isIdle = true;
@@ -80,6 +90,15 @@ final class Client implements Runnable {
                 isIdle = conversation.answer(message);
             }
         }
+    }
+
+    /** A role may change while its user is connected. */
+    private @Nullable User currentUser() {
+        Access access = server.access();
+        User known = user;
+        return known == null || access == null
+                ? null
+                : access.users().find(known.name()).orElse(known);
     }
 
     private void requireUser() {

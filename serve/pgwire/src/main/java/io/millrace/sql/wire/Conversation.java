@@ -128,8 +128,8 @@ final class Conversation implements AutoCloseable {
         if (statements.isEmpty()) {
             wire.begin('I').end();
         }
-        for (List<Token> tokens : statements) {
-            Prepared statement = session.prepare(tokens, List.of());
+        for (int i = 0; i < statements.size(); i++) {
+            Prepared statement = session.prepare(text, statements, i, List.of());
             session.statements().put("", statement);
             try (Portal portal = new Portal(wire, session, session.statements().get(""), List.of(), Formats.TEXT)) {
                 if (statement.givesRows()) {
@@ -142,14 +142,16 @@ final class Conversation implements AutoCloseable {
 
     private void parse(Message message) throws IOException {
         String name = message.string();
-        List<List<Token>> statements = Lexer.statements(message.string());
+        String text = message.string();
+        List<List<Token>> statements = Lexer.statements(text);
         List<@Nullable SqlType> types = IntStream.range(0, message.int16())
                 .mapToObj(i -> SqlType.ofOid(message.int32()))
                 .toList();
         if (statements.size() > 1) {
             throw new SqlFailure(SqlState.SYNTAX, "a prepared statement cannot have several statements");
         }
-        session.statements().put(name, statements.isEmpty() ? Portal.EMPTY : session.prepare(statements.get(0), types));
+        session.statements()
+                .put(name, statements.isEmpty() ? Portal.EMPTY : session.prepare(text, statements, 0, types));
         wire.begin('1').end();
     }
 

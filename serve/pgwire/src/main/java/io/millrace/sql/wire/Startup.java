@@ -132,14 +132,14 @@ final class Startup {
     }
 
     /** There is one database, whatever name is asked for. */
-    Settings settings() {
+    Settings settings(boolean isWritable) {
         Map<String, String> asked = new LinkedHashMap<>(parameters);
         asked.keySet().removeAll(Set.of("user", "database", "options"));
         OPTION.matcher(parameters.getOrDefault("options", ""))
                 .results()
                 .forEach(option -> asked.put(
                         option.group(1).replace('-', '_'), option.group(2).replaceAll("\\\\(.)", "$1")));
-        Settings settings = Settings.of(userName());
+        Settings settings = isWritable ? Settings.of(userName()).writable() : Settings.of(userName());
         for (Map.Entry<String, String> setting : asked.entrySet()) {
             settings = settings.with(setting.getKey(), setting.getValue());
         }

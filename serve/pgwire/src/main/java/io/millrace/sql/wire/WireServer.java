@@ -7,6 +7,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.duck.DuckDatabase;
+import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.session.Session;
 import io.millrace.sql.session.Settings;
 import io.millrace.sql.table.Cancellation;
@@ -44,6 +45,7 @@ public final class WireServer implements AutoCloseable {
     private final ServedTables tables;
     private final DuckDatabase database;
     private final Predicate<Socket> isFromHere;
+    private final @Nullable ProjectEdits edits;
     private final Map<Integer, Client> clients = new ConcurrentHashMap<>();
     private final Set<Integer> sessions = new HashSet<>();
 
@@ -51,8 +53,15 @@ public final class WireServer implements AutoCloseable {
      * Listens on the port, or on any free one if it is taken.
      *
      * @param isFromHere who is asked for no login
+     * @param edits null if clients can only read
      */
-    public WireServer(HttpAddress address, ServedTables tables, DuckDatabase database, Predicate<Socket> isFromHere) {
+    public WireServer(
+            HttpAddress address,
+            ServedTables tables,
+            DuckDatabase database,
+            Predicate<Socket> isFromHere,
+            @Nullable ProjectEdits edits) {
+        this.edits = edits;
         this.listener = listen(address);
         this.access = address.access();
         this.tables = tables;
@@ -107,6 +116,11 @@ public final class WireServer implements AutoCloseable {
     @Nullable
     Access access() {
         return access;
+    }
+
+    @Nullable
+    ProjectEdits edits() {
+        return edits;
     }
 
     boolean isFromHere(Socket socket) {

@@ -1,0 +1,219 @@
+package io.millrace.app.service;
+
+import io.millrace.app.pipeline.Serving;
+import io.millrace.data.MillraceException;
+import io.millrace.planner.Definitions;
+import io.millrace.planner.Definitions.Definition;
+import io.millrace.planner.EditableSyntax;
+import io.millrace.planner.PlannedTable;
+import io.millrace.planner.SqlStatement;
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.serve.table.ServedTables;
+import io.millrace.sql.table.SqlTables;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a writer for each editable table of the project's newest catalog. Thread-safe. */
+final class EditableTables implements AutoCloseable {
+    /** Begins the name under which a table's writer owns it. No pipeline has a slash in its name. */
+    static final String OWNER_PREFIX = "edits/";
+
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final ProjectPipelineFactory factory;
+    private final ServedTables served;
+    private final Notices notices;
+    private final Map<String, TableWriter> writers = new ConcurrentHashMap<>();
+    private final Map<String, RuntimeException> problems = new ConcurrentHashMap<>();
+    private volatile boolean isActive;
+    private @Nullable ProjectCatalog catalog;
+    private List<Definition> wanted = List.of();
+    private long retryNanos;
+
+    EditableTables(ProjectPipelineFactory factory, ServedTables served, Notices notices) {
+        this.factory = factory;
+        this.served = served;
+        this.notices = notices;
+    }
+
+    /** Only the process that runs the project writes; a standby does not call this. */
+    void activate() {
+        isActive = true;
+        update();
+    }
+
+    /** Follows the catalog, and opens again what has failed. */
+    synchronized void update() {
+        ProjectCatalog newest = factory.plans().catalog();
+        boolean isNew = !newest.equals(catalog);
+        if (!isActive || (!isNew && System.nanoTime() - retryNanos < 0)) {
+            return;
+        }
+        if (isNew) {
+            catalog = newest;
+            wanted = newest.editableTables();
+            removeOthers(newest);
+        }
+        for (Definition table : wanted) {
+            RuntimeException problem = problems.get(nameOf(table));
+            TableWriter writer = writers.get(nameOf(table));
+            if (isNew || (problem == null ? writer == null || !writer.isOpen() : Failures.isRetriable(problem))) {
+                tryOpen(table, problem);
+            }
+        }
+        retryNanos = problems.isEmpty() ? System.nanoTime() : System.nanoTime() + RETRY_NANOS;
+    }
+
+    /** The topic stays, so the rows are back when the definition is. */
+    private void removeOthers(ProjectCatalog newest) {
+        Set<String> names = wanted.stream().map(EditableTables::nameOf).collect(Collectors.toSet());
+        problems.keySet().retainAll(names);
+        writers.forEach((name, writer) -> {
+            if (!names.contains(name) && !newest.mayBeInUnreadableFile(name)) {
+                writers.remove(name);
+                writer.close();
+                factory.release(OWNER_PREFIX + name);
+            }
+        });
+    }
+
+    private void tryOpen(Definition table, @Nullable RuntimeException before) {
+        String name = nameOf(table);
+        try {
+            open(table);
+            problems.remove(name);
+        } catch (RuntimeException e) {
+            problems.put(name, e);
+            if (before == null || !Objects.equals(before.getMessage(), e.getMessage())) {
+                notices.say(null, SupervisorText.of(name, Failures.problem(name, e, System.currentTimeMillis(), null)));
+            }
+        }
+    }
+
+    private void open(Definition definition) {
+        String name = nameOf(definition);
+        for (Definition other : wanted) {
+            if (nameOf(other).equals(name) && !other.isSameAs(definition)) {
+                throw Definitions.ambiguous(definition.place(), definition, other);
+            }
+        }
+        if (!name.matches("[\\w.-]{1,200}")) {
+            throw definition
+                    .place()
+                    .error(
+                            "The name of an editable table is part of a topic's name, so it cannot be '" + name + "'",
+                            "Use ASCII letters, digits and underscores.");
+        }
+        PlannedTable table = factory.plans().editable(definition);
+        String servers = factory.project().bootstrapServers();
+        String owner = OWNER_PREFIX + name;
+        factory.claimEditable(owner, table);
+        TableWriter writer = writers.computeIfAbsent(name, added -> new TableWriter(name, servers, served));
+        if (writer.isOpen() && table.equals(writer.table())) {
+            return;
+        }
+        Runnable check = () -> StoredRowsCheck.mismatch(servers, Serving.descriptor(table))
+                .ifPresent(reason -> {
+                    throw definition
+                            .place()
+                            .error(
+                                    "The stored rows of '" + name + "' do not fit this definition: " + reason,
+                                    "Undo the edit. To keep it, DELETE all rows first, or create a table of another name and copy"
+                                            + " them with INSERT ... SELECT.");
+                });
+        writer.open(table, check, () -> factory.showEditable(owner, table));
+    }
+
+    /** Fails with the problem of a table that a pipeline reads, or that a file without a pipeline of its own defines. */
+    synchronized void requireUsable(String pipelineName) {
+        update();
+        ProjectCatalog current = catalog;
+        Pipeline pipeline =
+                current == null ? null : current.pipeline(pipelineName).orElse(null);
+        if (current == null || pipeline == null || problems.isEmpty()) {
+            return;
+        }
+        Set<SqlStatement> read = current.editableReadBy(pipeline);
+        for (Definition table : wanted) {
+            RuntimeException problem = problems.get(nameOf(table));
+            boolean isOwn =
+                    pipeline.statements().isEmpty() && pipeline.file().source().equals(table.file());
+            if (problem != null && (isOwn || read.contains(table.create()))) {
+                throw problem;
+            }
+        }
+    }
+
+    /** The writer of a table. While its new definition has a problem, it writes with the old one. */
+    TableWriter writer(String name) {
+        TableWriter writer = find(writers, name);
+        if (writer != null && writer.table() != null) {
+            return writer;
+        }
+        RuntimeException problem = find(problems, name);
+        if (problem != null) {
+            throw new SqlFailure(
+                    SqlState.SQL_UNAVAILABLE,
+                    "table \"" + name + "\" cannot be written: " + problem.getMessage(),
+                    problem instanceof MillraceException known ? known.hint() : null);
+        }
+        throw notEditable(name);
+    }
+
+    private static <T> @Nullable T find(Map<String, T> byName, String name) {
+        return byName.get(
+                byName.containsKey(name)
+                        ? name
+                        : byName.keySet().stream()
+                                .filter(name::equalsIgnoreCase)
+                                .findFirst()
+                                .orElse(name));
+    }
+
+    private SqlFailure notEditable(String name) {
+        ProjectCatalog current = factory.plans().catalog();
+        Definition table = current.definitions().relations().stream()
+                .filter(each -> nameOf(each).equalsIgnoreCase(name))
+                .max(Comparator.comparing(Definition::isInUse).thenComparing(Definition::isWritten))
+                .orElse(null);
+        if (table == null) {
+            return SqlTables.unknown(name, served.names(), -1);
+        }
+        String path = current.fileOf(table).path();
+        String reason;
+        if (table.isWritten()) {
+            reason = "it is maintained by " + path + ", and read-only";
+        } else if (table.isEditable()) {
+            reason = "its definition in " + path + " is not in effect; a LIKE template, or a table in a subfolder that"
+                    + " does not run, is editable only once a pipeline reads it";
+        } else if (EditableSyntax.isPlainTable(table.create())) {
+            reason = "it has no PRIMARY KEY in " + path;
+        } else {
+            reason = path + " defines it as a view or with options";
+        }
+        return new SqlFailure(
+                SqlState.READ_ONLY,
+                "cannot write table \"" + name + "\": " + reason,
+                "Only a table with a PRIMARY KEY and without a connector is editable.");
+    }
+
+    private static String nameOf(Definition table) {
+        return table.place().name().text();
+    }
+
+    @Override
+    public void close() {
+        isActive = false;
+        writers.values().forEach(TableWriter::close);
+    }
+}

@@ -1,0 +1,46 @@
+package io.millrace.sql.edit;
+
+import io.millrace.access.Audit;
+import io.millrace.access.AuditEntry;
+import io.millrace.access.Role;
+import io.millrace.access.User;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client that may ask for changes.
+ *
+ * @param user with the role that it has now; null if the client was not asked to log in
+ */
+public record Editor(ProjectEdits project, Supplier<@Nullable User> user, String address) {
+    /** Fails unless the client has a role, or needs no login. */
+    public void require(Role role, String action, String target) {
+        User known = user.get();
+        if (known != null && !known.role().includes(role)) {
+            Audit.record(new AuditEntry(known.name(), address, "sql", action, target, false, null));
+            throw new SqlFailure(
+                    SqlState.NOT_ALLOWED,
+                    action + " needs the role " + role.word() + ", and " + known.name() + " has the role "
+                            + known.role().word(),
+                    "'millrace secure' changes roles.");
+        }
+    }
+
+    public void requireDdl(String action) {
+        require(Role.OPERATE, action, "project");
+        if (user.get() == null && !project.allowsAnonymousDdl()) {
+            throw new SqlFailure(
+                    SqlState.NOT_ALLOWED,
+                    action + " changes the project's files, which is off for clients without a login",
+                    "Start the server with 'millrace up --allow-ddl', or edit the files.");
+        }
+    }
+
+    /** Records a change that was made. */
+    public void audit(String action, String target, @Nullable String detail) {
+        User known = user.get();
+        Audit.record(new AuditEntry(known == null ? null : known.name(), address, "sql", action, target, true, detail));
+    }
+}

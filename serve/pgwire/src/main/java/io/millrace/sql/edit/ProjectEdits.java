@@ -1,0 +1,44 @@
+package io.millrace.sql.edit;
+
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.serve.table.TableMoment;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** What clients can change in the project that this process runs. Methods throw {@code SqlFailure}. Thread-safe. */
+public interface ProjectEdits {
+    /** The editable table of a name, whatever its case. Fails with the reason if there is none. */
+    EditableTable table(String name);
+
+    /**
+     * Runs {@code CREATE} or {@code DROP MATERIALIZED VIEW}. The offset of a failure counts code points of the text.
+     *
+     * @param checkCanceled called while it waits; throws if the client no longer does
+     */
+    Defined define(String text, Runnable checkCanceled);
+
+    /** Whether clients that have not logged in may call {@link #define}. */
+    boolean allowsAnonymousDdl();
+
+    record Defined(String name, List<String> warnings) {}
+
+    /** A table that clients write. */
+    interface EditableTable {
+        TableDescriptor descriptor();
+
+        /**
+         * Computes changes and commits them atomically, while no other statement writes the table. Returns when readers see them.
+         *
+         * @param statement gets the table with all earlier writes
+         */
+        void write(Function<TableMoment, List<Change>> statement, Runnable checkCanceled);
+    }
+
+    /**
+     * A record for a table's topic.
+     *
+     * @param row null deletes the key
+     */
+    record Change(String key, @Nullable String row) {}
+}

@@ -1,0 +1,69 @@
+package io.millrace.sql.edit;
+
+import io.millrace.serve.table.TableColumn;
+import io.millrace.sql.text.Token;
+import io.millrace.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+
+/** Assembles a query from fixed words, quoted names and the tokens of a client, which keep their positions. */
+final class QueryBuilder {
+    private final List<Token> tokens = new ArrayList<>();
+    private int items;
+
+    /** @param words keywords, numbers and symbols, separated by spaces */
+    QueryBuilder sql(String words) {
+        for (String word : words.split(" ", -1)) {
+            char first = word.charAt(0);
+            Token.Kind kind = Character.isLetter(first)
+                    ? Token.Kind.WORD
+                    : Character.isDigit(first) ? Token.Kind.NUMBER : Token.Kind.SYMBOL;
+            tokens.add(new Token(kind, word, -1));
+        }
+        return this;
+    }
+
+    QueryBuilder name(String name) {
+        tokens.add(new Token(Token.Kind.QUOTED_NAME, name, -1));
+        return this;
+    }
+
+    QueryBuilder column(String table, String column) {
+        return name(table).sql(".").name(column);
+    }
+
+    QueryBuilder add(List<Token> given) {
+        tokens.addAll(given);
+        return this;
+    }
+
+    /** Adds an item to the select list. */
+    QueryBuilder select(UnaryOperator<QueryBuilder> expression) {
+        return expression.apply(sql(items == 0 ? "select" : ",")).sql("as").name("$" + items++);
+    }
+
+    /** An expression as a value of a column. Columns have no defaults, so {@code DEFAULT} is NULL. */
+    QueryBuilder cast(List<Token> expression, TableColumn column) {
+        if (expression.isEmpty() || (expression.size() == 1 && expression.get(0).is("default"))) {
+            sql("null");
+        } else if (expression.size() == 1) {
+            add(expression); // the dialect knows PostgreSQL's literals of arrays and bytes by the cast that follows
+        } else {
+            sql("(").add(expression).sql(")");
+        }
+        SqlType type = SqlType.ofFlink(column.type());
+        sql("::")
+                .sql(
+                        switch (type.base()) {
+                            case NUMERIC -> "decimal ( " + type.precision() + " , " + type.scale() + " )";
+                            default -> type.base().name().toLowerCase(Locale.ROOT);
+                        });
+        return type.isArray() ? sql("[ ]") : this;
+    }
+
+    List<Token> tokens() {
+        return List.copyOf(tokens);
+    }
+}

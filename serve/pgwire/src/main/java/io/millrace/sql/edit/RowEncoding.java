@@ -1,0 +1,204 @@
+package io.millrace.sql.edit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.serve.log.ExactJson;
+import io.millrace.serve.table.TableColumn;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import io.millrace.sql.type.BaseType;
+import io.millrace.sql.type.JsonValues;
+import io.millrace.sql.type.SqlType;
+import io.millrace.sql.type.TextValues;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
+import java.time.temporal.ChronoUnit;
+import java.time.temporal.Temporal;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Checks values against a table's column types, and encodes them as the JSON of its topic. Equal keys get equal bytes. */
+public final class RowEncoding {
+    private static final Pattern SIZED = Pattern.compile("([A-Z_]+)\\((\\d+).*");
+    private static final int MAX_YEAR = 9_999;
+    private static final int NANO_DIGITS = 9;
+
+    private final TableDescriptor table;
+    private final List<SqlType> types;
+    private final List<Integer> keyColumns;
+
+    public RowEncoding(TableDescriptor table) {
+        this.table = table;
+        this.types = table.columns().stream()
+                .map(column -> SqlType.ofFlink(column.type()))
+                .toList();
+        List<String> names = table.columns().stream().map(TableColumn::name).toList();
+        this.keyColumns = table.primaryKey().stream().map(names::indexOf).toList();
+    }
+
+    /** Encodes the values of all columns, which begin at {@code from}. */
+    ObjectNode row(@Nullable Object[] values, int from) {
+        ObjectNode row = JsonNodeFactory.instance.objectNode();
+        for (int i = 0; i < types.size(); i++) {
+            row.set(table.columns().get(i).name(), encode(values[from + i], i));
+        }
+        return row;
+    }
+
+    /** Encodes the values of the key columns, which begin at {@code from}. */
+    ObjectNode key(@Nullable Object[] values, int from) {
+        ObjectNode key = JsonNodeFactory.instance.objectNode();
+        for (int i = 0; i < keyColumns.size(); i++) {
+            key.set(table.primaryKey().get(i), encode(values[from + i], keyColumns.get(i)));
+        }
+        return key;
+    }
+
+    ObjectNode keyOf(ObjectNode row) {
+        ObjectNode key = JsonNodeFactory.instance.objectNode();
+        table.primaryKey().forEach(name -> key.set(name, row.get(name)));
+        return key;
+    }
+
+    /** The values of a key as a table looks them up. */
+    static List<String> texts(ObjectNode key) {
+        List<String> texts = new ArrayList<>();
+        key.forEach(value -> texts.add(value.isTextual() ? value.asText() : value.toString()));
+        return texts;
+    }
+
+    /** Why a stored record is not one that this definition of the table could have written; empty if it is. */
+    public Optional<String> mismatch(byte[] key, byte @Nullable [] row) {
+        JsonNode storedKey = ExactJson.tree(key);
+        List<String> names = new ArrayList<>();
+        storedKey.fieldNames().forEachRemaining(names::add);
+        if (!names.equals(table.primaryKey())) {
+            return Optional.of("they have the key (" + String.join(", ", names) + ")");
+        }
+        JsonNode stored = row == null ? storedKey : ExactJson.tree(row);
+        ObjectNode encoded = JsonNodeFactory.instance.objectNode();
+        for (int i = 0; i < types.size(); i++) {
+            TableColumn column = table.columns().get(i);
+            if (row == null && !keyColumns.contains(i)) {
+                continue;
+            }
+            JsonNode value = stored.path(column.name());
+            try {
+                JsonNode again = encode(decode(value, types.get(i)), i);
+                encoded.set(column.name(), again);
+                if (!value.isMissingNode()
+                        && !value.equals(RowEncoding::compare, ExactJson.tree(ExactJson.bytes(again)))) {
+                    return Optional.of(notOfType(column));
+                }
+            } catch (SqlFailure | IllegalArgumentException e) {
+                return Optional.of(notOfType(column));
+            }
+        }
+        return keyOf(encoded).toString().equals(new String(key, StandardCharsets.UTF_8))
+                ? Optional.empty()
+                : Optional.of("their key has another type");
+    }
+
+    private static String notOfType(TableColumn column) {
+        return "a value of column '" + column.name() + "' is not " + column.type();
+    }
+
+    private static int compare(JsonNode one, JsonNode other) {
+        return one.isNumber() && other.isNumber()
+                ? one.decimalValue().compareTo(other.decimalValue())
+                : one.equals(other) ? 0 : 1;
+    }
+
+    private static @Nullable Object decode(JsonNode value, SqlType type) {
+        if (value.isNull() || value.isMissingNode()) {
+            return null;
+        } else if (type.isArray()) {
+            List<@Nullable Object> elements = new ArrayList<>();
+            value.forEach(element -> elements.add(decode(element, type.element())));
+            return elements;
+        }
+        return type.base() == BaseType.BYTEA
+                ? Base64.getDecoder().decode(value.asText())
+                : TextValues.read(value.asText(), type, ZoneOffset.UTC);
+    }
+
+    private JsonNode encode(@Nullable Object value, int index) {
+        TableColumn column = table.columns().get(index);
+        if (value != null
+                && (types.get(index).base() == BaseType.JSON || column.type().contains("INTERVAL"))) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "column \"" + column.name() + "\" of type " + column.type() + " cannot be written",
+                    "Editable tables take numbers, text, bytes, booleans, times and arrays of these.");
+        }
+        return JsonValues.write(fit(value, column.type(), column));
+    }
+
+    /** @param type that of the column, or of its elements */
+    private @Nullable Object fit(@Nullable Object value, String type, TableColumn column) {
+        if (value == null) {
+            if (type.endsWith(" NOT NULL")) {
+                throw new SqlFailure(
+                        SqlState.NOT_NULL_VIOLATION,
+                        "null value in column \"" + column.name() + "\" of relation \"" + table.name()
+                                + "\" violates not-null constraint");
+            }
+            return null;
+        } else if (value instanceof List<?> elements) {
+            String element = type.substring("ARRAY<".length(), type.lastIndexOf('>'));
+            List<@Nullable Object> fitted = new ArrayList<>();
+            elements.forEach(each -> fitted.add(fit(each, element, column)));
+            return fitted;
+        }
+        Matcher sized = SIZED.matcher(type);
+        int size = sized.matches() ? Integer.parseInt(sized.group(2)) : Integer.MAX_VALUE;
+        int length = value instanceof String text
+                ? text.codePointCount(0, text.length())
+                : value instanceof byte[] bytes ? bytes.length : 0;
+        if (length > size) {
+            throw new SqlFailure(
+                    SqlState.TOO_LONG, "value too long for column \"" + column.name() + "\" of type " + column.type());
+        }
+        Object fitted = value instanceof Temporal time ? rounded(time, size) : value;
+        if (!isInRange(fitted, type, size)) {
+            throw new SqlFailure(
+                    SqlState.OUT_OF_RANGE,
+                    "value out of range for column \"" + column.name() + "\" of type " + column.type());
+        }
+        // Negative zero equals zero, so it must not be another key.
+        if (fitted instanceof Double number) {
+            return number + 0.0;
+        }
+        return fitted instanceof Float number ? (Object) (number + 0.0f) : fitted;
+    }
+
+    private static boolean isInRange(Object value, String type, int size) {
+        if (value instanceof BigDecimal decimal) {
+            return decimal.precision() <= size;
+        } else if (value instanceof Temporal time && time.isSupported(ChronoField.YEAR)) {
+            return time.get(ChronoField.YEAR) >= 0 && time.get(ChronoField.YEAR) <= MAX_YEAR;
+        }
+        return !(type.startsWith("TINYINT") && value instanceof Number n && n.byteValue() != n.longValue());
+    }
+
+    /** A time of day is truncated, since rounding could wrap it around midnight. */
+    private static Temporal rounded(Temporal time, int digits) {
+        if (digits >= NANO_DIGITS || !time.isSupported(ChronoField.NANO_OF_SECOND)) {
+            return time;
+        }
+        int unit = BigInteger.TEN.pow(NANO_DIGITS - digits).intValue();
+        int excess = time.get(ChronoField.NANO_OF_SECOND) % unit;
+        boolean roundsUp = excess >= unit / 2 && time.isSupported(ChronoField.YEAR);
+        return time.plus(roundsUp ? unit - excess : -excess, ChronoUnit.NANOS);
+    }
+}
