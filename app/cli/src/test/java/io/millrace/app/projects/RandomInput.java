@@ -128,7 +128,7 @@ final class RandomInput {
         seconds[stream] += random.nextInt(8);
         Kind kind = sourceOf(stream).kind();
         // The changes of one row are in one stream.
-        long id = STREAMS * (kind == Kind.EVENTS ? number : random.nextInt(4)) + stream;
+        long id = (long) STREAMS * (kind == Kind.EVENTS ? number : random.nextInt(4)) + stream;
         Row row = new Row(
                 GROUPS.get(random.nextInt(GROUPS.size())),
                 kind == Kind.UPSERTS ? Long.valueOf(id) : number(4),
