@@ -263,6 +263,9 @@ class LayersTest {
             JsonNode stale = up.get("/api/tables/worst");
             assertThat(stale.path("rows").findValuesAsText("n")).containsExactly("10");
             assertThat(stale.path("warnings").toString()).contains("worst is stale");
+            assertThat(CommandRun.of("sql", "--project=" + folder, "SELECT n FROM worst")
+                            .err())
+                    .contains("worst is stale");
 
             write("worst.sql", "CREATE TABLE worst AS SELECT MAX(waited) AS n FROM totals");
             RunningFolder.until("it has followed", () -> counts(up, "worst").equals(List.of("18")));

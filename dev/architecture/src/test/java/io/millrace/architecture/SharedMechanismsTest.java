@@ -67,7 +67,9 @@ class SharedMechanismsTest {
     void filesAreReplacedByAtomicFile() {
         assertThat(callers("java.nio.file.Files", "move"))
                 .containsOnly(
-                        "AtomicFile", "FolderTable"); // an Iceberg commit must fail, not replace, if the target exists
+                        "AtomicFile",
+                        "FolderTable", // an Iceberg commit must fail, not replace, if the target exists
+                        "ViewFiles"); // so must the file of a new view
         assertThat(callers("java.io.File", "renameTo")).isEmpty();
     }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The served tables of a running {@code millrace up}, by its SQL port. It has them in memory, so it answers at once. What it cannot
- * answer is left to the planner: other tables, Flink's own syntax, and tables without a key, of which it has the newest rows only.
+ * answer is left to the planner: other tables, Flink's own syntax, and tables without a key, whose queries have always been Flink SQL.
  */
 final class RunningTables {
     private static final int FETCHED_ROWS = 10_000;
@@ -94,9 +94,7 @@ final class RunningTables {
             current = sent;
             sent.setEscapeProcessing(false);
             long count = sent.executeLargeUpdate(statement.text());
-            for (SQLWarning warning = sent.getWarnings(); warning != null; warning = warning.getNextWarning()) {
-                System.err.println(warning.getMessage());
-            }
+            printWarnings(sent);
             out.println(isDdl ? verb + " MATERIALIZED VIEW" : verb + (verb.equals("INSERT") ? " 0 " : " ") + count);
             out.flush();
             return true;
@@ -104,6 +102,19 @@ final class RunningTables {
             throw failure(e);
         } finally {
             current = null;
+        }
+    }
+
+    private static ResultSet fetch(Statement statement) throws SQLException {
+        ResultSet rows = statement.executeQuery("FETCH " + FETCHED_ROWS + " FROM shown");
+        printWarnings(statement);
+        return rows;
+    }
+
+    /** Such as that a table is stale. */
+    private static void printWarnings(Statement statement) throws SQLException {
+        for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+            System.err.println("warning: " + warning.getMessage());
         }
     }
 
@@ -122,7 +133,8 @@ final class RunningTables {
                 return false;
             }
             statement.execute("SET statement_timeout = 0; BEGIN; DECLARE shown CURSOR FOR " + text);
-            while (!isCanceled && rows.print(statement.executeQuery("FETCH " + FETCHED_ROWS + " FROM shown"))) {
+            printWarnings(statement);
+            while (!isCanceled && rows.print(fetch(statement))) {
                 if (out.checkError()) {
                     throw new MillraceException(
                             ErrorCode.IO,
