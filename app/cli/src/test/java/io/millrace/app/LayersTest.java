@@ -222,7 +222,9 @@ class LayersTest {
                     CREATE TABLE twice AS SELECT SUM(delay) AS n FROM (SELECT delay FROM late UNION ALL SELECT delay FROM flights)""");
             RunningFolder.until("it is served", () -> up.text("/api/tables").contains("twice"));
             assertThat(counts(up, "twice")).containsExactly("900000");
-            assertThat(up.get("/api/pipelines/both").path("epochs").asInt()).isGreaterThan(3);
+            RunningFolder.until(
+                    "the status shows several epochs",
+                    () -> up.get("/api/pipelines/both").path("epochs").asInt() > 3);
         } finally {
             System.clearProperty("millrace.max-step-bytes");
         }
