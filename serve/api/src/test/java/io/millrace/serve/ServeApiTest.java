@@ -116,6 +116,12 @@ class ServeApiTest {
                 .orElseThrow();
         assertThat(api.get(path + "&after=" + next).status()).isEqualTo(200);
         assertThat(api.get(path + "&order=amount&after=" + next).error()).isEqualTo("malformed_query");
+
+        server.tables().find("suspicious_orders").orElseThrow().reload();
+        current();
+        var expired = api.get(path + "&after=" + next);
+        assertThat(expired.status()).isEqualTo(400);
+        assertThat(expired.json().toString()).contains("'suspicious_orders' was rebuilt", "Start again");
     }
 
     @Test

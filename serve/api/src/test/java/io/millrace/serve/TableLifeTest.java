@@ -95,11 +95,15 @@ class TableLifeTest {
             current();
             Await.until("the page learns of it", () -> message().contains("events to go"));
             assertThat(votes()).isEqualTo(Map.of("a", 50, "b", 7));
+            String secondPage = TABLE + "?after="
+                    + api.get(TABLE + "?limit=1").json().get("next").asText();
+            assertThat(api.get(secondPage).status()).isEqualTo(200);
 
             vote("a", 51);
             pipeline = SamplePipeline.at(3000);
             Await.until("the new rows are shown", () -> state().equals("current"));
             assertThat(votes()).isEqualTo(Map.of("a", 51, "b", 7, "c", 1));
+            assertThat(api.get(secondPage).json().toString()).contains("'votes' was rebuilt");
             assertThat(changes.next("change").json().at("/row/votes").asInt()).isEqualTo(51);
             assertThat(changes.next("change").json().at("/row/song").asText()).isEqualTo("c");
         }

@@ -9,14 +9,14 @@ import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A position in a query's order as text for a URL: the sequence number, each cell, and a checksum, separated by dots. The checksum
- * also covers the table's name, the filters and the order, so a token that belongs to others is refused.
+ * A position in a query's order as text for a URL: the table's generation, the sequence number, each cell, and a checksum, separated by
+ * dots. The checksum also covers the table's name, the filters and the order, so a token that belongs to others is refused.
  */
 final class PageToken {
     private PageToken() {}
 
-    static String write(Position position, TableDescriptor table, TableQuery query) {
-        StringBuilder text = new StringBuilder().append(position.sequence());
+    static String write(Position position, TableDescriptor table, long generation, TableQuery query) {
+        StringBuilder text = new StringBuilder().append(generation).append('.').append(position.sequence());
         for (Object cell : position.cells()) {
             text.append('.');
             if (cell instanceof byte[] bytes) {
@@ -28,8 +28,8 @@ final class PageToken {
         return text + "." + checksum(text.toString(), table, query);
     }
 
-    /** @throws QueryException unless {@link #write} made it for the same filters and order */
-    static Position read(String token, TableDescriptor table, TableQuery query) {
+    /** @throws QueryException unless {@link #write} made it for the same filters, order and generation */
+    static Position read(String token, TableDescriptor table, long generation, TableQuery query) {
         int end = token.lastIndexOf('.');
         if (end < 0 || !token.substring(end + 1).equals(checksum(token.substring(0, end), table, query))) {
             throw new QueryException(
@@ -37,11 +37,17 @@ final class PageToken {
                     "Pass the 'next' of the previous response, with the same filters and order.");
         }
         String[] parts = token.substring(0, end).split("\\.", -1);
+        if (!parts[0].equals(Long.toString(generation))) {
+            throw new QueryException(
+                    "The value of 'after' has expired: table '" + table.name()
+                            + "' was rebuilt or reloaded after the previous page was read.",
+                    "Start again at the first page, without 'after'.");
+        }
         List<@Nullable Object> cells = new ArrayList<>();
-        for (int i = 1; i < parts.length; i++) {
+        for (int i = 2; i < parts.length; i++) {
             cells.add(cell(parts[i]));
         }
-        return new Position(cells, Long.parseLong(parts[0]));
+        return new Position(cells, Long.parseLong(parts[1]));
     }
 
     private static @Nullable Object cell(String text) {

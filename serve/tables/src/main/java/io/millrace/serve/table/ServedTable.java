@@ -62,6 +62,10 @@ public final class ServedTable {
     private Map<Integer, Checkpoint.LastRecord> lastRestored = Map.of();
 
     private RowTable rows;
+
+    /** Changes when the rows are replaced or numbered again, which invalidates a {@link PageToken}. Like a sequence, it is never reused. */
+    private long generation;
+
     private long firstSequence;
     private long sequence;
     private long malformed;
@@ -92,6 +96,7 @@ public final class ServedTable {
         // Numbers go on rising over restarts, so that a reader who comes back cannot take one change for another.
         this.firstSequence = registeredMillis * 1000;
         this.sequence = firstSequence;
+        this.generation = firstSequence;
         this.recent = new RecentChanges(firstSequence);
     }
 
@@ -384,7 +389,7 @@ public final class ServedTable {
                     this,
                     rows,
                     rows.snapshot(),
-                    new TableMoment.Status(sequence, epoch, state(), settled.isDone() && !endedEarly));
+                    new TableMoment.Status(generation, sequence, epoch, state(), settled.isDone() && !endedEarly));
         }
     }
 
@@ -460,6 +465,7 @@ public final class ServedTable {
                 return;
             }
             refill = null;
+            long before = sequence;
             try {
                 done.drain(record -> {
                     writeUnlessSame(record);
@@ -467,6 +473,9 @@ public final class ServedTable {
                 });
             } catch (UnreadableRowsException e) {
                 rows.fail(e);
+            }
+            if (sequence != before) {
+                generation = sequence;
             }
         }
     }

@@ -24,7 +24,7 @@ public final class TableMoment {
     private final RowSnapshot rows;
     private final Status status;
 
-    record Status(long sequence, @Nullable Long epoch, TableState state, boolean isSettled) {}
+    record Status(long generation, long sequence, @Nullable Long epoch, TableState state, boolean isSettled) {}
 
     TableMoment(ServedTable table, RowTable store, RowSnapshot rows, Status status) {
         this.table = table;
@@ -111,7 +111,7 @@ public final class TableMoment {
         Search search = new Search(rows, query.selection(rows.layout()));
         String after = query.after();
         if (after != null) {
-            search.startAfter(PageToken.read(after, descriptor(), query));
+            search.startAfter(PageToken.read(after, descriptor(), status.generation(), query));
         }
         List<StoredRow> found = search.top(this::stored);
         noteVisited(search.visited());
@@ -121,7 +121,7 @@ public final class TableMoment {
                 search.matched(),
                 size(),
                 sequence(),
-                next == null ? null : PageToken.write(next, descriptor(), query));
+                next == null ? null : PageToken.write(next, descriptor(), status.generation(), query));
     }
 
     /** For a scan: the same without rows that an index proves to be outside a selection. It does not serve look-ups by key. */
