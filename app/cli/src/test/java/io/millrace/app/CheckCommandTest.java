@@ -41,6 +41,9 @@ class CheckCommandTest {
                 .with("d.sql", "CREATE TABLE d AS SELECT x FROM t WHERE x > ${LIMIT};")
                 .with("e.sql", "CREATE TABLE e AS SELECT 'unclosed FROM t;")
                 .with("tests/t.sql", "TEST 'a';\nEXPECT b VALUES 1;\nINSERT t;")
+                .with("dashboards/empty.yaml", "")
+                .with("dashboards/good.yaml", "panels:\n  - title: A\n    sql: SELECT 1\n")
+                .with("dashboards/typo.yaml", "panels:\n  - title: A\n    typ: bar\n")
                 .run("check");
         assertThat(places(run))
                 .as(run.out())
@@ -52,8 +55,11 @@ class CheckCommandTest {
                         "d.sql:1:45: error",
                         "e.sql:1:26: error",
                         "tests/t.sql:2:17: error",
-                        "tests/t.sql:3:8: error");
-        assertThat(run.err()).isEqualTo("8 errors, 0 warnings\n");
+                        "tests/t.sql:3:8: error",
+                        "dashboards/empty.yaml:1:1: error",
+                        "dashboards/typo.yaml:3:5: error");
+        assertThat(run.out()).contains("3:5: error: A panel has no key 'typ'. Did you mean 'type'?");
+        assertThat(run.err()).isEqualTo("10 errors, 0 warnings\n");
         assertThat(run.exitCode()).isEqualTo(2);
     }
 

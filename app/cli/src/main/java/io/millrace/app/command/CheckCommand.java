@@ -7,6 +7,8 @@ import io.millrace.app.check.OfflineProject;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.sqltest.TestProject;
 import io.millrace.app.sqltest.TestSuite;
+import io.millrace.serve.project.Dashboard;
+import io.millrace.serve.project.DashboardFolder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -15,7 +17,7 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code millrace check}: all errors and warnings of a project and its tests. */
+/** {@code millrace check}: all errors and warnings of a project, its tests and its dashboards. */
 @Command(
         name = "check",
         description = "Plan a project without brokers or databases, and print all errors and warnings.",
@@ -42,6 +44,7 @@ final class CheckCommand implements Callable<Integer> {
                         tests.bind(new TestProject(project.plans(), runtime.connectors(), runtime.userClasses())));
             }
             found.addAll(tests.errors());
+            found.addAll(dashboardErrors());
             found.forEach(diagnostic -> System.out.println(diagnostic.render()));
             long errors = found.stream().filter(Diagnostic::isError).count();
             System.err.println(count(errors, "error") + ", " + count(found.size() - errors, "warning"));
@@ -50,5 +53,16 @@ final class CheckCommand implements Callable<Integer> {
             }
             return isStrict && !found.isEmpty() ? ExitCode.SOFTWARE : ExitCode.OK;
         }
+    }
+
+    private List<Diagnostic> dashboardErrors() {
+        List<Diagnostic> errors = new ArrayList<>();
+        for (Dashboard dashboard : new DashboardFolder(options.folder()).list()) {
+            Dashboard.Problem problem = dashboard.problem();
+            if (problem != null) {
+                errors.add(Diagnostic.errorIn(dashboard.file(), problem.message(), problem.hint()));
+            }
+        }
+        return errors;
     }
 }
