@@ -34,6 +34,8 @@ class PlanAndRewindTest {
               'properties.bootstrap.servers' = '${BROKER}');
             INSERT INTO copies SELECT cents FROM sales;
             """;
+    private static final String STATELESS =
+            "CREATE TABLE nowhere (n INT) WITH ('connector' = 'blackhole'); INSERT INTO nowhere VALUES (%d);";
     private static final String FIRST = SHOP.formatted("SUM(cents)", "");
     private static final String DOUBLED = SHOP.formatted("2 * SUM(cents)", "HAVING SUM(cents) > 6");
 
@@ -48,13 +50,14 @@ class PlanAndRewindTest {
         shop = Files.createDirectory(root.resolve("shop"));
         Files.writeString(shop.resolve("shop.sql"), FIRST);
         Files.writeString(shop.resolve("top.sql"), "CREATE TABLE top AS SELECT * FROM totals WHERE cents > 10");
+        Files.writeString(shop.resolve("once.sql"), STATELESS.formatted(1));
         Files.writeString(shop.resolve("prices.csv"), "tea,3\ncake,4\n");
         Files.writeString(shop.resolve("prices.sql"), """
                 CREATE TABLE listed (item STRING NOT NULL, cents INT) WITH ('connector' = 'filesystem', 'path' = '${DATA}/prices.csv', 'format' = 'csv');
                 CREATE TABLE prices (item STRING, cents INT, PRIMARY KEY (item) NOT ENFORCED) WITH ('connector' = 'upsert-kafka',
                   'topic' = 'prices', 'key.format' = 'json', 'value.format' = 'json', 'properties.bootstrap.servers' = '${BROKER}');
                 INSERT INTO prices SELECT item, MAX(cents) FROM listed GROUP BY item;""");
-        try (RunningFolder running = new RunningFolder(shop, 3, "--wait-for-apply")) {
+        try (RunningFolder running = new RunningFolder(shop, 4, "--wait-for-apply")) {
             up = running;
             sell("north", 10, "2001-01-01 08:00");
             sell("south", 5, "2001-01-01 09:00");
@@ -113,6 +116,7 @@ class PlanAndRewindTest {
         Path draft = Files.createDirectory(root.resolve("draft"));
         Files.writeString(draft.resolve("shop.sql"), DOUBLED);
         Files.copy(shop.resolve("top.sql"), draft.resolve("top.sql"));
+        Files.writeString(draft.resolve("once.sql"), STATELESS.formatted(2));
 
         CommandRun plan = command("plan", "--from", draft.toString(), "--diff", "--fail-on-change");
 
@@ -126,6 +130,7 @@ class PlanAndRewindTest {
                         "affects top",
                         "rows of totals: 0 added, 1 removed, 1 changed",
                         "- shop=north, cents=30\n + shop=north, cents=60",
+                        "once: changes",
                         "prices: removed");
         Files.writeString(draft.resolve("shop.sql"), DOUBLED.replace("GROUP BY shop", "GROUP BY shoe"));
         plan = command("plan", "--from", draft.toString());

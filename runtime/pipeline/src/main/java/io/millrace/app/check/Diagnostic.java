@@ -5,6 +5,8 @@ import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlPosition;
 import java.util.Comparator;
 import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * An error or a warning at a place in a file.
@@ -36,6 +38,19 @@ public record Diagnostic(SqlPosition position, boolean isError, String message, 
                 true,
                 message.startsWith(prefix) ? message.substring(prefix.length()) : message,
                 Objects.requireNonNullElse(error.hint(), ""));
+    }
+
+    /** @param message starts with {@code file: } or {@code file:line:column: } */
+    public static Diagnostic errorIn(String file, String message, String hint) {
+        Matcher place =
+                Pattern.compile(Pattern.quote(file) + "(?::(\\d+):(\\d+))?: ").matcher(message);
+        if (!place.lookingAt()) {
+            return new Diagnostic(startOf(file), true, message, hint);
+        }
+        SqlPosition position = place.group(1) == null
+                ? startOf(file)
+                : new SqlPosition(file, 0, Integer.parseInt(place.group(1)), Integer.parseInt(place.group(2)), 1);
+        return new Diagnostic(position, true, message.substring(place.end()), hint);
     }
 
     /** The beginning of a file, for what concerns all of it. */

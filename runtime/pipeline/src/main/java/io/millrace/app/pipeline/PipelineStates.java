@@ -262,6 +262,11 @@ public final class PipelineStates {
         return versions(pipeline).current().equals(id(withStoredPlan(pipeline, script)));
     }
 
+    /** Whether two scripts are the same version of a pipeline. */
+    public boolean computeTheSame(PlannedScript one, PlannedScript other) {
+        return id(one).equals(id(other));
+    }
+
     /** Whether there is state of a pipeline, and of one that computed something else. */
     public boolean hasOther(String pipeline, PlannedScript script) {
         return !versions(pipeline).current().isEmpty() && !has(pipeline, script);

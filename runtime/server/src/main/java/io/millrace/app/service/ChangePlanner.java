@@ -37,13 +37,16 @@ final class ChangePlanner {
     /** By pipeline: the version in the files. */
     private final Map<String, PlannedScript> wanted = new LinkedHashMap<>();
 
-    ChangePlanner(PipelineRuntime runtime, Project project, RemotePipelines elsewhere) {
+    /** @param running by pipeline, what the server has started; a pipeline that stores no state is known only from this */
+    ChangePlanner(
+            PipelineRuntime runtime, Project project, RemotePipelines elsewhere, Map<String, PlannedScript> running) {
         this.project = project;
         this.elsewhere = elsewhere;
         this.plans = new ProjectPlans(runtime, project, (name, script) -> script);
         this.graph = new ProjectGraph(runtime.traits());
         this.context = VersionChange.Context.of(runtime, project, graph, plans);
         this.changes = new VersionChanges(context);
+        current.putAll(running);
         PipelineStates states = project.states();
         for (String name : states.pipelines()) {
             states.folderOf(name).map(state -> states.scriptOf(name, state)).ifPresent(script -> {
@@ -107,12 +110,14 @@ final class ChangePlanner {
         PlannedScript script = states.withStoredPlan(name, planned);
         PlannedScript old = current.get(name);
         PlanParts parts = new PlanParts(context.history(), script);
-        if (states.has(name, script) || states.isUndone(name, script)) {
+        if (states.has(name, script)
+                || states.isUndone(name, script)
+                || (old != null && states.computeTheSame(old, script))) {
             return Optional.empty();
-        } else if (old == null) {
+        } else if (old == null || states.folderOf(name).isEmpty()) {
             return Optional.of(new ChangePlan.Pipeline(
                     name,
-                    ChangePlan.Action.CREATE,
+                    old == null ? ChangePlan.Action.CREATE : ChangePlan.Action.REBUILD,
                     null,
                     null,
                     parts.withoutState(Set.of(), false),

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -56,7 +57,7 @@ public final class ProjectChanges implements ChangeControl {
     /** What the files in a folder would change in a project that does not run. */
     public static ChangePlan plan(
             PipelineRuntime runtime, Project project, RemotePipelines elsewhere, Path files, boolean comparesRows) {
-        return new ChangePlanner(runtime, project, elsewhere).plan(files, comparesRows, null);
+        return new ChangePlanner(runtime, project, elsewhere, Map.of()).plan(files, comparesRows, null);
     }
 
     @Override
@@ -69,7 +70,11 @@ public final class ProjectChanges implements ChangeControl {
             }
             files = drafts(files).resolve(draft);
         }
-        return new ChangePlanner(context.runtime(), context.project(), elsewhere)
+        return new ChangePlanner(
+                        context.runtime(),
+                        context.project(),
+                        elsewhere,
+                        factory.graph().shownVersions())
                 .plan(files, comparesRows, factory.starts()::awaitSnapshot);
     }
 

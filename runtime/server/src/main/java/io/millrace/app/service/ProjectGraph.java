@@ -71,6 +71,11 @@ final class ProjectGraph {
                 .toList();
     }
 
+    /** By pipeline, the version that runs or has finished. */
+    Map<String, PlannedScript> shownVersions() {
+        return Map.copyOf(shown);
+    }
+
     synchronized void planned(String pipeline, PlannedScript script) {
         newest.put(pipeline, script);
         declare(pipeline);

@@ -82,6 +82,10 @@ final class ProjectPipelineFactory implements PipelineFactory {
         return context;
     }
 
+    ProjectGraph graph() {
+        return graph;
+    }
+
     VersionStarts starts() {
         return starts;
     }
