@@ -22,8 +22,7 @@ record Page(String name, String text) {
     static final boolean UPDATES = Boolean.getBoolean("manual.update");
 
     /** Pages that do not follow the conventions for examples. Their links and names are still checked. */
-    private static final Set<String> WITHOUT_CONVENTIONS =
-            Set.of("docs/benchmarks.md", "docs/scale.md", "docs/dashboards.md");
+    private static final Set<String> WITHOUT_CONVENTIONS = Set.of("docs/benchmarks.md", "docs/scale.md");
 
     private static final Pattern FENCED = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
