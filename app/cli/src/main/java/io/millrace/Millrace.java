@@ -121,7 +121,7 @@ public final class Millrace implements AutoCloseable {
             registry = SchemaRegistry.embedded(RegistryOptions.over(address()).withPort(registryPort), terminal);
             if (started.isOnOtherPort()) {
                 throw new MillraceException(
-                        ErrorCode.IN_USE, "Somebody took port " + port + " just now", "Try again.", null);
+                        ErrorCode.IN_USE, "Another process has just taken port " + port + "", "Try again.", null);
             }
         }
         return address();

@@ -57,7 +57,7 @@ class MillraceTest {
                     .isEqualTo(List.of(Map.of("five", 5), Map.of("five", 5)));
             assertThatThrownBy(() -> millrace.query("SELECT COUNT(*) AS c FROM clock"))
                     .isInstanceOf(MillraceException.class)
-                    .hasMessageStartingWith("This query has no end");
+                    .hasMessageStartingWith("This query never ends");
         }
     }
 }

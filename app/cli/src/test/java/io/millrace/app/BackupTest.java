@@ -74,7 +74,7 @@ class BackupTest {
                 assertThat((long) events.size()).isGreaterThanOrEqualTo(seen.get(i));
                 NumberedEvents.assertResults(up, events);
                 assertThat(up.text(up.place().registry() + "/subjects")).contains("names");
-                assertThat(run("logs", "-C", shop.toString())).contains("totals goes on at epoch");
+                assertThat(run("logs", "-C", shop.toString())).contains("totals resumes at epoch");
             }
         }
     }

@@ -107,7 +107,7 @@ class DeployTest {
             end(broker);
 
             CommandRun.file(folder, "retail.sql", sql.replace("WHERE quantity > 0", "WHERE quantity >= 1"));
-            assertThat(run("deploy", file, "--broker", brokers)).contains("retail goes on with the new SQL");
+            assertThat(run("deploy", file, "--broker", brokers)).contains("retail continues with the new SQL");
 
             replay(other, 0);
             replay(other, HALF);

@@ -103,13 +103,14 @@ class HostedLibraryTest {
     void isWrittenAndRead() throws Exception {
         assertThat(run("write", WRITE).err())
                 .contains(
-                        "write runs on Flink in this process: the native engine does not have files in format 'avro'");
+                        "write runs on Flink in this process: the native engine does not support files in format 'avro'");
         assertThat(engineOf("write")).isEqualTo("flink");
         assertThat(isAllAvro()).isTrue();
 
         CommandProcess reader = run("read", READ);
         assertThat(reader.err())
-                .contains("read runs on Flink in this process: the native engine does not have files in format 'avro'")
+                .contains(
+                        "read runs on Flink in this process: the native engine does not support files in format 'avro'")
                 .doesNotContain("\tat ");
         assertThat(engineOf("read")).isEqualTo("flink");
         assertThat(newestRows(reader.out()))

@@ -180,7 +180,8 @@ class KafkaCommandTest {
         // The oversized one is too large a letter to be read as a row.
         assertThat(letters.out().lines().skip(1))
                 .containsExactly(
-                        "orders,not JSON: 't' where an object should be at byte 0", "orders,'id' is no BIGINT: 'many'");
+                        "orders,not JSON: 't' where an object should be at byte 0",
+                        "orders,'id' is not a valid BIGINT: 'many'");
     }
 
     @Test
@@ -238,7 +239,7 @@ class KafkaCommandTest {
         assertThat(run.err())
                 .contains("error: Kafka at 127.0.0.1:")
                 .contains("has not answered for")
-                .contains("hint: Check the address and that it runs");
+                .contains("hint: Check the address and that the server is running");
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
         RunCommandTest.assertNoStackTrace(run);
     }

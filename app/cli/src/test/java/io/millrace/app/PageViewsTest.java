@@ -143,7 +143,7 @@ class PageViewsTest {
         press("Tab");
         browser.type("amount <");
         press("Enter");
-        shows("The filter is not understood");
+        shows("The filter cannot be parsed");
         browser.type(" 100");
         press("Enter");
         shows("No event matches");
@@ -228,7 +228,7 @@ class PageViewsTest {
         press("Enter");
         shows("Acknowledged by Ann");
         RunningFolder.until(
-                "the focus is back", () -> browser.holds("document.activeElement.textContent === 'Take back'"));
+                "the focus is back", () -> browser.holds("document.activeElement.textContent === 'Unacknowledge'"));
         press("Tab", "Enter", "Tab", "Tab", "Enter");
         shows("Silenced by Ann");
         assertThat(up.get("/api/alerts").findValuesAsText("state")).containsExactly("firing", "silenced");

@@ -98,7 +98,7 @@ class ProcessTest {
                         START_LIMIT,
                         () -> first.out().contains("[3]") || !first.process().isAlive());
                 assertThat(first.out()).as(first.err()).contains("[3]");
-                assertThat(first.err()).contains("counted begins; its state is kept in kept.");
+                assertThat(first.err()).contains("counted starts; its state is kept in kept.");
                 first.process().destroyForcibly().waitFor();
             }
             send(broker, 1);
@@ -106,7 +106,7 @@ class ProcessTest {
                 Await.until("the new one is counted", START_LIMIT, () -> second.out()
                         .contains("+U[4]"));
                 assertThat(second.out()).as(second.err()).contains("[4]").doesNotContain("[1]");
-                assertThat(second.err()).containsPattern("counted goes on at epoch \\d+ of .*, .* of state\\.");
+                assertThat(second.err()).containsPattern("counted resumes at epoch \\d+ from .*, with .* of state\\.");
 
                 CommandRun third = CommandRun.of(withFolder(command));
                 assertThat(third.exitCode()).isEqualTo(1);

@@ -49,7 +49,7 @@ class RunCommandTest {
         CommandRun finite = CommandRun.of(
                 "run", file(PRINTED), "--state", folder.resolve("state").toString());
         assertThat(finite.exitCode()).isEqualTo(2);
-        assertThat(finite.err()).contains("all input of this one ends");
+        assertThat(finite.err()).contains("all input of this one is bounded");
 
         CommandRun nowhere = CommandRun.of("run", file(PRINTED), "--begin-anew");
         assertThat(nowhere.exitCode()).isEqualTo(2);
@@ -255,7 +255,7 @@ class RunCommandTest {
         if (!Files.isReadable(secret)) { // a superuser reads everything
             CommandRun unreadable = CommandRun.of("run", secret.toString());
             assertThat(unreadable.exitCode()).isEqualTo(2);
-            assertThat(unreadable.err()).contains("may not be read");
+            assertThat(unreadable.err()).contains("cannot be read: permission denied");
         }
     }
 

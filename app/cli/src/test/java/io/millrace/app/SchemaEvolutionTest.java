@@ -92,7 +92,8 @@ class SchemaEvolutionTest {
 
             CommandRun wrong = till("wrong");
             assertThat(wrong.exitCode()).isEqualTo(2);
-            assertThat(wrong.err()).contains("subject 'sales-value' does not take the schema", "MISSING_UNION_BRANCH");
+            assertThat(wrong.err())
+                    .contains("subject 'sales-value' does not accept the schema", "MISSING_UNION_BRANCH");
 
             sendWithUnknownSchema();
             till("old");

@@ -81,7 +81,7 @@ class SecureTest {
         access = folder.resolve(".millrace/secure");
         CommandRun made = CommandRun.of("secure", folder.toString());
         assertThat(made.exitCode()).as(made.err()).isZero();
-        assertThat(made.out()).contains("reader", "writer", "operator", "--host 0.0.0.0' lets them in.");
+        assertThat(made.out()).contains("reader", "writer", "operator", "--host 0.0.0.0' lets them connect.");
         up = CommandProcess.start(
                 folder,
                 "up",
@@ -338,7 +338,7 @@ class SecureTest {
 
         HttpResponse<String> refused = posted(page + "/api/topics/events", token("reader"), "{\"word\": \"no\"}");
         assertThat(refused.statusCode()).isEqualTo(403);
-        assertThat(refused.body()).contains("this takes write");
+        assertThat(refused.body()).contains("this requires write");
         assertThat(posted(page + "/api/pipelines/words/restart", token("writer"), "")
                         .statusCode())
                 .isEqualTo(403);
@@ -502,7 +502,7 @@ class SecureTest {
                         answer(page + "/api/dead-letters", token("reader")).body();
                 return letters.contains("answered 400")
                         && pipelines.contains("Invalid username or password")
-                        && pipelines.contains("is no value for option");
+                        && pipelines.contains("is not a valid value for option");
             });
         } finally {
             talkative.stop(0);
@@ -544,7 +544,7 @@ class SecureTest {
         CommandRun run = CommandRun.of("up", open.toString(), "--host", "0.0.0.0", "--port", "0");
         assertThat(run.exitCode()).isEqualTo(2);
         assertThat(run.err())
-                .contains("--host 0.0.0.0 would let everybody in")
+                .contains("--host 0.0.0.0 would admit everyone")
                 .contains("'millrace secure " + open + "'")
                 .contains("--insecure");
     }

@@ -143,7 +143,7 @@ class SqlCommandTest {
                 CommandProcess.start(folder, "sql", "SELECT SUM(berths) AS berths FROM piers; SELECT 1 FROM x")) {
             assertThat(process.await(Duration.ofSeconds(50))).isEqualTo(2);
             assertThat(process.out()).isEqualTo("berths\n------\n    10\n(1 row)\n");
-            assertThat(process.err()).contains("other.sql was not looked into: ", "Table 'x' does not exist");
+            assertThat(process.err()).contains("other.sql was skipped: ", "Table 'x' does not exist");
         }
     }
 
@@ -160,7 +160,8 @@ class SqlCommandTest {
         assertThat(some.exitCode()).as(some.err()).isZero();
         assertThat(some.out().lines()).containsExactly("name,metres", "Aino,3.5", "Ahti,12.0");
         assertThat(some.err())
-                .startsWith("2 of 4 lines could not be read; boats.csv line 2: 'metres' is no DOUBLE: 'long'\n");
+                .startsWith(
+                        "2 of 4 lines could not be read; boats.csv line 2: 'metres' is not a valid DOUBLE: 'long'\n");
         assertThat(none.exitCode()).as("nothing was read").isEqualTo(1);
         assertThat(none.err())
                 .startsWith("error: None of the 2 lines could be read; boats.csv line 1: not 2 fields: 1");

@@ -66,7 +66,7 @@ class StandbyTest {
                     start("first", options, "--port=" + port, "--registry-port=0", "--sql-port=0")) {
                 awaitCounts(port);
                 try (CommandProcess second = start("second", options, "--standby")) {
-                    Await.until("it is ready", LIMIT, () -> second.err().contains("Ready to go on"));
+                    Await.until("it is ready", LIMIT, () -> second.err().contains("Ready to take over"));
                     send(producer, 1000);
                     awaitCounts(port);
 
@@ -75,8 +75,8 @@ class StandbyTest {
                     send(producer, 100);
                     awaitCounts(port);
 
-                    Await.until("it has said so", () -> second.err().contains("goes on at"));
-                    assertThat(second.err()).contains("has ended: this one goes on.", FOLLOWED);
+                    Await.until("it has said so", () -> second.err().contains("resumes at"));
+                    assertThat(second.err()).contains("has ended: this one takes over.", FOLLOWED);
 
                     try (CommandProcess third = start("third", options, "--take-over")) {
                         Await.until("the second one has ended, and the port was open all the time", LIMIT, () -> {
@@ -98,7 +98,8 @@ class StandbyTest {
                                 "--port=0",
                                 "--broker",
                                 broker.bootstrapServers());
-                        assertThat(refused.err()).contains("Nothing is taken over, since counts would not run here");
+                        assertThat(refused.err())
+                                .contains("The takeover is cancelled, because counts would not run here");
                         send(producer, 100);
                         awaitCounts(port);
                         Await.until("the last alert is sent", LIMIT, () -> told(port)

@@ -137,7 +137,7 @@ class VersionsTest {
         vote("a");
         try (CommandProcess up = up("version taken over")) {
             assertThat(up.await(LIMIT)).as("killed right after it took over").isEqualTo(137);
-            assertThat(up.err()).contains("counts runs the version before what is in counts.sql");
+            assertThat(up.err()).contains("counts runs its previous version until the one in counts.sql");
         }
         assertThat(totals()).isEqualTo(Map.of("a", 20));
         vote("a", "c", "b");

@@ -84,7 +84,7 @@ public final class ConnectorRegistry implements Connectors {
             throw new MillraceException(
                             ErrorCode.OPTION,
                             "table has no option 'connector'",
-                            "Say in its WITH clause where the table lives; native connectors are "
+                            "Add it to the table's WITH clause; native connectors are "
                                     + String.join(", ", connectors.keySet()) + ".",
                             null)
                     .with("table", table.name());

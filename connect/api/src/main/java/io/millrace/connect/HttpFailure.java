@@ -27,12 +27,12 @@ public final class HttpFailure {
                 return "no answer within " + timeout.toMillis() + " ms";
             }
             if (cause instanceof UnresolvedAddressException) {
-                return "nobody knows the server's name";
+                return "the server's name cannot be resolved";
             }
             if (cause instanceof SSLException) {
                 return "no secure connection: check the server's certificate";
             }
         }
-        return failure instanceof ConnectException ? "no connection" : "the connection broke off";
+        return failure instanceof ConnectException ? "no connection" : "the connection was lost";
     }
 }

@@ -26,8 +26,8 @@ public final class LookupCaches {
         LookupOptions.LookupCacheType type = options.get(LookupOptions.CACHE_TYPE);
         if (type == LookupOptions.LookupCacheType.FULL) {
             throw options.wrong(
-                    "'lookup.cache' is FULL, which this connector does not have",
-                    "PARTIAL keeps what was looked up; or join the table itself, without FOR SYSTEM_TIME.");
+                    "'lookup.cache' is FULL, which this connector does not support",
+                    "Use PARTIAL, which caches the rows that were looked up, or join the table itself, without FOR SYSTEM_TIME.");
         }
         Map<String, String> given = options.given(OPTIONS);
         if (type == LookupOptions.LookupCacheType.NONE) {
@@ -36,7 +36,7 @@ public final class LookupCaches {
         try {
             return DefaultLookupCache.fromConfig(Configuration.fromMap(given));
         } catch (IllegalArgumentException e) {
-            throw options.wrong("the lookup cache cannot be made: " + e.getMessage(), null);
+            throw options.wrong("the lookup cache cannot be created: " + e.getMessage(), null);
         }
     }
 }

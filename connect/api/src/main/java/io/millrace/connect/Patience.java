@@ -113,14 +113,14 @@ public final class Patience {
                     server + " has not answered for "
                             + (awayMillis < 1_000 ? awayMillis + " ms" : awayMillis / 1_000 + " s")
                             + (cause == null ? "" : reason),
-                    "Check the address and that it runs"
-                            + (limitOption.isEmpty() ? "." : "; '" + limitOption + "' says how long to wait."),
+                    "Check the address and that the server is running"
+                            + (limitOption.isEmpty() ? "." : "; '" + limitOption + "' sets how long to wait."),
                     cause);
             throw table == null ? tooLong : tooLong.with("table", table);
         }
         if (now - nextReportNanos >= 0) {
             LOG.warn(
-                    "Waiting for {} (table={}, away for {} s{}){}",
+                    "Waiting for {} (table={}, unreachable for {} s{}){}",
                     server,
                     table,
                     awayMillis / 1_000,

@@ -95,7 +95,7 @@ public final class TableOptions {
             return values.getOptional(option);
         } catch (IllegalArgumentException e) {
             throw wrong(
-                    "option '" + prefix + option.key() + "' has a bad value '"
+                    "option '" + prefix + option.key() + "' has an invalid value '"
                             + SecretOptions.shown(
                                     prefix + option.key(), values.toMap().get(option.key())) + "'",
                     SecretOptions.isSecret(prefix + option.key()) ? null : reason(e),

@@ -129,7 +129,7 @@ public final class Secrets {
             throw new MillraceException(
                     ErrorCode.NOT_FOUND,
                     reference + " has no value: " + why,
-                    "Check the path, and who may read it.",
+                    "Check the path and the file's permissions.",
                     e);
         }
     }

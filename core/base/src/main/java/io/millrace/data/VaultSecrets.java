@@ -48,7 +48,7 @@ public final class VaultSecrets {
             throw failure(
                     ErrorCode.UNAVAILABLE,
                     name,
-                    "Vault cannot be asked (" + e + ")",
+                    "Vault cannot be reached (" + e + ")",
                     "Check VAULT_ADDR and VAULT_CACERT.");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

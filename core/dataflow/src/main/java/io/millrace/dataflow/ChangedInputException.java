@@ -15,7 +15,7 @@ public final class ChangedInputException extends MillraceException {
         super(
                 ErrorCode.DATA,
                 message,
-                "Results have rows of it as it was. To have those of today, the pipeline has to begin anew.",
+                "The results include rows of its earlier contents. To use the current contents, restart the pipeline from scratch.",
                 null);
     }
 }

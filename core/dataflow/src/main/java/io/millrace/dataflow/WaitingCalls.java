@@ -159,7 +159,7 @@ final class WaitingCalls implements ExternalCalls {
                 throw new MillraceException(
                         ErrorCode.UNAVAILABLE,
                         settings.name() + " has not answered within " + settings.timeoutMillis() + " ms",
-                        "Raise the timeout, or look after what is called.",
+                        "Raise the timeout, or check the service that is called.",
                         null);
             }
         }

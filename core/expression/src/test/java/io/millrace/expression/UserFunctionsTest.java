@@ -180,7 +180,7 @@ class UserFunctionsTest {
     void areRefusedWhenTheyAreNotThere() {
         assertRefused("gone", "function gone: class example.Gone is not found");
         assertRefused("none", "function none: its class is not known");
-        assertRefused("rows", "function rows: " + Rows.class.getName() + " is no ScalarFunction");
+        assertRefused("rows", "function rows: " + Rows.class.getName() + " does not extend ScalarFunction");
     }
 
     private static void assertRefused(String name, String message) {

@@ -287,7 +287,7 @@ public final class CompactingMaterializeOperator implements Operator {
                 ErrorCode.DATA,
                 "Primary key constraint violation: multiple distinct records with the same primary key detected."
                         + " Conflicting key: [" + key + "]. Use ON CONFLICT DO NOTHING to keep the first record.",
-                "Give the sink a key that the query is unique by, or say ON CONFLICT DO NOTHING or DO DEDUPLICATE.",
+                "Give the sink a key that the query is unique by, or write ON CONFLICT DO NOTHING or DO DEDUPLICATE.",
                 null);
     }
 

@@ -71,9 +71,9 @@ public final class NestedConstraintOperator implements StatelessOperator {
         } catch (ValidationException e) {
             throw new MillraceException(
                     ErrorCode.OPTION,
-                    "The options of constraints do not go together: " + e.getMessage(),
+                    "The constraint options are incompatible: " + e.getMessage(),
                     "Set '" + SinkConstraints.NESTED.key() + "' to 'ROWS', or '" + SinkConstraints.LENGTH.key()
-                            + "' to something else than '"
+                            + "' to a value other than '"
                             + config.get(SinkConstraints.LENGTH).name().toUpperCase(Locale.ROOT) + "'.",
                     e);
         }

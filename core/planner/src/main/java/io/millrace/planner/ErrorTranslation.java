@@ -94,8 +94,8 @@ final class ErrorTranslation {
                 .map(message -> at(
                         statement,
                         statement.tokens().get(0),
-                        "A subquery refers to the query around it in a way that the planner cannot take apart",
-                        "Write it as a join. Over rows of VALUES it is never possible: put them into a file or a topic.",
+                        "The planner cannot decorrelate this correlated subquery",
+                        "Write it as a join. Correlated subqueries over VALUES are not supported: put the rows into a file or a topic.",
                         failure));
     }
 
@@ -116,7 +116,7 @@ final class ErrorTranslation {
         return Optional.of(at(
                 statement,
                 place,
-                "A key is taken from the data as it is and not checked, which the table has to say",
+                "Keys are not enforced, and the table must declare that",
                 "Write NOT ENFORCED after it: PRIMARY KEY (id) NOT ENFORCED.",
                 failure));
     }
@@ -128,24 +128,24 @@ final class ErrorTranslation {
             if (types.matches()) {
                 String reason = "The query does not fit table '" + lastPart(types.group(1)) + "': "
                         + withoutStop(types.group(2));
-                String hint = "The query gives " + types.group(3) + "; the table takes " + types.group(4) + ".";
+                String hint = "The query returns " + types.group(3) + "; the table expects " + types.group(4) + ".";
                 return Optional.of(at(statement, target(statement), reason, hint, failure));
             }
             Matcher updates = NEEDS_UPDATES.matcher(message);
             if (updates.matches()) {
-                String reason = "Table '" + lastPart(updates.group(1)) + "' takes no " + updates.group(2)
-                        + " changes, but the query makes them in " + updates.group(3);
-                String hint = "Write to a table that keeps one row a key (PRIMARY KEY and 'connector' = "
+                String reason = "Table '" + lastPart(updates.group(1)) + "' does not accept " + updates.group(2)
+                        + " changes, but the query produces them in " + updates.group(3);
+                String hint = "Write to a table that keeps one row per key (PRIMARY KEY and 'connector' = "
                         + "'upsert-kafka' or 'served'), or aggregate in windows, whose rows are final.";
                 return Optional.of(at(statement, target(statement), reason, hint, failure));
             }
             Matcher otherKey = OTHER_KEY.matcher(message);
             if (otherKey.matches()) {
                 String reason = "The key of table '" + lastPart(otherKey.group(1)) + "' (" + otherKey.group(2)
-                        + ") may be the same in several rows of the query, which then take each other's place";
+                        + ") may be the same in several rows of the query, which would overwrite each other";
                 String hint =
-                        "Put all columns into the key that tell the rows apart, such as those of GROUP BY; or say at the"
-                                + " end of the INSERT which row stays: ON CONFLICT DO DEDUPLICATE (the last), DO NOTHING (the first)"
+                        "Add all columns that identify a row to the key, such as those of GROUP BY, or specify at the end of the"
+                                + " INSERT which row is kept: ON CONFLICT DO DEDUPLICATE (the last), DO NOTHING (the first)"
                                 + " or DO ERROR.";
                 if (statement.kind() == StatementKind.CREATE_TABLE_AS
                         && statement.optionKey("connector").isEmpty()) {

@@ -50,9 +50,9 @@ final class NamedFiles {
                 throw SqlError.in(
                         statement,
                         name.literal(),
-                        "This file cannot be told from another one of the statement",
+                        "This file cannot be distinguished from another one in the statement",
                         "Declare one of them: SHOW CREATE TABLE "
-                                + name.literal().text() + " says how.");
+                                + name.literal().text() + " shows how.");
             }
             declare(table, find(statement, name));
             tables.put(name.literal(), table);

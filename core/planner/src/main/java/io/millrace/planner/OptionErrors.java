@@ -130,7 +130,7 @@ final class OptionErrors {
                     .filter(s -> !s.isEmpty() && !s.startsWith("legacy-") && !UNSHOWN.contains(s))
                     .toList();
             String hint = NearestName.sentence(identifier, available).strip() + " Available: "
-                    + String.join(", ", available) + "; others come with a jar of Flink in lib/.";
+                    + String.join(", ", available) + "; for others, put their Flink jar into lib/.";
             boolean isFormat = message.group(2).contains("Format");
             String reason = "There is no " + (isFormat ? "format" : isModel ? "provider" : "connector") + " '"
                     + identifier + "'";
@@ -146,7 +146,7 @@ final class OptionErrors {
 
         private SqlError badValue(String value, String key, String deepest) {
             String hint = deepest.contains("Expected one of") ? ErrorTranslation.allowedValues(deepest) : null;
-            String reason = "'" + value + "' is no value for option '" + key + "'";
+            String reason = "'" + value + "' is not a valid value for option '" + key + "'";
             Optional<SqlToken> hinted = statement.optionValue(key);
             if (hinted.isPresent()) {
                 return error(statement, hinted.get(), reason, hint);

@@ -36,9 +36,9 @@ final class PlanCache {
             if (entry != null && key.equals(entry.key()) && entry.script() != null) {
                 return Optional.of(entry.script());
             }
-            LOG.info("Plan cache entry {} is damaged and will be written anew", file);
+            LOG.info("Plan cache entry {} is damaged and will be rewritten", file);
         } catch (IOException e) {
-            LOG.info("Plan cache entry {} cannot be read and will be written anew: {}", file, e.getMessage());
+            LOG.info("Plan cache entry {} cannot be read and will be rewritten: {}", file, e.getMessage());
         }
         return Optional.empty();
     }

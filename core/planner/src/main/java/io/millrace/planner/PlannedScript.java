@@ -95,7 +95,7 @@ public record PlannedScript(
                     : Path.of(jar).toAbsolutePath().toUri().toURL();
         } catch (MalformedURLException | IllegalArgumentException e) {
             throw new MillraceException(
-                    ErrorCode.SQL, "'" + jar + "' is no jar that can be loaded", "Give the path of a local jar.", e);
+                    ErrorCode.SQL, "'" + jar + "' is not a jar that can be loaded", "Give the path of a local jar.", e);
         }
     }
 

@@ -64,7 +64,7 @@ final class ScriptCompiler {
                 throw SqlError.in(
                         statement,
                         statement.tokens().get(0),
-                        "A pipeline has no place to show the rows of this statement",
+                        "A pipeline cannot display the rows of this statement",
                         "Run it with 'millrace sql', or write its rows to a table: INSERT INTO table SELECT ...");
             case OTHER -> throw unknown(statement);
             default -> environment.define(statement);
@@ -114,6 +114,6 @@ final class ScriptCompiler {
                 first,
                 "No statement of a streaming pipeline begins with '" + first.text() + "'",
                 NearestName.sentence(first.text(), known)
-                        + " Known are CREATE, DROP, ALTER, USE, SET, RESET, INSERT INTO and EXECUTE STATEMENT SET.");
+                        + " Supported statements are CREATE, DROP, ALTER, USE, SET, RESET, INSERT INTO and EXECUTE STATEMENT SET.");
     }
 }

@@ -74,7 +74,7 @@ final class Settings {
             throw SqlError.in(
                     statement,
                     tokens.get(Math.min(1, tokens.size() - 1)),
-                    "An option is set by two strings",
+                    "SET needs a key and a value, both as strings",
                     "Write SET 'key' = 'value';");
         }
         String key = tokens.get(1).value();
@@ -140,7 +140,7 @@ final class Settings {
             throw error(
                     statement,
                     3,
-                    "'" + value + "' is no value for '" + option.key() + "'",
+                    "'" + value + "' is not a valid value for '" + option.key() + "'",
                     ErrorTranslation.allowedValues(String.valueOf(root.getMessage())));
         }
     }

@@ -205,7 +205,7 @@ final class StatementText {
         return SqlError.in(
                 statement,
                 place == null ? statement.tokens().get(0) : place,
-                "A subquery asks a group for '" + column + "', which its rows may differ in",
-                "Add the column to GROUP BY, or ask for a value of all its rows, such as MAX(" + column + ").");
+                "A subquery refers to '" + column + "', which is not in GROUP BY",
+                "Add the column to GROUP BY, or use an aggregate, such as MAX(" + column + ").");
     }
 }

@@ -79,8 +79,8 @@ final class VariableSubstitution {
             throw SqlError.at(
                     file,
                     SourceText.positionInFile(file, start, end),
-                    "A secret can stand in the value of an option only",
-                    "Such as 'password' = '${env:PASSWORD}'. Other values are given as ${NAME}, with --set NAME=VALUE.");
+                    "A secret is allowed only in the value of an option",
+                    "For example: 'password' = '${env:PASSWORD}'. Other values are given as ${NAME}, with --set NAME=VALUE.");
         }
     }
 

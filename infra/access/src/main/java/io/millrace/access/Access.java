@@ -45,7 +45,7 @@ public final class Access {
                 throw new MillraceException(
                         ErrorCode.IO,
                         "Users and certificate cannot be read from " + path + ": " + e.getMessage(),
-                        "'millrace secure' makes a new set.",
+                        "'millrace secure' creates a new set.",
                         e);
             }
         });

@@ -120,8 +120,8 @@ public final class AccessFolder {
         if (!User.canBe(name)) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "'" + name + "' can be no user's name",
-                    "Names have letters, digits and . _ @ -, and begin with one of the first two.",
+                    "'" + name + "' is not a valid user name",
+                    "Names have letters, digits and . _ @ -, and begin with a letter or a digit.",
                     null);
         }
         String password = randomPassword();

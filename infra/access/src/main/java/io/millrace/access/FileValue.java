@@ -55,7 +55,7 @@ final class FileValue<T> {
                 value = reader.read(file);
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("{} cannot be read; what it said before stays in force: {}", file, e.toString());
+            LOG.warn("{} cannot be read; its previous contents stay in effect: {}", file, e.toString());
         }
         lookedAt = System.nanoTime();
     }

@@ -51,7 +51,7 @@ record Pem(PrivateKey key, List<X509Certificate> chain) {
                     key = content;
                 } else {
                     throw new IOException(file + " has a " + blocks.group(1) + "; the key is expected as " + KEY
-                            + " (PKCS #8), which 'openssl pkcs8 -topk8 -nocrypt' makes of others");
+                            + " (PKCS #8), which 'openssl pkcs8 -topk8 -nocrypt' converts other keys to");
                 }
             }
             if (key == null || chain.isEmpty()) {

@@ -89,7 +89,7 @@ public final class Users {
         for (JsonNode entry : JSON.readTree(Files.readAllBytes(file)).path("users")) {
             String name = entry.path("name").asText();
             if (!User.canBe(name)) {
-                throw new IOException("'" + name + "' can be no user's name");
+                throw new IOException("'" + name + "' is not a valid user name");
             }
             users.put(
                     name,

@@ -193,7 +193,7 @@ public final class Topics implements AutoCloseable {
     private BrokerException away(String action, Throwable cause) {
         return new BrokerException(
                 BROKER_AWAY,
-                "No broker answered at " + bootstrapServers + " within " + timeout.toMillis() + " ms, wanting to "
+                "No broker answered at " + bootstrapServers + " within " + timeout.toMillis() + " ms, while trying to "
                         + action + ". Check the address, and that the broker runs.",
                 cause);
     }

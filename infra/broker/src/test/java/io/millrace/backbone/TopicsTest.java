@@ -130,7 +130,7 @@ class TopicsTest {
                     .isInstanceOfSatisfying(BrokerException.class, failure -> assertThat(failure.reason())
                             .isEqualTo(Reason.BROKER_AWAY))
                     .hasMessage("No broker answered at 127.0.0.1:" + silent.getLocalPort()
-                            + " within 300 ms, wanting to list the topics. Check the address, and that the broker"
+                            + " within 300 ms, while trying to list the topics. Check the address, and that the broker"
                             + " runs.");
         }
     }

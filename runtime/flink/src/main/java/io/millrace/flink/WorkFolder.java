@@ -43,7 +43,7 @@ final class WorkFolder {
             folder = made;
             return made;
         } catch (IOException e) {
-            throw new UncheckedIOException("Nothing can be written to " + temporary, e);
+            throw new UncheckedIOException("Cannot write to " + temporary, e);
         }
     }
 

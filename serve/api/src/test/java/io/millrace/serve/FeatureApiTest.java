@@ -81,7 +81,7 @@ class FeatureApiTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             400 | needs the arrays        | ""
-            400 | no JSON                 | {'tables': [
+            400 | not valid JSON                 | {'tables': [
             400 | Did you mean 'tables'   | {'table': ['cards'], 'keys': []}
             404 | Did you mean 'cards'    | {'tables': ['card'], 'keys': []}
             400 | twice                   | {'tables': ['cards', 'cards'], 'keys': []}

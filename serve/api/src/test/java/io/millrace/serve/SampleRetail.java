@@ -152,7 +152,7 @@ final class SampleRetail {
                 "timestamp",
                 String.valueOf(System.currentTimeMillis()),
                 "reason",
-                "Field 'unit_price' is no DECIMAL(10, 2): \"n/a\"",
+                "Field 'unit_price' is not a valid DECIMAL(10, 2): \"n/a\"",
                 "pipeline",
                 "retail");
         String event = "{\"invoice\":\"" + (536_000 + step)

@@ -23,7 +23,7 @@ final class NexmarkOptions {
     static final ConfigOption<Long> EVENT_RATE = ConfigOptions.key("first-event.rate")
             .longType()
             .defaultValue(EventSettings.defaults().eventsPerSecond())
-            .withDescription("Events in a second of event time.");
+            .withDescription("Events per second of event time.");
 
     static final ConfigOption<String> BASE_TIME = ConfigOptions.key("base-time")
             .stringType()

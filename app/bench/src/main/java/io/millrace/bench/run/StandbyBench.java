@@ -81,11 +81,11 @@ public final class StandbyBench {
             watch("", () -> count() >= keys);
             for (int round = 0; round < rounds; round++) {
                 Process standby = start(folder, brokers, "--standby");
-                watch("", () -> hasSaid(folder, "Ready to go on"));
+                watch("", () -> hasSaid(folder, "Ready to take over"));
                 running.destroyForcibly();
-                results.accept(watch("kill -9", () -> hasSaid(folder, "goes on at epoch")));
+                results.accept(watch("kill -9", () -> hasSaid(folder, "resumes at epoch")));
                 running = start(folder, brokers, "--take-over");
-                results.accept(watch("--take-over", () -> !standby.isAlive() && hasSaid(folder, "goes on at epoch")));
+                results.accept(watch("--take-over", () -> !standby.isAlive() && hasSaid(folder, "resumes at epoch")));
             }
             isSending = false;
             load.join();

@@ -58,7 +58,7 @@ final class BackupCommand implements Callable<Integer> {
     private BackupControl.Result ask(@Nullable BackupRepository target) throws IOException, InterruptedException {
         if (data != null) {
             throw new MillraceException(
-                    ErrorCode.USAGE, "--data is for stopped projects, and this one runs", "Leave it out.", null);
+                    ErrorCode.USAGE, "--data is for stopped projects, and this one is running", "Leave it out.", null);
         }
         Path request = target == null ? null : Backups.writeRequest(service.project(), target);
         try {

@@ -9,7 +9,7 @@ import picocli.CommandLine.Spec;
 /** {@code millrace bench}: prints its help. */
 @Command(
         name = "bench",
-        description = "Measure the native engine beside Flink, on this machine, in one run.",
+        description = "Run benchmarks on this machine, most of them on both the native engine and Flink.",
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {

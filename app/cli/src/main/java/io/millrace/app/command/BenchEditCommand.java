@@ -32,9 +32,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "edit",
         description = {
-            "Measure how long an edit of a running project takes that keeps large state.",
-            "A count and a sum of each key are kept, and one key gets an event every 50 ms. 'in effect' is the time from millrace apply"
-                    + " until a reader sees a new event with the new SQL; 'oldest' the most that the table was behind meanwhile."
+            "Measure how long an edit takes in a running project with large state.",
+            "The query keeps a count and a sum for each key, and one key gets an event every 50 ms. 'in effect' is the time from millrace apply"
+                    + " until a reader sees a new event with the new SQL; 'oldest' is the table's largest lag during that time."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -72,7 +72,7 @@ final class BenchEditCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (keys < 1) {
-            throw new MillraceException(ErrorCode.USAGE, "--keys is at least 1");
+            throw new MillraceException(ErrorCode.USAGE, "--keys must be at least 1");
         }
         Path folder = Files.createTempDirectory("millrace-bench");
         Path file = folder.resolve("totals.sql");

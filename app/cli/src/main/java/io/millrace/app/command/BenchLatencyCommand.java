@@ -19,8 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "latency",
         description = {
-            "Measure how long events take from Kafka to Kafka through a query on the native engine and on"
-                    + " Flink, and with nothing in between.",
+            "Measure the latency from Kafka to Kafka: through a query on the native engine, on Flink, and without an engine.",
             "The clock starts just before an event is given to the producer and stops when a consumer has it."
         },
         mixinStandardHelpOptions = true,
@@ -30,14 +29,14 @@ final class BenchLatencyCommand implements Callable<Integer> {
             names = "--rate",
             paramLabel = "N",
             defaultValue = "20000",
-            description = "Events a second. Default: ${DEFAULT-VALUE}.")
+            description = "Events per second. Default: ${DEFAULT-VALUE}.")
     private int rate;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "30",
-            description = "How long latencies count. Default: ${DEFAULT-VALUE}.")
+            description = "Duration of the measurement. Default: ${DEFAULT-VALUE}.")
     private int seconds;
 
     @Option(
@@ -45,7 +44,7 @@ final class BenchLatencyCommand implements Callable<Integer> {
             paramLabel = "SECONDS",
             defaultValue = "120",
             description =
-                    "How long events flow before that, while broker and engine are compiled. Default: ${DEFAULT-VALUE}.")
+                    "Duration of the warm-up, in which the JVM compiles the broker and the engine. Default: ${DEFAULT-VALUE}.")
     private int warmUpSeconds;
 
     @Option(
@@ -57,14 +56,13 @@ final class BenchLatencyCommand implements Callable<Integer> {
 
     @Option(
             names = "--exactly-once",
-            description =
-                    "Results are written in transactions, with state that outlives the engine, and read when committed.")
+            description = "Use durable state, write results in transactions, and read only committed results.")
     private boolean isExactlyOnce;
 
     @Option(
             names = "--sync",
             description =
-                    "With --exactly-once: as 'millrace up --sync' does it, so that a power failure would take nothing.")
+                    "With --exactly-once: sync to disk like 'millrace up --sync', so that a power failure loses nothing.")
     private boolean isSynced;
 
     @Mixin
@@ -74,7 +72,7 @@ final class BenchLatencyCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         if (rate < 1 || seconds < 1 || warmUpSeconds < 0) {
             throw new MillraceException(
-                    ErrorCode.USAGE, "--rate and --seconds are at least 1, --warm-up at least 0", null, null);
+                    ErrorCode.USAGE, "--rate and --seconds must be at least 1, and --warm-up at least 0", null, null);
         }
         if (isSynced && !isExactlyOnce) {
             throw new MillraceException(ErrorCode.USAGE, "--sync goes with --exactly-once", null, null);

@@ -21,11 +21,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "nexmark",
         description = {
-            "Run the queries of Nexmark on the native engine and on Flink, in turn, each in a fresh process, and compare"
-                    + " what they write and what they use. The one that takes less than a quarter of the other's time runs once"
-                    + " more after it, and its mean counts, since machines change their speed.",
-            "CPU of the job is that of the engine's process while the job runs, compilation and garbage collection"
-                    + " included; the broker is in a process of its own and not counted."
+            "Run the Nexmark queries on the native engine and on Flink, each in a fresh process, and compare their results and resource use.",
+            "An engine that takes less than a quarter of the other's time runs again afterwards, and the mean is"
+                    + " reported, because a machine's speed varies. CPU time is that of the engine's process, including"
+                    + " compilation and garbage collection; the broker is a separate process and is not counted."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -47,14 +46,14 @@ final class BenchNexmarkCommand implements Callable<Integer> {
             names = "--source",
             paramLabel = "SOURCE",
             defaultValue = "both",
-            description = "kafka: JSON in a topic; memory: made in the process; both. Default: ${DEFAULT-VALUE}.")
+            description = "kafka: JSON in a topic; memory: generated in the process; both. Default: ${DEFAULT-VALUE}.")
     private From source = From.BOTH;
 
     @Option(
             names = "--exactly-once",
             description = {
-                "From Kafka to Kafka: results are written in transactions, with state that outlives the engine; Flink commits each"
-                        + " second. What is compared is what readers of committed events find in the topics. q10 writes files."
+                "From Kafka to Kafka: use durable state and write results in transactions; Flink commits every"
+                        + " second. The committed events in the topics are compared. q10 writes files."
             })
     private boolean isExactlyOnce;
 
@@ -70,9 +69,9 @@ final class BenchNexmarkCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "0",
             description = {
-                "From memory, give each query as many events as keep the native engine busy for so long, so that start-up"
-                        + " and compilation do not decide, as far as there is memory for what Flink keeps of them.",
-                "Default: 0, as many as --events says."
+                "With --source memory: give each query enough events to keep the native engine busy this long, so that"
+                        + " startup and compilation do not dominate. Limited by the memory that Flink's state needs.",
+                "Default: 0, which uses --events."
             })
     private long seconds;
 
@@ -80,14 +79,14 @@ final class BenchNexmarkCommand implements Callable<Integer> {
             names = "--event-rate",
             paramLabel = "N",
             defaultValue = "10000",
-            description = "Events in a second of event time. Default: ${DEFAULT-VALUE}.")
+            description = "Events per second of event time. Default: ${DEFAULT-VALUE}.")
     private long eventRate;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "900",
-            description = "Give up on a query after that time. Default: ${DEFAULT-VALUE}.")
+            description = "Timeout for each query. Default: ${DEFAULT-VALUE}.")
     private long timeoutSeconds;
 
     @Mixin
@@ -97,7 +96,7 @@ final class BenchNexmarkCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         if (events < 1 || eventRate < 1 || seconds < 0) {
             throw new MillraceException(
-                    ErrorCode.USAGE, "--events and --event-rate are at least 1, --seconds at least 0", null, null);
+                    ErrorCode.USAGE, "--events and --event-rate must be at least 1, --seconds at least 0", null, null);
         }
         if (isExactlyOnce && source == From.MEMORY) {
             throw new MillraceException(

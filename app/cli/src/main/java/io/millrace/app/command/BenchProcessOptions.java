@@ -29,23 +29,26 @@ final class BenchProcessOptions {
             names = "--heap",
             paramLabel = "SIZE",
             description =
-                    "Largest heap of an engine's process, such as 4g. Default: half of the machine's memory, at most"
+                    "Maximum heap of an engine's process, such as 4g. Default: half of the machine's memory, at most"
                             + " 12g; for stack, 1g.")
     private @Nullable String heap;
 
     @Option(
             names = "--jvm-option",
             paramLabel = "OPTION",
-            description = "Further option of the JVM of the engines' processes; can be given more than once.")
+            description = "An additional JVM option for the engines' processes. Can be repeated.")
     private List<String> jvmOptions = new ArrayList<>();
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Write all that was measured as JSON.")
+    @Option(names = "--json", paramLabel = "FILE", description = "Write all measurements to this file as JSON.")
     private @Nullable Path jsonFile;
 
     int workers() {
         if (workers < 1 || workers > Limits.MAX_WORKERS) {
             throw new MillraceException(
-                    ErrorCode.USAGE, "--workers is from 1 to " + Limits.MAX_WORKERS + ", not " + workers, null, null);
+                    ErrorCode.USAGE,
+                    "--workers must be from 1 to " + Limits.MAX_WORKERS + ", not " + workers,
+                    null,
+                    null);
         }
         return workers;
     }

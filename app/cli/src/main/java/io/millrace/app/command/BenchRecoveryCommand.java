@@ -17,9 +17,9 @@ import picocli.CommandLine.Option;
         name = "recovery",
         description = {
             "Measure how long a pipeline takes to resume after a crash; native engine only.",
-            "A count and a sum of each key are kept. 'pause' is the longest time for which events had to wait for a snapshot,"
-                    + " '1% changed' what the next one writes when one key in a hundred has changed, 'restart' the time from"
-                    + " the kill of the process to the first new result of the next one."
+            "The query keeps a count and a sum for each key. 'pause' is the longest time that events waited for a"
+                    + " snapshot, '1% changed' is the size of the next snapshot after one key in a hundred has changed, and"
+                    + " 'restart' is the time from killing the process to the first new result."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -38,7 +38,7 @@ final class BenchRecoveryCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (keys.stream().anyMatch(number -> number < 1)) {
-            throw new MillraceException(ErrorCode.USAGE, "--keys are at least 1", null, null);
+            throw new MillraceException(ErrorCode.USAGE, "--keys must be at least 1", null, null);
         }
         List<RecoveryResult> results = new ArrayList<>();
         System.out.print(RecoveryBench.head());

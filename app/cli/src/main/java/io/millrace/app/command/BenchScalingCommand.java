@@ -17,14 +17,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "scaling",
         description = {
-            "Measure what a second worker gains, and what state costs from ten thousand to ten million keys; native engine"
+            "Measure the speedup from a second worker, and the cost of state from ten thousand to ten million keys; native engine"
                     + " only.",
-            "'machine' is the gain of threads that only compute, measured beside each query: cores of a virtual machine are"
-                    + " seldom whole ones.",
-            "Rates and CPU times are those of the second half of a run, so that the JVM has compiled. 'possible' is the gain"
-                    + " if all cores were busy all the time, from the CPU time of an event; what a run lacks of it are waits,"
-                    + " or cores that other programs had.",
-            "Heap bytes are what is in use after a collection. A row is 24 bytes by itself in the aggregate, 16 in the join."
+            "'machine' is the speedup of purely CPU-bound threads, measured with each query, because virtual cores are often shared.",
+            "Rates and CPU times are measured in the second half of a run, after the JVM has warmed up."
+                    + " 'possible' is the speedup if all cores were always busy, computed from the CPU time per event; a run"
+                    + " falls short of it when it waits or other programs use the cores.",
+            "Heap use is measured after a garbage collection. A row's own data is 24 bytes in the aggregate and 16 in the join."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -50,7 +49,7 @@ final class BenchScalingCommand implements Callable<Integer> {
             names = "--changes",
             paramLabel = "N",
             defaultValue = "20000000",
-            description = "Rows that come to a state of each size. Default: ${DEFAULT-VALUE}.")
+            description = "Rows to process at each state size. Default: ${DEFAULT-VALUE}.")
     private long changes;
 
     @Mixin
@@ -59,7 +58,8 @@ final class BenchScalingCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (events < 1 || changes < 1 || keys.stream().anyMatch(number -> number < 1)) {
-            throw new MillraceException(ErrorCode.USAGE, "--events, --changes and --keys are at least 1", null, null);
+            throw new MillraceException(
+                    ErrorCode.USAGE, "--events, --changes and --keys must be at least 1", null, null);
         }
         Terminal terminal = new Terminal();
         ScalingSettings settings =

@@ -18,10 +18,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "snapshots",
         description = {
-            "Run queries of Nexmark from Kafka with state that outlives the process and without, in turn, and compare how many"
-                    + " events they take a second; native engine only.",
-            "Rates are those of the second half of a run, when the JVM has compiled most and the state is large. A run should"
-                    + " take several times as long as there is between snapshots: more events make it longer."
+            "Run Nexmark queries from Kafka with and without durable state, and compare their throughput; native engine only.",
+            "Rates are measured in the second half of a run, when the JVM has warmed up and the state is large. A"
+                    + " run should last several snapshot intervals; more events make it longer."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -31,7 +30,7 @@ final class BenchSnapshotsCommand implements Callable<Integer> {
             paramLabel = "QUERY",
             split = ",",
             defaultValue = "q4,q18,q20",
-            description = "q0 to q22. Default: ${DEFAULT-VALUE}, which have much state.")
+            description = "q0 to q22. Default: ${DEFAULT-VALUE}, which have large state.")
     private List<String> queries = List.of();
 
     @Option(
@@ -45,7 +44,7 @@ final class BenchSnapshotsCommand implements Callable<Integer> {
             names = "--every",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "How often a snapshot is written. Default: ${DEFAULT-VALUE}, as 'millrace up' does it.")
+            description = "How often a snapshot is written. Default: ${DEFAULT-VALUE}, as in 'millrace up'.")
     private int everySeconds;
 
     @Mixin
@@ -54,7 +53,7 @@ final class BenchSnapshotsCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (events < 1 || everySeconds < 1) {
-            throw new MillraceException(ErrorCode.USAGE, "--events and --every are at least 1", null, null);
+            throw new MillraceException(ErrorCode.USAGE, "--events and --every must be at least 1", null, null);
         }
         SnapshotsSettings settings = new SnapshotsSettings(
                 queries.stream().map(NexmarkQuery::of).toList(),

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "spill",
         description = {
-            "Measure state that is larger than the memory budget, beside Flink on RocksDB with the same memory.",
+            "Measure state that is larger than the memory budget, compared with Flink on RocksDB with the same memory.",
             "A query gets a row for each key, then as many rows again with random keys: the changes. It runs first with all state in"
                     + " memory, within --heap; then each engine has the budget and 512 MB of heap. All results are compared."
         },
@@ -78,7 +78,7 @@ final class BenchSpillCommand implements Callable<Integer> {
             names = "--restart",
             paramLabel = "SIZE",
             description =
-                    "Instead of comparing, build so much state, such as 10g, and measure the time from kill -9 to the next result.")
+                    "Instead of comparing, build this much state, such as 10g, and measure the time from kill -9 to the next result.")
     private @Nullable String restart;
 
     @Mixin
@@ -90,7 +90,7 @@ final class BenchSpillCommand implements Callable<Integer> {
         long pageCacheBytes = bytes("--page-cache", pageCache);
         long restartBytes = restart == null ? 0 : bytes("--restart", restart);
         if (budgetBytes < 1 << 20 || multiples.stream().anyMatch(multiple -> multiple < 1)) {
-            throw new MillraceException(ErrorCode.USAGE, "--budget is at least 1m, and --times at least 1");
+            throw new MillraceException(ErrorCode.USAGE, "--budget must be at least 1m, and --times at least 1");
         }
         List<BenchEngine> engines = options.engines(BenchEngine.NATIVE, BenchEngine.FLINK);
         boolean needsFlink = restart == null && engines.stream().anyMatch(BenchEngine::isFlink);

@@ -33,8 +33,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "sql",
         description = {
-            "Measure SQL over a served table: look-ups by key, a query over all rows, and what both take from a pipeline.",
-            "The pipeline updates the table as fast as it can, exactly once, in turn alone and beside the readers. Broker, pipeline and"
+            "Measure SQL over a served table: lookups by key, a query over all rows, and how much both slow down a pipeline.",
+            "The pipeline updates the table as fast as it can, exactly once, alternately with and without readers. Broker, pipeline and"
                     + " readers are in this process; the readers use PostgreSQL's JDBC driver."
         },
         mixinStandardHelpOptions = true,
@@ -58,7 +58,7 @@ final class BenchSqlCommand implements Callable<Integer> {
             names = "--rate",
             paramLabel = "N",
             defaultValue = "2000",
-            description = "Look-ups a second. Default: ${DEFAULT-VALUE}.")
+            description = "Lookups per second. Default: ${DEFAULT-VALUE}.")
     private int rate;
 
     @Option(
@@ -72,7 +72,7 @@ final class BenchSqlCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (rows < 1 || rate < 1 || turns < 1) {
-            throw new MillraceException(ErrorCode.USAGE, "--rows, --rate and --turns are at least 1", null, null);
+            throw new MillraceException(ErrorCode.USAGE, "--rows, --rate and --turns must be at least 1", null, null);
         }
         Path folder = Files.createTempDirectory("millrace-bench-sql");
         Terminal quiet = new Terminal(false);

@@ -33,7 +33,7 @@ final class BenchStackCommand implements Callable<Integer> {
             names = "--events",
             paramLabel = "N",
             description =
-                    "Events that are sent flat out, after half as many for warming up. Default: ${DEFAULT-VALUE}.")
+                    "Events that are sent at full speed, after half as many for warming up. Default: ${DEFAULT-VALUE}.")
     private long events = 10_000_000;
 
     @Option(names = "--accounts", paramLabel = "N", description = "Rows of the table. Default: ${DEFAULT-VALUE}.")
@@ -42,7 +42,7 @@ final class BenchStackCommand implements Callable<Integer> {
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "Events a second while freshness is measured. Default: ${DEFAULT-VALUE}.")
+            description = "Events per second while freshness is measured. Default: ${DEFAULT-VALUE}.")
     private int rate = 10_000;
 
     @Option(
@@ -55,8 +55,8 @@ final class BenchStackCommand implements Callable<Integer> {
             names = "--flink-batch",
             paramLabel = "MILLIS",
             description =
-                    "How long Flink gathers rows, in mini-batches and again in its JDBC sink. Longer takes less CPU and is less"
-                            + " fresh. Default: ${DEFAULT-VALUE}.")
+                    "How long Flink gathers rows, in mini-batches and again in its JDBC sink. A longer time uses less"
+                            + " CPU, and gives less fresh results. Default: ${DEFAULT-VALUE}.")
     private int flinkBatchMillis = 1000;
 
     @Option(
@@ -73,11 +73,11 @@ final class BenchStackCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         if (events < 1 || rate < 1 || seconds < 1 || flinkBatchMillis < 1) {
             throw new MillraceException(
-                    ErrorCode.USAGE, "--events, --rate, --seconds and --flink-batch are at least 1");
+                    ErrorCode.USAGE, "--events, --rate, --seconds and --flink-batch must be at least 1");
         }
         if (accounts < 1 || accounts > MAX_ACCOUNTS) {
             throw new MillraceException(
-                    ErrorCode.USAGE, "--accounts is from 1 to " + MAX_ACCOUNTS + ", not " + accounts);
+                    ErrorCode.USAGE, "--accounts must be from 1 to " + MAX_ACCOUNTS + ", not " + accounts);
         }
         StackSettings settings = new StackSettings(
                 events,

@@ -11,8 +11,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "standby",
         description = {
-            "Measure what a reader of a served table notices when 'millrace up' is killed beside a standby, or hands over.",
-            "About 5,000 events a second come through a broker in a process of its own."
+            "Measure the interruption that a reader of a served table sees when a standby takes over from 'millrace up', after a kill or a handover.",
+            "About 5,000 events per second pass through a broker in a separate process."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -30,13 +30,13 @@ final class BenchStandbyCommand implements Callable<Integer> {
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "3",
-            description = "How often each is measured. Default: ${DEFAULT-VALUE}.")
+            description = "Number of measurements of each case. Default: ${DEFAULT-VALUE}.")
     private int rounds;
 
     @Override
     public Integer call() throws Exception {
         if (keys < 1 || rounds < 1) {
-            throw new MillraceException(ErrorCode.USAGE, "--keys and --rounds are at least 1", null, null);
+            throw new MillraceException(ErrorCode.USAGE, "--keys and --rounds must be at least 1", null, null);
         }
         System.out.printf(LINE, "", "no new result ms", "no answer ms");
         new StandbyBench(Cli.class, keys)

@@ -109,7 +109,7 @@ final class CleanupCommand implements Callable<Integer> {
                 .resources(address)
                 .orElseThrow(() -> new MillraceException(
                         ErrorCode.USAGE,
-                        "--database is not a complete address of PostgreSQL",
+                        "--database is not a complete PostgreSQL URL",
                         "Write postgresql://USER@HOST:PORT/DATABASE. Millrace creates nothing in MySQL or MariaDB.",
                         null));
     }

@@ -38,9 +38,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "demo",
         description = {
-            "Replay the 541,909 order lines of an online shop through Kafka, run one SQL file over them, and show it live.",
-            "The data is in examples/retail, and so is the SQL: change it and start again.",
-            "With a NAME, one of the other use cases in examples; --list says which there are."
+            "Replay the 541,909 order lines of an online shop through Kafka, run one SQL file over them, and show the results live.",
+            "The data and the SQL are in examples/retail. Edit the SQL and start the demo again to try your own queries.",
+            "With a NAME, run one of the other demos in examples; --list shows them."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -60,8 +60,7 @@ final class DemoCommand implements Callable<Integer> {
             names = "--speed",
             paramLabel = "SPEED",
             description =
-                    "How fast: 3600x is an hour of the data in a second, max as fast as it goes. Default: one to watch, with"
-                            + " --once max.")
+                    "Replay speed: 3600x replays an hour of data per second, and max has no limit. Default: slow enough to watch; max with --once.")
     private String speed = "";
 
     @Option(
@@ -107,7 +106,7 @@ final class DemoCommand implements Callable<Integer> {
         if (once && spec.commandLine().getParseResult().hasMatchedOption("--notify")) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "--notify does not go with --once",
+                    "--notify cannot be combined with --once",
                     "The demo would end before its alerts are sent.",
                     null);
         }
@@ -204,8 +203,8 @@ final class DemoCommand implements Callable<Integer> {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw new MillraceException(
                         ErrorCode.USAGE,
-                        option + " does not go with --compare",
-                        "--compare runs both engines over order lines that are all in the log, as fast as they go.",
+                        option + " cannot be combined with --compare",
+                        "--compare runs both engines at full speed, over order lines that are already in the log.",
                         null);
             }
         }
@@ -317,7 +316,10 @@ final class DemoCommand implements Callable<Integer> {
             // Said below, with what is right.
         }
         throw new MillraceException(
-                ErrorCode.USAGE, "--speed " + text + " is no speed", "Give a factor such as 3600x, or max.", null);
+                ErrorCode.USAGE,
+                "--speed " + text + " is not a valid speed",
+                "Give a factor such as 3600x, or max.",
+                null);
     }
 
     /** Where the demo's files are: beside the program. */
@@ -326,7 +328,7 @@ final class DemoCommand implements Callable<Integer> {
         Path folder = Path.of(home, "examples", name).toAbsolutePath().normalize();
         if (!Files.isDirectory(folder)) {
             throw new MillraceException(
-                    ErrorCode.NOT_FOUND, "The demo's files are not at " + folder, "Start it by ./millrace.", null);
+                    ErrorCode.NOT_FOUND, "The demo's files are not at " + folder, "Start it with ./millrace.", null);
         }
         return folder;
     }

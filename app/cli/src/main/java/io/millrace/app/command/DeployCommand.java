@@ -59,7 +59,7 @@ final class DeployCommand implements Callable<Integer> {
             names = "--broker",
             paramLabel = "HOST:PORT",
             description =
-                    "Kafka brokers that the cluster reaches; the SQL sees them as $${BROKER}. Default: those of the"
+                    "Kafka brokers that the cluster can reach; the SQL sees them as $${BROKER}. Default: those of the"
                             + " running millrace up, else localhost:9092.")
     private @Nullable String broker;
 
@@ -69,7 +69,7 @@ final class DeployCommand implements Callable<Integer> {
     @Option(
             names = "--registry",
             paramLabel = "URL",
-            description = "Schema registry that the cluster reaches; the SQL sees it as $${REGISTRY}.")
+            description = "Schema registry that the cluster can reach; the SQL sees it as $${REGISTRY}.")
     private @Nullable String registry;
 
     @Option(
@@ -212,7 +212,7 @@ final class DeployCommand implements Callable<Integer> {
         }
         throw new MillraceException(
                 ErrorCode.USAGE,
-                place == null ? "It is not said where to deploy to" : "--to " + place + " is no place to deploy to",
+                place == null ? "No deployment target is given" : "--to " + place + " is not a valid deployment target",
                 "Give the address of a Flink cluster, such as --to flink://localhost:8081.",
                 null);
     }

@@ -29,7 +29,10 @@ final class EngineOptions {
     int workers() {
         if (workers < 1 || workers > Limits.MAX_WORKERS) {
             throw new MillraceException(
-                    ErrorCode.USAGE, "--workers is from 1 to " + Limits.MAX_WORKERS + ", not " + workers, null, null);
+                    ErrorCode.USAGE,
+                    "--workers must be from 1 to " + Limits.MAX_WORKERS + ", not " + workers,
+                    null,
+                    null);
         }
         return workers;
     }

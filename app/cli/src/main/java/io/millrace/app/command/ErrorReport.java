@@ -33,13 +33,13 @@ public final class ErrorReport {
                 err.println("hint: " + error.hint());
             }
             if (error.code() == ErrorCode.INTERNAL && !debug) {
-                err.println("This may be a defect of Millrace; --debug shows where.");
+                err.println("This may be a bug in Millrace; --debug shows the stack trace.");
             }
         } else if (failure instanceof BrokerException error) {
             err.println("error: " + Secrets.hide(String.valueOf(error.getMessage())));
         } else {
             err.println("error: " + Secrets.hide(failure.toString())
-                    + " (this is a defect of Millrace; --debug shows where)");
+                    + " (this is a bug in Millrace; --debug shows the stack trace)");
         }
         if (debug) {
             StringWriter trace = new StringWriter();

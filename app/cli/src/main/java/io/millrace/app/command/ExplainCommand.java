@@ -103,7 +103,7 @@ final class ExplainCommand implements Callable<Integer> {
         long missing = coverage.stream().filter(node -> !node.isNative()).count();
         return missing == 0
                 ? "The native engine runs this plan."
-                : "Flink runs this plan, in this process: the native engine does not have " + missing + " of its "
+                : "Flink runs this plan, in this process: the native engine does not support " + missing + " of its "
                         + coverage.size() + " nodes.";
     }
 }

@@ -22,14 +22,15 @@ final class PageOptions {
             names = "--host",
             paramLabel = "ADDRESS",
             defaultValue = "127.0.0.1",
-            description = "Address of the page and the API. Default: ${DEFAULT-VALUE}, this machine only.")
+            description = "Address on which the page and the API listen. Default: ${DEFAULT-VALUE}, this machine only.")
     private String host = "127.0.0.1";
 
     @Option(
             names = "--port",
             paramLabel = "PORT",
             defaultValue = "8080",
-            description = "Port of the page and the API; any free one if it is taken. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Port of the page and the API; a free port is used if it is taken. Default: ${DEFAULT-VALUE}.")
     private int port = 8080;
 
     @Option(
@@ -72,7 +73,7 @@ final class PageOptions {
 
     private @Nullable Access access(Path project) {
         if (secure != null && isInsecure) {
-            throw new MillraceException(ErrorCode.USAGE, "--secure and --insecure exclude each other", null, null);
+            throw new MillraceException(ErrorCode.USAGE, "--secure and --insecure cannot be combined", null, null);
         }
         AccessFolder folder = new AccessFolder(secureFolder(project));
         if (isInsecure || (secure == null && !isBeyondThisMachine())) {
@@ -84,10 +85,10 @@ final class PageOptions {
             throw new MillraceException(
                     ErrorCode.USAGE,
                     secure == null
-                            ? "--host " + host + " would let everybody in who reaches this machine"
+                            ? "--host " + host + " would admit everyone who can reach this machine"
                             : "There are no users and no certificate in " + secure,
                     "'" + ("millrace secure " + where).strip()
-                            + "' makes users and a certificate; --insecure does without.",
+                            + "' creates users and a certificate; --insecure runs without them.",
                     null);
         }
         return Access.open(folder.path());
@@ -124,8 +125,8 @@ final class PageOptions {
         } catch (UnknownHostException e) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "--host " + host + " is no address",
-                    "0.0.0.0 is all addresses of this machine.",
+                    "--host " + host + " is not a valid address",
+                    "Use 0.0.0.0 for all addresses of this machine.",
                     e);
         }
     }

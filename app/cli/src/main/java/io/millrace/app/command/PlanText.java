@@ -47,7 +47,7 @@ final class PlanText {
             case CREATE -> "new";
             case REMOVE -> "removed";
             case CONTINUE -> "continues with its state";
-            case REBUILD -> "changes, and nothing waits";
+            case REBUILD -> "changes; no decision is needed";
             case DECIDE -> "needs a decision";
             case ERROR -> "error";
         };

@@ -73,7 +73,10 @@ final class ScriptOptions {
             throw new MillraceException(ErrorCode.USAGE, "There is no file " + file, null, e);
         } catch (AccessDeniedException e) {
             throw new MillraceException(
-                    ErrorCode.USAGE, "File " + file + " may not be read", "Check its permissions.", e);
+                    ErrorCode.USAGE,
+                    "File " + file + " cannot be read: permission denied",
+                    "Check its permissions.",
+                    e);
         } catch (MalformedInputException e) {
             throw new MillraceException(ErrorCode.USAGE, "File " + file + " is not UTF-8 text", null, e);
         } catch (IOException e) {

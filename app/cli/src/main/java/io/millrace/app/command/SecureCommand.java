@@ -87,7 +87,8 @@ final class SecureCommand implements Callable<Integer> {
             throw new MillraceException(ErrorCode.USAGE, project + " is not a folder", null, null);
         }
         if (role != null && added.isEmpty()) {
-            throw new MillraceException(ErrorCode.USAGE, "--role says what a user of --add may do", null, null);
+            throw new MillraceException(
+                    ErrorCode.USAGE, "--role sets the role of a new user, and needs --add", null, null);
         }
         Role wanted = Role.of(role == null ? Role.READ.word() : role);
         AccessFolder folder = new AccessFolder(into == null ? AccessFolder.of(project) : into);
@@ -103,7 +104,7 @@ final class SecureCommand implements Callable<Integer> {
         if (isNew) {
             String secure = into == null ? "" : " --secure " + into;
             String shown = project.toString().isEmpty() ? "" : " " + project;
-            System.out.println("'millrace up" + shown + " --host 0.0.0.0" + secure + "' lets them in.");
+            System.out.println("'millrace up" + shown + " --host 0.0.0.0" + secure + "' lets them connect.");
         }
         return 0;
     }
@@ -115,7 +116,7 @@ final class SecureCommand implements Callable<Integer> {
             if (before.containsKey(name)) {
                 folder.changeRole(name, wanted);
                 audit("change-role", name, wanted.word());
-                System.out.println(name + " has the role " + wanted.word() + " now, and the password as before.");
+                System.out.println(name + " has the role " + wanted.word() + " now; the password is unchanged.");
             } else {
                 withNewPassword.put(name, wanted);
             }
@@ -126,13 +127,14 @@ final class SecureCommand implements Callable<Integer> {
         for (String name : removed) {
             folder.removeUser(name);
             audit("remove-user", name, null);
-            System.out.println(name + " is let in no more.");
+            System.out.println(name + " can no longer log in.");
         }
         if (withNewPassword.isEmpty()) {
             return;
         }
         String server = (names.isEmpty() ? MachineNames.own() : names.get(0)) + ":" + Outside.PORT;
-        System.out.println("Passwords are shown this once. The files have them too: move each to its client.\n");
+        System.out.println(
+                "Passwords are shown only once. The files contain them too: move each file to its client.\n");
         for (Map.Entry<String, Role> user : withNewPassword.entrySet()) {
             String password = folder.addUser(user.getKey(), user.getValue(), server);
             audit(
@@ -152,10 +154,10 @@ final class SecureCommand implements Callable<Integer> {
 
     private static void tellAboutCertificate(AccessFolder folder, boolean isOurs) {
         Access access = Access.open(folder.path());
-        System.out.println("The server's certificate lasts until "
+        System.out.println("The server's certificate is valid until "
                 + access.certifiedUntil().atZone(ZoneId.systemDefault()).toLocalDate() + "."
                 + (isOurs
-                        ? " Clients are to trust " + folder.trusted() + "."
-                        : " It is somebody else's, and stays as it is."));
+                        ? " Clients must trust " + folder.trusted() + "."
+                        : " Millrace did not issue it, and leaves it unchanged."));
     }
 }

@@ -88,7 +88,8 @@ final class ServeCommand implements Callable<Integer> {
                     ShutdownGuard guard = ShutdownGuard.closing(List.of(sql, serving, publisher))) {
                 terminal.say("Broker: " + brokers + "   Page and API: " + serving.url() + "   SQL: " + sql.url()
                         + "   Tables: " + serving.tables().names().size() + "   Ctrl-C stops.");
-                page.forOthers(HERE, serving.url()).ifPresent(url -> terminal.say("Other machines reach " + url + "."));
+                page.forOthers(HERE, serving.url())
+                        .ifPresent(url -> terminal.say("Other machines can reach " + url + "."));
                 while (!guard.awaitStopped(LOOK_MILLIS)) {
                     catalog.apply();
                 }

@@ -12,7 +12,7 @@ final class ServiceConnectOptions {
             names = "--connect-port",
             paramLabel = "PORT",
             description =
-                    "Run Kafka Connect in this process, with its REST API on this port, which is usually 8083; any free one"
+                    "Run Kafka Connect in this process, with its REST API on this port, which is usually 8083; a free port is used"
                             + " if it is taken. Default: none.")
     private @Nullable Integer port;
 

@@ -27,7 +27,7 @@ final class ServiceLogOptions {
     @Option(
             names = "--broker-port",
             paramLabel = "PORT",
-            description = "Start the embedded broker on this port; any free one if it is taken.")
+            description = "Start the embedded broker on this port; a free port is used if it is taken.")
     private @Nullable Integer port;
 
     @Option(
@@ -47,8 +47,9 @@ final class ServiceLogOptions {
             names = "--outside-port",
             paramLabel = "PORT",
             defaultValue = "9093",
-            description = "With --host: the embedded broker's port for other machines; any free one if it is taken."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description =
+                    "With --host: the embedded broker's port for other machines; a free port is used if it is taken."
+                            + " Default: ${DEFAULT-VALUE}.")
     private int outsidePort = Outside.PORT;
 
     /** The brokers of somebody else, if they were named. */

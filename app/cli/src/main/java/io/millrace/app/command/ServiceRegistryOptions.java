@@ -20,7 +20,7 @@ final class ServiceRegistryOptions {
             paramLabel = "PORT",
             defaultValue = "8081",
             description =
-                    "Port of the embedded schema registry; any free one if it is taken. Default: ${DEFAULT-VALUE}.")
+                    "Port of the embedded schema registry; a free port is used if it is taken. Default: ${DEFAULT-VALUE}.")
     private int port = 8081;
 
     /** Where the page listens, the registry does too. */

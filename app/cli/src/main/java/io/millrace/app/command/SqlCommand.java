@@ -60,7 +60,7 @@ final class SqlCommand implements Callable<Integer> {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE.sql",
-            description = "A file with statements, - for standard input; can be given more than once.")
+            description = "A file with statements, - for standard input. Can be repeated.")
     private List<Path> files = new ArrayList<>();
 
     @Option(
@@ -154,7 +154,7 @@ final class SqlCommand implements Callable<Integer> {
         Path history = Path.of(System.getProperty("user.home"), HISTORY_FILE);
         try (org.jline.terminal.Terminal screen =
                 TerminalBuilder.builder().system(true).name("millrace").build()) {
-            System.err.println("Millrace SQL. A statement ends with a semicolon; help shows more, quit leaves.");
+            System.err.println("Millrace SQL. A statement ends with a semicolon; type help for help, or quit to exit.");
             new Prompt(runner, screen, history, e -> ErrorReport.print(e, debug, System.err), System.err).run();
         }
     }

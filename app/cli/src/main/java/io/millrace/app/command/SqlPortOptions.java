@@ -14,7 +14,7 @@ final class SqlPortOptions {
             paramLabel = "PORT",
             defaultValue = "5432",
             description =
-                    "Port for PostgreSQL clients such as psql; any free one if it is taken. Default: ${DEFAULT-VALUE}.")
+                    "Port for PostgreSQL clients such as psql; a free port is used if it is taken. Default: ${DEFAULT-VALUE}.")
     private int port = 5432;
 
     /** Where the page listens, SQL does too, for the same users. */

@@ -63,8 +63,8 @@ final class Stage implements AutoCloseable {
         if (!lost.isEmpty()) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "Nothing is taken over, since " + String.join(", ", lost) + " would not run here",
-                    "Mend the SQL or the options; the other process goes on meanwhile.",
+                    "The takeover is cancelled, because " + String.join(", ", lost) + " would not run here",
+                    "Fix the SQL or the options. The other process keeps running.",
                     null);
         }
     }

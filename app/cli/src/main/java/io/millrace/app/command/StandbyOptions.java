@@ -68,7 +68,7 @@ final class StandbyOptions {
             }
             FolderClaim.awaitPlace(folder).ifPresent(place -> stop(place, terminal));
         } else if (isThere) {
-            terminal.say("Ready to go on when process " + other.pid() + " ends.");
+            terminal.say("Ready to take over when process " + other.pid() + " ends.");
         }
         FolderClaim claim = FolderClaim.await(folder);
         if (wantsItsPort && !takesOver) {
@@ -77,7 +77,7 @@ final class StandbyOptions {
         if (other.sql() != null) {
             awaitFree(address.withPort(URI.create(other.sql()).getPort()));
         }
-        terminal.say("Process " + other.pid() + " has ended: this one goes on.");
+        terminal.say("Process " + other.pid() + " has ended: this one takes over.");
         return claim;
     }
 

@@ -44,7 +44,7 @@ final class StateOptions {
         if (folder != null || isAnew) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "--state is for a pipeline that has to go on where it was, and " + reason,
+                    "--state is for a pipeline that has to resume where it stopped, and " + reason,
                     "Leave it out.",
                     null);
         }
@@ -57,7 +57,7 @@ final class StateOptions {
         if (folder == null) {
             if (isAnew) {
                 throw new MillraceException(
-                        ErrorCode.USAGE, BEGIN_ANEW + " needs --state DIR, whose state it throws away", null, null);
+                        ErrorCode.USAGE, BEGIN_ANEW + " needs --state DIR, whose state it discards", null, null);
             } else if (isSynced) {
                 throw new MillraceException(
                         ErrorCode.USAGE, "--sync needs --state DIR, whose state it keeps safe", null, null);
@@ -65,7 +65,7 @@ final class StateOptions {
             return null;
         }
         if (!RestartPolicy.of(script, runtime.traits()).resumes()) {
-            refuseFor("all input of this one ends: it is read from its beginning each time");
+            refuseFor("all input of this one is bounded: it is read from the beginning each time");
         }
         PipelineStates states = new PipelineStates(folder, new Addresses(log.address(), log.registry()), isSynced);
         boolean hasRun = !isAnew && states.has(name, script); // then the native engine has all of it
@@ -78,7 +78,7 @@ final class StateOptions {
             throw new MillraceException(
                     ErrorCode.USAGE,
                     "--state is for pipelines on the native engine, and this one runs on Flink"
-                            + foreign.map(node -> ": the native engine does not have " + node.reason())
+                            + foreign.map(node -> ": the native engine does not support " + node.reason())
                                     .orElse(""),
                     "Leave out --state.",
                     null);
@@ -90,7 +90,7 @@ final class StateOptions {
                     ErrorCode.USAGE,
                     folder + " has the state of another version of " + name + ": what it computes has changed since",
                     "Give the new version a folder of its own, or add " + BEGIN_ANEW
-                            + " to throw the state away and begin anew.",
+                            + " to discard the state and restart from scratch.",
                     null);
         }
         return states;
@@ -106,14 +106,14 @@ final class StateOptions {
                     ErrorCode.DATA,
                     e.getMessage(),
                     (e.hint() == null ? "" : e.hint() + " ") + "Or add " + BEGIN_ANEW
-                            + " to throw the state away and begin anew.",
+                            + " to discard the state and restart from scratch.",
                     e);
         }
         Resumed resumed = pipeline.resumed();
         terminal.say(
                 resumed != null
                         ? ResumedText.of(name, resumed)
-                        : name + " begins; its state is kept in " + folder + ".");
+                        : name + " starts; its state is kept in " + folder + ".");
         return pipeline;
     }
 }

@@ -48,10 +48,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = ServiceSettings.COMMAND,
         description = {
-            "Start a broker, a pipeline for every SQL file of a folder, the API and the page; run until stopped.",
-            "Files that are changed, added or removed take effect when they are saved. A pipeline that fails leaves the"
-                    + " others running and is tried again. See also: millrace status, logs, restart.",
-            "All options can be in the folder's millrace.yaml or in the environment as well: see millrace config."
+            "Run a project until stopped: a broker, the pipelines of its SQL files, the API and the page.",
+            "Changes to the files take effect when you save them. A pipeline that fails is restarted, and the"
+                    + " others keep running. See also: millrace status, logs, restart.",
+            "You can also set every option in the folder's millrace.yaml or in the environment; see millrace config."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false,
@@ -76,13 +76,13 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "FOLDER",
             split = ",",
             description = "Subfolders whose INSERT and CREATE TABLE AS statements run; '.' means all. Definitions and"
-                    + " materialized views count in every subfolder.")
+                    + " materialized views are read from every subfolder.")
     private List<String> runFolders = List.of();
 
     @Option(
             names = "--wait-for-apply",
             description =
-                    "Let every edit of a pipeline wait for millrace apply. Default: a safe edit takes effect when it is saved.")
+                    "Make every edit of a pipeline wait for millrace apply. Default: a safe edit takes effect when it is saved.")
     private boolean waitsForApply;
 
     @Mixin
@@ -165,7 +165,7 @@ final class UpCommand implements Callable<Integer> {
                         ? FolderClaim.take(folder).orElse(null)
                         : standby.succeed(other, folder, ready, address, terminal)) {
             if (claim == null) {
-                terminal.say("Nothing can be written to " + folder + ", so millrace status and the like need --url.");
+                terminal.say("Cannot write to " + folder + ", so commands such as millrace status need --url.");
             }
             return run(claim, service, ready, address, said);
         }
@@ -295,7 +295,7 @@ final class UpCommand implements Callable<Integer> {
                 return ready;
             }
             terminal.say(
-                    "Broker or schema registry have another address now, so pipelines start from their snapshots.");
+                    "The address of the broker or the schema registry has changed, so pipelines start from their snapshots.");
             ready.close();
         }
         return new Stage(project, service, address, terminal);
@@ -344,11 +344,11 @@ final class UpCommand implements Callable<Integer> {
     }
 
     private static String forOthers(String url, KafkaLog kafka, boolean isSecured) {
-        return "Other machines reach " + url
+        return "Other machines can reach " + url
                 + kafka.outsideServers()
                         .map(servers -> " and the broker at " + servers)
                         .orElse("")
-                + (isSecured ? ", with a login." : ", and nobody is asked for a login.");
+                + (isSecured ? ", with a login." : ", without a login.");
     }
 
     /** Such as {@code 3, 1 of them not running, 1 still starting}. */

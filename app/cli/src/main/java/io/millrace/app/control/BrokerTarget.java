@@ -55,7 +55,7 @@ final class BrokerTarget {
                 throw new MillraceException(
                         ErrorCode.NOT_FOUND,
                         "There is no topic " + name + " on " + address() + "." + NearestName.sentence(name, existing),
-                        "'millrace topics' shows them all. On the broker of millrace up, tables make the topics that they"
+                        "'millrace topics' lists the topics. On the broker of millrace up, tables create the topics that they"
                                 + " name.",
                         null);
             }
@@ -63,7 +63,7 @@ final class BrokerTarget {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
                     "No broker answers at " + address(),
-                    "Start one with 'millrace up', or say where it is with --broker or --folder.",
+                    "Start one with 'millrace up', or specify one with --broker or --folder.",
                     e);
         }
     }

@@ -46,8 +46,8 @@ final class DeployedAccess implements PipelineAccess {
         if (after == null) {
             throw new MillraceException(
                     ErrorCode.NOT_FOUND,
-                    "No millrace up runs here, and " + pipeline + " is on no cluster",
-                    "'millrace status' shows what there is.",
+                    "No server is running here, and " + pipeline + " is not deployed to a cluster",
+                    "'millrace status' lists the pipelines.",
                     null);
         }
         AuditSpool.of(folder).add(AuditEntry.ofCommand(action, pipeline, null));

@@ -120,7 +120,7 @@ public final class LogsCommand implements Callable<Integer> {
                         ErrorCode.NOT_FOUND,
                         "No millrace up has run for "
                                 + folder.path().toAbsolutePath().normalize(),
-                        "Say for which folder with --folder.",
+                        "Specify the project with --folder.",
                         null));
     }
 

@@ -98,7 +98,7 @@ public final class SchemaCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new MillraceException(
                     ErrorCode.OPTION,
-                    "'" + url + "' is no address of a schema registry",
+                    "'" + url + "' is not a valid schema registry URL",
                     "It looks like http://localhost:8081.",
                     e);
         }
@@ -115,7 +115,7 @@ public final class SchemaCommand implements Callable<Integer> {
                 ErrorCode.NOT_FOUND,
                 "The registry at " + registry.address() + " has no schema of " + name + "."
                         + NearestName.sentence(name, subjects),
-                "'millrace schema' shows what it has.",
+                "'millrace schema' lists its subjects.",
                 null);
     }
 }

@@ -84,8 +84,8 @@ public final class SendCommand implements Callable<Integer> {
                 .filter(event -> new File(event).isFile())
                 .findFirst()
                 .ifPresent(file -> System.err.println(
-                        "hint: " + file + " is a file, and what was written is its name. 'millrace send " + topic
-                                + " < " + file + "' writes its lines."));
+                        "hint: " + file + " is a file, and only its name was written. 'millrace send " + topic + " < "
+                                + file + "' writes its lines."));
         Exception first = failure.get();
         if (first != null) {
             throw new MillraceException(

@@ -139,8 +139,8 @@ final class ServiceClient implements PipelineAccess {
     private MillraceException noAnswer(IOException cause) {
         return new MillraceException(
                 ErrorCode.UNAVAILABLE,
-                "No Millrace answers at " + address,
-                "Check that 'millrace up' runs there; it says its address when it starts.",
+                "No Millrace server answers at " + address,
+                "Check that 'millrace up' is running there; it prints its address when it starts.",
                 cause);
     }
 
@@ -162,7 +162,7 @@ final class ServiceClient implements PipelineAccess {
             return Json.parse(text);
         } catch (IOException e) {
             throw new MillraceException(
-                    ErrorCode.UNAVAILABLE, "What answers at " + address + " is no Millrace", "Check the address.", e);
+                    ErrorCode.UNAVAILABLE, "The server at " + address + " is not Millrace", "Check the address.", e);
         }
     }
 }

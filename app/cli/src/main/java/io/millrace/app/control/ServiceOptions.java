@@ -82,7 +82,10 @@ public final class ServiceOptions {
             // Told below.
         }
         throw new MillraceException(
-                ErrorCode.USAGE, "--url " + url + " is no address", "Give one such as http://localhost:8080.", null);
+                ErrorCode.USAGE,
+                "--url " + url + " is not a valid URL",
+                "Give one such as http://localhost:8080.",
+                null);
     }
 
     private MillraceException nothingRuns() {

@@ -52,7 +52,7 @@ final class StatusText {
             if (lateRows > 0) {
                 problems.append(String.format(
                         Locale.ROOT,
-                        "\n%s:\n  %,d rows were late and are left out: they are older than the WATERMARK of their table"
+                        "\n%s:\n  %,d rows were late and were dropped: they are older than the WATERMARK of their table"
                                 + " allows.\n",
                         pipeline.path("name").asText(),
                         lateRows));
@@ -66,7 +66,7 @@ final class StatusText {
         String since = duration(nowMillis - next.path("sinceMillis").asLong());
         JsonNode problem = next.path("problem");
         if (problem.isObject()) {
-            return "A new version does not run; the one before goes on" + when(problem, nowMillis) + "\n"
+            return "A new version does not run; the previous one keeps running" + when(problem, nowMillis) + "\n"
                     + problem(problem);
         }
         long read = next.path("rowsIn").asLong();
@@ -126,7 +126,9 @@ final class StatusText {
         String text =
                 ": for " + duration(nowMillis - problem.path("sinceMillis").asLong());
         JsonNode retry = problem.path("retryAtMillis");
-        return retry.isNumber() ? text + ", tried again in " + duration(Math.max(0, retry.asLong() - nowMillis)) : text;
+        return retry.isNumber()
+                ? text + ", next attempt in " + duration(Math.max(0, retry.asLong() - nowMillis))
+                : text;
     }
 
     /** What is wrong and what to do about it, indented. */

@@ -57,7 +57,7 @@ public final class InstallCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Set<String> known = libraries.connectors();
         if (known.isEmpty()) {
-            System.out.println("Everything is there already: this is not an installed package.");
+            System.out.println("All libraries are already present, because this is not an installed package.");
             return 0;
         }
         if (connectors.isEmpty()) {
@@ -69,7 +69,7 @@ public final class InstallCommand implements Callable<Integer> {
                 throw new MillraceException(
                         ErrorCode.USAGE,
                         "There are no libraries to install for '" + connector + "'",
-                        "There are for: " + String.join(", ", known) + "." + NearestName.sentence(connector, known),
+                        "Available: " + String.join(", ", known) + "." + NearestName.sentence(connector, known),
                         null);
             }
         }
@@ -85,7 +85,8 @@ public final class InstallCommand implements Callable<Integer> {
         for (String connector : libraries.connectors()) {
             List<OptionalLibrary> all = libraries.of(connector);
             long installed = all.stream().filter(libraries::isInstalled).count();
-            String state = installed == 0 ? "no" : installed == all.size() ? "yes" : "in part: call it again";
+            String state =
+                    installed == 0 ? "no" : installed == all.size() ? "yes" : "incomplete: run the command again";
             rows.add(List.of(connector, OptionalLibraries.size(all), state));
         }
         return Grid.of(HEAD, rows, TO_THE_RIGHT);
@@ -104,6 +105,6 @@ public final class InstallCommand implements Callable<Integer> {
                 fetched.isEmpty()
                         ? connector + " is installed already."
                         : connector + " is installed: " + OptionalLibraries.size(fetched) + " fetched into "
-                                + libraries.folder() + ". A millrace up that runs has it when it is started again.");
+                                + libraries.folder() + ". Restart a running millrace up to use it.");
     }
 }

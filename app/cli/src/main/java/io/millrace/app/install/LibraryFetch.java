@@ -59,7 +59,7 @@ final class LibraryFetch {
         } catch (IllegalArgumentException | MalformedURLException e) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "--from is no URL: " + repository,
+                    "--from is not a valid URL: " + repository,
                     "Such as https://maven.example.com/central.",
                     e);
         }
@@ -100,7 +100,7 @@ final class LibraryFetch {
                 FileLock lock = channel.tryLock()) {
             if (lock == null) {
                 throw new MillraceException(
-                        ErrorCode.IN_USE, "Another millrace install fetches " + library.fileName(), null, null);
+                        ErrorCode.IN_USE, "Another millrace install is fetching " + library.fileName(), null, null);
             }
             try {
                 channel.truncate(0);
@@ -122,9 +122,8 @@ final class LibraryFetch {
             String reason = e instanceof AccessDeniedException ? "" : ": " + e.getReason();
             throw new MillraceException(
                     ErrorCode.IO,
-                    "Nothing can be written to " + folder + reason,
-                    "Call this as whoever has installed Millrace, with sudo for a Debian package; or unpack Millrace where you can"
-                            + " write.",
+                    "Cannot write to " + folder + reason,
+                    "Run this as the user who installed Millrace (with sudo for a Debian package), or unpack Millrace into a writable folder.",
                     e);
         }
     }
@@ -145,14 +144,14 @@ final class LibraryFetch {
             throw new MillraceException(
                     ErrorCode.NOT_FOUND,
                     repository + " has no " + library.path(),
-                    "--from names a repository with what Maven Central has.",
+                    "--from must name a mirror of Maven Central.",
                     e);
         } catch (IOException e) {
             String reason = e instanceof UnknownHostException ? "its name is not known" : e.getMessage();
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
                     library.fileName() + " cannot be fetched from " + repository + ": " + reason,
-                    "Call it again, or name another Maven repository with --from. What is there already is kept.",
+                    "Run the command again, or name another Maven repository with --from. Completed downloads are kept.",
                     e);
         }
         String found = HexFormat.of().formatHex(digest.digest());

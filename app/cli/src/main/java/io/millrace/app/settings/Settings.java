@@ -91,9 +91,9 @@ public final class Settings {
         } catch (ParameterException e) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    setting.origin() + ": '" + setting.shown() + "' is no value for " + setting.name(),
-                    "'millrace help " + command + "' says what "
-                            + setting.option().longestName() + " takes.",
+                    setting.origin() + ": '" + setting.shown() + "' is not a valid value for " + setting.name(),
+                    "'millrace help " + command + "' shows what "
+                            + setting.option().longestName() + " accepts.",
                     e);
         }
     }

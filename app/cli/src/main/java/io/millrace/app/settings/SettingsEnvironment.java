@@ -39,7 +39,7 @@ final class SettingsEnvironment {
             } else {
                 Set<String> known = new TreeSet<>(variables.keySet());
                 NearestName.of(name, known)
-                        .ifPresent(near -> warnings.accept(name + " is no setting. Did you mean " + near + "?"));
+                        .ifPresent(near -> warnings.accept(name + " is not a setting. Did you mean " + near + "?"));
             }
         }
         return found;

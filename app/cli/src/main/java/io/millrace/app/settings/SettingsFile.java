@@ -58,7 +58,7 @@ final class SettingsFile {
             }
         } catch (MarkedYAMLException e) {
             Mark mark = e.getProblemMark();
-            throw settings.wrong(mark, String.valueOf(e.getProblem()), "It is to be YAML, such as 'port: 9090'.");
+            throw settings.wrong(mark, String.valueOf(e.getProblem()), "The file must be YAML, such as 'port: 9090'.");
         } catch (IOException e) {
             throw new MillraceException(ErrorCode.USAGE, file + " cannot be read: " + e.getMessage(), null, e);
         }
@@ -68,7 +68,10 @@ final class SettingsFile {
     private void readGroup(Node node, String prefix) {
         if (!(node instanceof MappingNode group)) {
             String what = prefix.isEmpty() ? "This" : "'" + prefix + "'";
-            throw wrong(node.getStartMark(), what + " has no key", "A line is such as 'port: 9090'.");
+            throw wrong(
+                    node.getStartMark(),
+                    what + " has no key",
+                    "Write each setting as 'key: value', such as 'port: 9090'.");
         }
         for (NodeTuple entry : group.getValue()) {
             Node name = entry.getKeyNode();
@@ -82,7 +85,8 @@ final class SettingsFile {
                 throw wrong(
                         name.getStartMark(),
                         "There is no setting '" + key + "'.",
-                        (NearestName.sentence(key, options.keySet()) + " 'millrace config' shows all.").strip());
+                        (NearestName.sentence(key, options.keySet()) + " 'millrace config' lists all settings.")
+                                .strip());
             } else {
                 readOption(option, key, name.getStartMark(), value);
             }
@@ -92,12 +96,14 @@ final class SettingsFile {
     private void readOption(OptionSpec option, String key, Mark place, Node value) {
         Mark before = seen.put(key, place);
         if (before != null) {
-            throw wrong(place, "'" + key + "' is in line " + (before.getLine() + 1) + " already.", null);
+            throw wrong(place, "'" + key + "' is already set in line " + (before.getLine() + 1) + ".", null);
         }
         if (Setting.hasEntries(option)) {
             if (!(value instanceof MappingNode entries)) {
                 throw wrong(
-                        value.getStartMark(), "'" + key + "' has no names.", "Such as '" + key + ": {NAME: value}'.");
+                        value.getStartMark(),
+                        "'" + key + "' must be a map of names to values.",
+                        "For example: '" + key + ": {NAME: value}'.");
             }
             for (NodeTuple entry : entries.getValue()) {
                 add(option, text(entry.getKeyNode()), entry.getValueNode());
@@ -123,7 +129,7 @@ final class SettingsFile {
         if (node instanceof ScalarNode scalar && !Tag.NULL.equals(scalar.getTag())) {
             return scalar.getValue();
         }
-        throw wrong(node.getStartMark(), "Here is to be one value.", null);
+        throw wrong(node.getStartMark(), "A single value is expected here.", null);
     }
 
     private MillraceException wrong(Mark place, String what, @Nullable String remedy) {

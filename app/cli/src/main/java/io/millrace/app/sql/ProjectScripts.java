@@ -88,7 +88,7 @@ public final class ProjectScripts {
         for (ProjectFile file : files) {
             MillraceException error = file.error();
             if (error != null) {
-                unread.add(file.path() + " was not looked into: " + error.getMessage());
+                unread.add(file.path() + " was skipped: " + error.getMessage());
             }
         }
         return new ProjectCatalog(files, variables, ProjectCatalog.Options.DEFAULT);

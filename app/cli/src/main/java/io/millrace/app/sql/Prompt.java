@@ -32,8 +32,8 @@ public final class Prompt {
               INSERT INTO ... SELECT ...       runs until its input ends
               EXPLAIN SELECT ...               the plan
               SET 'key' = 'value'   SET        options
-            Tab completes, the arrow keys bring back what was typed before.
-            Ctrl-C cancels what runs, Ctrl-D or quit leaves.""";
+            Tab completes, the arrow keys recall earlier input.
+            Ctrl-C cancels the running statement; Ctrl-D or quit exits.""";
 
     private final StatementRunner runner;
     private final Consumer<RuntimeException> errors;

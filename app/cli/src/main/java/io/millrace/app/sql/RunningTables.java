@@ -153,7 +153,7 @@ final class RunningTables {
                 if (out.checkError()) {
                     throw new MillraceException(
                             ErrorCode.IO,
-                            "Standard output cannot be written: its reader has gone, or its disk is full",
+                            "Standard output cannot be written: the pipe is closed, or the disk is full",
                             null,
                             null);
                 }

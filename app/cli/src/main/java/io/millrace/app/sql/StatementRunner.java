@@ -253,8 +253,8 @@ public final class StatementRunner implements AutoCloseable {
         if (!isLimited && !Endings.ends(query.script(), runtime.traits())) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "This query has no end, since what it reads has none: " + text,
-                    "Give its table an end, such as 'scan.bounded.mode' = 'latest-offset' for a topic, or end it with LIMIT.",
+                    "This query never ends, because its input is unbounded: " + text,
+                    "Bound its table, for example with 'scan.bounded.mode' = 'latest-offset' for a topic, or end it with LIMIT.",
                     null);
         }
         RowList rows = new RowList(
@@ -288,7 +288,7 @@ public final class StatementRunner implements AutoCloseable {
         deadLetters.tell(rowsRead, terminal);
         if (deadLetters.hasUnread() && query.script().sources().stream().anyMatch(PlannedTable::isNamedFile)) {
             terminal.say(
-                    "Another type may fit them: SHOW CREATE TABLE with the name of the file writes the declaration to change.");
+                    "Another type may fit them: SHOW CREATE TABLE with the name of the file prints a declaration that you can edit.");
         }
     }
 
@@ -297,7 +297,7 @@ public final class StatementRunner implements AutoCloseable {
         if (!rows.flush()) {
             throw new MillraceException(
                     ErrorCode.IO,
-                    "Standard output cannot be written: its reader has gone, or its disk is full",
+                    "Standard output cannot be written: the pipe is closed, or the disk is full",
                     null,
                     null);
         }

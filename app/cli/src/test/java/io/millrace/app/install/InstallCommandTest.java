@@ -122,7 +122,7 @@ class InstallCommandTest {
     void goesOnAfterAnInterruption() throws Exception {
         byte[] codec = files.remove(NATIVE);
         assertThat(install("pigeon", "--from", url())).contains("has no " + NATIVE);
-        assertThat(install()).contains("in part");
+        assertThat(install()).contains("incomplete");
         Files.writeString(installed("codec-2.1-linux.jar.part"), "a co"); // as a killed process leaves it
 
         files.put(NATIVE, codec);
@@ -181,7 +181,7 @@ class InstallCommandTest {
     void saysWhatToDoWhereNothingCanBeWritten() throws Exception {
         Files.writeString(home.resolve(OptionalLibraries.FOLDER), "a file where the folder would be");
         assertThat(install("pigeon", "--from", url()))
-                .contains("Nothing can be written to " + installed("").toString());
+                .contains("Cannot write to " + installed("").toString());
     }
 
     @Test

@@ -124,12 +124,12 @@ class SettingsTest {
         assertMistake(
                 "port: 1\nbroker-prt: 2\n", ":2:1: There is no setting 'broker-prt'", "Did you mean 'broker-port'?");
         assertMistake("broker: {prt: 2}\n", ":1:10: There is no setting 'broker-prt'", "Did you mean 'broker-port'?");
-        assertMistake("port: 1\nport: 2\n", ":2:1: 'port' is in line 1 already", "");
+        assertMistake("port: 1\nport: 2\n", ":2:1: 'port' is already set in line 1", "");
         assertMistake("port: [1\n", "millrace.yaml:2:1: ", "YAML");
-        assertMistake("port:\n", ":1:6: Here is to be one value", "");
-        assertMistake("set: REGION\n", ":1:6: 'set' has no names", "NAME");
+        assertMistake("port:\n", ":1:6: A single value is expected here", "");
+        assertMistake("set: REGION\n", ":1:6: 'set' must be a map of names to values", "NAME");
         assertMistake("just words\n", ":1:1: This has no key", "port");
-        assertMistake("sync: true\nport: many\n", ":2: 'many' is no value for port", "--port");
+        assertMistake("sync: true\nport: many\n", ":2: 'many' is not a valid value for port", "--port");
     }
 
     private void assertMistake(String file, String message, String hint) {
@@ -143,7 +143,8 @@ class SettingsTest {
     @Test
     void knowsItsVariables() throws IOException {
         up("", Map.of("MILLRACE_BROKER_PROT", "1", "MILLRACE_JAVA_OPTIONS", "-Xmx8g"));
-        assertThat(warnings).containsExactly("MILLRACE_BROKER_PROT is no setting. Did you mean MILLRACE_BROKER_PORT?");
+        assertThat(warnings)
+                .containsExactly("MILLRACE_BROKER_PROT is not a setting. Did you mean MILLRACE_BROKER_PORT?");
         assertThat(up("", Map.of("MILLRACE_PORT", "tcp://10.0.0.7:8080")).port).isEqualTo(8080);
     }
 

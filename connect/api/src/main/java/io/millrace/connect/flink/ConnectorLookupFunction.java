@@ -38,7 +38,7 @@ public final class ConnectorLookupFunction extends LookupFunction {
             Thread.currentThread().interrupt();
             throw new IOException(e);
         } catch (Exception e) {
-            throw new IOException("Table " + table.name() + " cannot be asked: " + e.getMessage(), e);
+            throw new IOException("Table " + table.name() + " cannot be queried: " + e.getMessage(), e);
         }
     }
 

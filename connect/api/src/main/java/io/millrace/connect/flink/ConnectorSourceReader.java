@@ -152,7 +152,7 @@ final class ConnectorSourceReader implements SourceReader<RowData, ReadPositions
         }
         for (DeadLetter letter : batch.deadLetters()) {
             LOG.warn(
-                    "An event of table {} is left out (origin={}): {}",
+                    "An event of table {} is skipped (origin={}): {}",
                     reading.table().name(),
                     letter.origin(),
                     letter.reason());

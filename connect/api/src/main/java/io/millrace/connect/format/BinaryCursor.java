@@ -183,11 +183,11 @@ public final class BinaryCursor {
 
     /** That the bytes are not what their schema says. */
     public DecodeException fail(String reason) {
-        return new DecodeException("not as its schema says: " + reason + " at byte " + (position - start));
+        return new DecodeException("does not match its schema: " + reason + " at byte " + (position - start));
     }
 
     private DecodeException endsTooEarly() {
         return new DecodeException(
-                "not as its schema says: the event ends within a value that begins at byte " + (position - start));
+                "does not match its schema: the event ends within a value that begins at byte " + (position - start));
     }
 }

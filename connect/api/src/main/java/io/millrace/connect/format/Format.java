@@ -55,7 +55,7 @@ public interface Format {
      */
     default FoundTable find(TableOptions given, List<FileSample> files) {
         throw given.wrong(
-                "the columns of format '" + identifier() + "' cannot be found out from a file",
+                "the columns of format '" + identifier() + "' cannot be inferred from a file",
                 "Describe them with CREATE TABLE.");
     }
 

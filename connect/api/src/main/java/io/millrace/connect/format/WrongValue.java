@@ -32,7 +32,7 @@ public final class WrongValue {
     private WrongValue(LogicalType type, boolean isCsv) {
         this.type = type;
         this.isCsv = isCsv;
-        this.kind = "is no " + type.copy(true).asSummaryString() + ": ";
+        this.kind = "is not a valid " + type.copy(true).asSummaryString() + ": ";
     }
 
     /** What to throw when a value cannot be read. */
@@ -56,15 +56,14 @@ public final class WrongValue {
         try {
             boolean fraction = new BigDecimal(text).stripTrailingZeros().scale() > 0;
             boolean whole = type.is(LogicalTypeFamily.INTEGER_NUMERIC);
-            return fraction && whole ? " (it has a fraction)" : " (out of its range)";
+            return fraction && whole ? " (it has a fraction)" : " (out of range)";
         } catch (NumberFormatException e) {
             if (!GROUPED_NUMBER.matcher(text).matches()) {
                 return "";
             }
             return isCsv
-                    ? " (a number has a point, and no other separators, unless the options 'csv.decimal-separator' and"
-                            + " 'csv.thousands-separator' say so)"
-                    : " (a number has a point, and no other separators)";
+                    ? " (a number has a decimal point and no other separators, unless 'csv.decimal-separator' and 'csv.thousands-separator' are set)"
+                    : " (a number has a decimal point and no other separators)";
         }
     }
 
@@ -74,7 +73,7 @@ public final class WrongValue {
         } else if (isCsv
                 && !type.is(LogicalTypeRoot.TIME_WITHOUT_TIME_ZONE)
                 && TWO_ORDERS.matcher(text).matches()) {
-            return " (the option 'csv.date-order' = 'DMY' or 'MDY' says which of them is the day)";
+            return " (set 'csv.date-order' to 'DMY' or 'MDY' to specify which part is the day)";
         } else if (!type.is(LogicalTypeRoot.TIME_WITHOUT_TIME_ZONE)
                 && OTHER_DATE.matcher(text).matches()) {
             return " (a date is written as 2024-12-31)";

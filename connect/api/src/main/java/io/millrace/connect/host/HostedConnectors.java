@@ -143,7 +143,7 @@ public final class HostedConnectors implements Connectors {
         } catch (LinkageError e) {
             throw new MillraceException(
                             ErrorCode.OPTION,
-                            "the table cannot be " + use + ": its connector was built for another Flink than "
+                            "the table cannot be " + use + ": its connector was built for a Flink version other than "
                                     + FlinkVersion.current() + ", or lacks a jar: " + e,
                             "Put a release of the connector into lib/ that is for this version of Flink.",
                             e)

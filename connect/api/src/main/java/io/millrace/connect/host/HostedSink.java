@@ -128,7 +128,8 @@ final class HostedSink<T> implements Sink {
                 if (attempt == ATTEMPTS) {
                     throw new MillraceException(
                                     ErrorCode.UNAVAILABLE,
-                                    "rows cannot be committed: the sink has put it off " + ATTEMPTS + " times",
+                                    "rows cannot be committed: the sink has postponed the commit " + ATTEMPTS
+                                            + " times",
                                     null,
                                     null)
                             .with("table", table);

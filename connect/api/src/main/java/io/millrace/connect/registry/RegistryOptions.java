@@ -105,7 +105,7 @@ public record RegistryOptions(
                 .or(() -> topic.map(name -> name + part))
                 .orElseThrow(() -> options.wrong(
                         "'" + options.prefix() + SUBJECT.key() + "' is missing",
-                        "It says under which name the schema is registered."));
+                        "It sets the subject under which the schema is registered."));
     }
 
     private static List<URI> urls(TableOptions options) {
@@ -113,7 +113,7 @@ public record RegistryOptions(
         for (String url : options.get(URL).split(",")) {
             Optional<URI> parsed = parse(url.trim());
             urls.add(parsed.orElseThrow(() -> options.wrong(
-                    "'" + url.trim() + "' is no address of a schema registry",
+                    "'" + url.trim() + "' is not a valid schema registry URL",
                     "It looks like http://localhost:8081.")));
         }
         return urls;

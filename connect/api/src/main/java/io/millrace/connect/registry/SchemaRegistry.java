@@ -132,7 +132,7 @@ public final class SchemaRegistry {
         if (answer.isSuccess()) {
             return answer.body().path("id").asInt();
         }
-        throw refused("subject '" + subject + "' does not take the schema", answer);
+        throw refused("subject '" + subject + "' does not accept the schema", answer);
     }
 
     private RegisteredSchema schema(int id, JsonNode body) {
@@ -147,7 +147,7 @@ public final class SchemaRegistry {
     private JsonNode referenced(String name, String path) {
         Response answer = ask(path + form, null);
         if (!answer.isSuccess()) {
-            throw refused("schema '" + name + "', which another one names, cannot be read", answer);
+            throw refused("schema '" + name + "', which another schema references, cannot be read", answer);
         }
         return answer.body();
     }
@@ -201,10 +201,10 @@ public final class SchemaRegistry {
 
     private static String hint(Response answer) {
         return switch (answer.status()) {
-            case 401, 403 -> "Give the format 'basic-auth.user-info' or 'bearer-auth.token' that may do this.";
+            case 401, 403 ->
+                "Set the format's 'basic-auth.user-info' or 'bearer-auth.token' to credentials with this permission.";
             case INCOMPATIBLE ->
-                "Readers of older events could not go on. Keep the columns that are there, and add new ones that may be"
-                        + " null; or write to another subject.";
+                "The change is incompatible with existing readers. Keep the existing columns and add only nullable ones, or write to another subject.";
             case INVALID -> "Check the option 'schema' of the format, or the names and types of the columns.";
             default -> "Check the option 'url' of the format.";
         };

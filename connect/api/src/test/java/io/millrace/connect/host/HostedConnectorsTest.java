@@ -144,7 +144,7 @@ class HostedConnectorsTest {
         assertThatThrownBy(() -> connectors.createSink(
                         new SinkRequest(table("old", "true"), TYPE, List.of(), Set.of(RowKind.INSERT))))
                 .isInstanceOf(MillraceException.class)
-                .hasMessageContaining("built for another Flink")
+                .hasMessageContaining("built for a Flink version other than")
                 .hasMessageContaining("org/apache/flink/Gone")
                 .hasMessageContaining("tally");
     }

@@ -176,7 +176,7 @@ class BuiltinConnectorsTest {
                 });
         assertThatThrownBy(() -> source(GENERATED, with(OPTIONS, "number-of-rows", "many")))
                 .isInstanceOf(MillraceException.class)
-                .hasMessage("option 'number-of-rows' has a bad value 'many' (table=t)");
+                .hasMessage("option 'number-of-rows' has an invalid value 'many' (table=t)");
         assertThatThrownBy(() -> source(GENERATED, with(OPTIONS, "fields.amount.min", "9")))
                 .isInstanceOf(MillraceException.class)
                 .hasMessageContaining("fields.amount.min is not below fields.amount.max");

@@ -119,7 +119,7 @@ abstract class DatabaseConnector extends FedConnector {
             default ->
                 throw options.wrong(
                         "'scan.startup.mode' is '" + startup + "'",
-                        "It can be initial (the rows that are there, then every change) or latest-offset (changes only).");
+                        "It can be initial (the existing rows, then every change) or latest-offset (changes only).");
         };
     }
 }

@@ -74,9 +74,9 @@ final class DatabaseOptions {
     static Map<String, String> read(TableOptions options, ConfigOption<Integer> port, Map<String, String> ofDatabase) {
         if (options.table().primaryKey().isEmpty()) {
             throw options.wrong(
-                    "a table of a database needs a primary key, by which its rows are told apart",
-                    "Add PRIMARY KEY (...) NOT ENFORCED to its columns; for a table without one in the database, name the"
-                            + " columns that differ, and set REPLICA IDENTITY FULL there.");
+                    "a CDC table needs a primary key that identifies its rows",
+                    "Add PRIMARY KEY (...) NOT ENFORCED to its columns; for a table without one in the database, name"
+                            + " columns that are unique together, and set REPLICA IDENTITY FULL there.");
         }
         OF_PARALLEL_COPIES.forEach(option -> options.withoutEffect(option, "the first copy is read by one connection"));
         Map<String, String> config = new HashMap<>();

@@ -107,7 +107,7 @@ final class Fills implements AutoCloseable {
         table.fillFailure = new Finding(
                 ErrorCode.UNAVAILABLE,
                 "Table " + table.name() + " could not be copied: " + Secrets.hide(String.valueOf(root.getMessage())),
-                "It is tried again.");
+                "It will be retried.");
         table.fillDueNanos =
                 System.nanoTime() + RETRIES.delay(++table.fillFailures).toNanos();
     }

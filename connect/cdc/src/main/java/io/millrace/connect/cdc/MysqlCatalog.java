@@ -272,7 +272,7 @@ final class MysqlCatalog implements Catalog {
                             .isPresent());
             if (zone == null && declaresLocalTime) {
                 warnings.add(Finding.inDeclaration(
-                        "the server does not tell the name of its time zone, so TIMESTAMP columns are shown in UTC",
+                        "the server does not report the name of its time zone, so TIMESTAMP columns are shown in UTC",
                         "Add it to the table, for example 'server-time-zone' = 'Europe/Berlin'."));
             }
         }
@@ -408,7 +408,7 @@ final class MysqlCatalog implements Catalog {
     public long markLog(long reached) throws SQLException {
         Row status = logStatus();
         if (status == null) {
-            throw new SQLException("the server does not tell where its binary log ends");
+            throw new SQLException("the server does not report where its binary log ends");
         }
         return BinlogCursor.positionOf(status.text("file"), status.number("position"));
     }

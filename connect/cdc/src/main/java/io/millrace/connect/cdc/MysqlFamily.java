@@ -67,7 +67,7 @@ final class MysqlFamily implements DebeziumConnector {
             byte[] greeting = input.readNBytes(length);
             String text = new String(greeting, 1, length - 1, StandardCharsets.UTF_8);
             if ((greeting[0] & 0xff) == REFUSAL) {
-                throw new IOException("the database takes no connection: " + text.substring(2));
+                throw new IOException("the database does not accept the connection: " + text.substring(2));
             }
             return text.substring(0, Math.max(0, text.indexOf(0)));
         }
@@ -81,9 +81,9 @@ final class MysqlFamily implements DebeziumConnector {
         } catch (ClassNotFoundException e) {
             throw new MillraceException(
                     ErrorCode.NOT_FOUND,
-                    "the driver of MySQL is not here",
+                    "the MySQL driver is not installed",
                     "Put mysql-connector-j-9.7.0.jar (Maven: com.mysql:mysql-connector-j) into the folder lib/ beside your SQL;"
-                            + " it is under the GPL, and so does not come along.",
+                            + " it is under the GPL, so Millrace does not include it.",
                     e);
         }
         return new ClassesAgain(MYSQL, users);

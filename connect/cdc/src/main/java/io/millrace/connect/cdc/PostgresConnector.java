@@ -45,7 +45,7 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
     Map<String, String> config(TableOptions options) {
         String table = TablePattern.of(options.get(SCHEMA), options.get(DatabaseOptions.TABLE));
         String slot = options.find(SLOT).orElseGet(() -> slot(options.table().name()));
-        options.withoutEffect(CHANGELOG, "a row before its change is worked out by the engine where it is needed");
+        options.withoutEffect(CHANGELOG, "the engine derives the old row of an update where it is needed");
         Map<String, String> config = new HashMap<>();
         config.put("database.dbname", options.get(DatabaseOptions.DATABASE));
         config.put(TablePattern.SETTING, table);

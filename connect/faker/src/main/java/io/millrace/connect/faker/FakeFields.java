@@ -56,7 +56,7 @@ final class FakeFields {
             if (key.startsWith(FIELDS)
                     && declared.getFieldNames().stream().noneMatch(column -> key.startsWith(FIELDS + column + "."))) {
                 options.withoutEffect(
-                        ConfigOptions.key(key).stringType().noDefaultValue(), "no column of that name is made up");
+                        ConfigOptions.key(key).stringType().noDefaultValue(), "no column of that name is generated");
             }
         }
     }
@@ -74,7 +74,7 @@ final class FakeFields {
                 ConfigOptions.key(FIELDS + name + ".null-rate").floatType().defaultValue(0f));
         if (!(nullRate >= 0 && nullRate <= 1)) {
             throw options.wrong(
-                    "fields." + name + ".null-rate is " + nullRate, "It is a part of all rows, such as 0.05.");
+                    "fields." + name + ".null-rate is " + nullRate, "It is a fraction of all rows, such as 0.05.");
         }
         return generator.withNulls(nullRate);
     }
@@ -84,15 +84,16 @@ final class FakeFields {
         String expression = options.find(ConfigOptions.key(key).stringType().noDefaultValue())
                 .orElseThrow(() -> options.wrong(
                         "option '" + key + "' is missing",
-                        "Every column needs an expression, such as '#{Name.fullName}'; a fixed text is one, too."));
+                        "Every column needs an expression, such as '#{Name.fullName}'; a constant string works too."));
         FakeText text = FakeText.of(type)
-                .orElseThrow(() -> options.wrong("column '" + name + "' is " + type + ", which is not made up", null));
+                .orElseThrow(
+                        () -> options.wrong("column '" + name + "' is " + type + ", which cannot be generated", null));
         FieldGenerator generator = (position, random) -> {
             String made = faker.make(expression, clock.millis(position), random);
             try {
                 return text.read(made);
             } catch (RuntimeException e) {
-                throw wrong(key, "gives '" + made + "', which is no " + type);
+                throw wrong(key, "gives '" + made + "', which is not a valid " + type);
             }
         };
         try {
@@ -100,7 +101,7 @@ final class FakeFields {
         } catch (MillraceException e) {
             throw e;
         } catch (RuntimeException e) {
-            throw wrong(key, "cannot be made: " + e.getMessage());
+            throw wrong(key, "cannot be evaluated: " + e.getMessage());
         }
         return generator;
     }
@@ -108,7 +109,7 @@ final class FakeFields {
     private MillraceException wrong(String key, String problem) {
         return options.wrong(
                 "'" + key + "' " + problem,
-                "The expressions there are: https://www.datafaker.net/documentation/providers/");
+                "For the available expressions, see https://www.datafaker.net/documentation/providers/");
     }
 
     private FieldGenerator array(String name, LogicalType elementType) {
@@ -134,7 +135,8 @@ final class FakeFields {
         return switch (type.getTypeRoot()) {
             case ROW -> row(name, (RowType) type);
             case ARRAY, MAP, MULTISET ->
-                throw options.wrong("column '" + name + "' has elements of " + type + ", which are not made up", null);
+                throw options.wrong(
+                        "column '" + name + "' has elements of " + type + ", which cannot be generated", null);
             default -> value(name, type);
         };
     }

@@ -207,9 +207,9 @@ class FakerConnectorTest {
         column("age", DataTypes.INT(), "#{Name.fullName}");
         assertThatThrownBy(this::rows)
                 .isInstanceOf(MillraceException.class)
-                .hasMessageMatching("'fields.age.expression' gives '.*', which is no INT \\(table=t\\)");
+                .hasMessageMatching("'fields.age.expression' gives '.*', which is not a valid INT \\(table=t\\)");
         options.put("fields.age.expression", "#{Name.fulName}");
-        assertThatThrownBy(this::rows).hasMessageContaining("'fields.age.expression' cannot be made: ");
+        assertThatThrownBy(this::rows).hasMessageContaining("'fields.age.expression' cannot be evaluated: ");
         options.remove("fields.age.expression");
         assertThatThrownBy(this::rows).hasMessage("option 'fields.age.expression' is missing (table=t)");
         options.put("fields.age.expression", "3");

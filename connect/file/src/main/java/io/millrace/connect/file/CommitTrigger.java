@@ -54,7 +54,7 @@ sealed interface CommitTrigger {
             } catch (RuntimeException e) {
                 throw new MillraceException(
                                 ErrorCode.DATA,
-                                "the time of a partition cannot be told: " + e.getMessage(),
+                                "the time of a partition cannot be determined: " + e.getMessage(),
                                 "Check 'partition.time-extractor.timestamp-pattern', and leave out rows that have no time.",
                                 e)
                         .with("partition", directory);
@@ -88,8 +88,8 @@ sealed interface CommitTrigger {
             return ZoneId.of(zone);
         } catch (DateTimeException e) {
             throw options.wrong(
-                    "'" + zone + "' is no time zone",
-                    "Zones are called as 'America/Los_Angeles' or 'GMT-08:00' in sink.partition-commit.watermark-time-zone.");
+                    "'" + zone + "' is not a valid time zone",
+                    "Use a name such as 'America/Los_Angeles' or 'GMT-08:00' in sink.partition-commit.watermark-time-zone.");
         }
     }
 }

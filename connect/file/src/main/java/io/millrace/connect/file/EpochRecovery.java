@@ -82,7 +82,7 @@ final class EpochRecovery {
                 if (!words[1].equals("1")) {
                     throw new MillraceException(
                                     ErrorCode.DATA,
-                                    "files of the table were begun by a release that this one does not understand",
+                                    "unfinished files of the table were written by a release whose format this one cannot read",
                                     "Start that release, or move the file away: rows that are not published yet are lost then.",
                                     null)
                             .with("path", journal);

@@ -110,7 +110,7 @@ public final class FileConnector implements Connector {
         options.withoutEffect(FactoryUtil.SINK_PARALLELISM, "all rows of a partition go to one file");
         if (!request.insertOnly()) {
             throw options.wrong(
-                    "table cannot take updates and deletions: files are only appended to",
+                    "table does not accept updates and deletes: files are append-only",
                     "Write to an upsert-kafka or served table, or aggregate over windows.");
         }
         Partitioning partitioning =
@@ -145,7 +145,7 @@ public final class FileConnector implements Connector {
         if (millis < 1) {
             throw options.wrong(
                     "sink.rolling-policy.check-interval is less than a millisecond",
-                    "It says how often files are looked at; '1 min' is the default.");
+                    "It sets how often files are checked; '1 min' is the default.");
         }
         return millis;
     }

@@ -17,12 +17,12 @@ final class FileErrors {
     private static final ErrorTable TABLE = ErrorTable.builder()
             .retry(IOException.class)
             .user(FileSystemException.class)
-            .hint("Check the option 'path', the address of the server and the rights.")
+            .hint("Check the option 'path', the address of the server and the permissions.")
             .user(NO_SPACE)
             .code(ErrorCode.EXHAUSTED)
             .hint("Free disk space, then restart the pipeline; it resumes where it stopped.")
             .user(OF_DISK)
-            .hint("Check the option 'path', the rights and the disk.")
+            .hint("Check the option 'path', the permissions and the disk.")
             .otherwise(Fault.USER);
 
     private FileErrors() {}

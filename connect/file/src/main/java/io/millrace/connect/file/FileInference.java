@@ -116,18 +116,18 @@ public final class FileInference {
             throw new MillraceException(
                     ErrorCode.NOT_FOUND,
                     "'" + path + "' cannot be read: there is no " + e.getMessage(),
-                    "Files are on this machine, or in buckets of S3: s3://bucket/name.",
+                    "Files must be on this machine or in S3: s3://bucket/name.",
                     e);
         } catch (IllegalArgumentException | IOException | UncheckedIOException e) {
             throw new MillraceException(
-                    ErrorCode.IO, "'" + path + "' cannot be looked for: " + e.getMessage(), null, e);
+                    ErrorCode.IO, "'" + path + "' cannot be searched for: " + e.getMessage(), null, e);
         }
     }
 
     private static String suggestion(String path) {
         Path folder = Path.of(path).toAbsolutePath().normalize().getParent();
-        String where = "Names are those of files and patterns (data/*.csv) from "
-                + Path.of("").toAbsolutePath() + " on.";
+        String where = "File names and patterns (data/*.csv) are relative to "
+                + Path.of("").toAbsolutePath() + ".";
         if (folder == null || !Files.isDirectory(folder)) {
             return where;
         }

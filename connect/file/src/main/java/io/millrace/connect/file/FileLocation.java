@@ -44,7 +44,7 @@ public final class FileLocation {
             String path = remote.group(3);
             return Path.of(new URI(scheme, remote.group(2), path == null ? "/" : path, null, null));
         } catch (URISyntaxException e) {
-            throw new IllegalArgumentException("'" + text + "' is no place of files: " + e.getMessage(), e);
+            throw new IllegalArgumentException("'" + text + "' is not a valid file location: " + e.getMessage(), e);
         }
     }
 

@@ -70,7 +70,10 @@ final class FileNotes {
         String[] parts = text.split(BREAK, -1);
         if (text.isEmpty() || !parts[0].equals(VERSION)) {
             throw new MillraceException(
-                    ErrorCode.DATA, "what is known of the files that were read is of another release", null, null);
+                    ErrorCode.DATA,
+                    "the record of the files that were read was written by another release",
+                    null,
+                    null);
         }
         for (int i = 1; i + 1 < parts.length; i += 2) {
             FileNote note = FileNote.parse(parts[i]);

@@ -54,7 +54,7 @@ final class FileReader implements AutoCloseable {
                 return position;
             }
             if (isAgain && before.bytes() == 0 && !before.isUntouched(file)) {
-                throw FileNotes.changed(file, "somebody has written to it");
+                throw FileNotes.changed(file, "it was modified");
             }
             int bytes = 0;
             while (rows < limit && !isFull(end, bytes) && next(isAgain)) {
@@ -92,7 +92,7 @@ final class FileReader implements AutoCloseable {
     private boolean next(boolean isAgain) throws IOException {
         boolean found = records.next();
         if (found && isAgain && records.count() == before.records() && records.textEnd() != before.textEnd()) {
-            throw FileNotes.changed(file, "the last line was read when it was not written to its end yet");
+            throw FileNotes.changed(file, "the last line was read before it was completely written");
         }
         return found;
     }

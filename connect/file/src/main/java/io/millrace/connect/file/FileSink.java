@@ -82,11 +82,14 @@ final class FileSink implements Sink {
         try {
             Files.createDirectories(directory);
         } catch (IOException e) {
-            throw failure("directory cannot be made", directory, e);
+            throw failure("directory cannot be created", directory, e);
         }
         if (!Files.isWritable(directory)) {
             throw new MillraceException(
-                            ErrorCode.IO, "directory cannot be written to", "Check the option 'path' and rights.", null)
+                            ErrorCode.IO,
+                            "directory cannot be written to",
+                            "Check the option 'path' and the permissions.",
+                            null)
                     .with("path", directory);
         }
         if (commits != null) {
@@ -103,7 +106,7 @@ final class FileSink implements Sink {
             }
             return OptionalLong.of(epoch);
         } catch (IOException e) {
-            throw failure("files of an earlier run cannot be taken up", settings.directory(), e);
+            throw failure("files of an earlier run cannot be recovered", settings.directory(), e);
         }
     }
 

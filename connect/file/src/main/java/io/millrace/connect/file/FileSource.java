@@ -52,7 +52,7 @@ final class FileSource implements DecodingSource {
             long limit) {
         /** What to do about files that are not in UTF-8. */
         String otherCharacters() {
-            return "; the option '" + formatName + ".charset' says in what else a file is";
+            return "; the option '" + formatName + ".charset' sets another encoding";
         }
     }
 
@@ -82,7 +82,7 @@ final class FileSource implements DecodingSource {
         }
         List<Path> files = list();
         if (files.isEmpty() && settings.path().matcher() != null) {
-            throw missing("no file has a name like this", settings.path());
+            throw missing("no file matches this pattern", settings.path());
         }
         int readers = Math.min(
                 Math.min(files.size(), MAX_READERS), Runtime.getRuntime().availableProcessors());
@@ -121,8 +121,8 @@ final class FileSource implements DecodingSource {
             }
             throw new MillraceException(
                             ErrorCode.NOT_FOUND,
-                            "a file is gone of which the last rows before the restart have to be read once more",
-                            "Put it back for a minute; or have the pipeline begin anew: 'millrace reset' with its name.",
+                            "a file is missing, and its last rows before the restart must be read again",
+                            "Restore the file temporarily, or restart the pipeline from scratch with 'millrace reset NAME'.",
                             null)
                     .with("path", file.getKey());
         }
@@ -182,7 +182,7 @@ final class FileSource implements DecodingSource {
             throw new MillraceException(
                             ErrorCode.IO,
                             "file cannot be read: " + reason(e),
-                            "Check that it is whole and may be read.",
+                            "Check that it is complete and readable.",
                             e)
                     .with("path", file);
         }
@@ -211,7 +211,7 @@ final class FileSource implements DecodingSource {
         try {
             notes.recall(text, settings.monitorInterval() != null);
         } catch (IOException e) {
-            throw new MillraceException(ErrorCode.IO, "files that were read cannot be looked at: " + reason(e), null, e)
+            throw new MillraceException(ErrorCode.IO, "files that were read cannot be checked: " + reason(e), null, e)
                     .with("path", settings.path());
         }
     }

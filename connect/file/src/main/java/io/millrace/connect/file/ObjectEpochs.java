@@ -43,7 +43,7 @@ final class ObjectEpochs {
         if (words.length != 4 || !text.startsWith(FORMAT + " ")) {
             throw new MillraceException(
                             ErrorCode.DATA,
-                            "files of the table were begun by a release that this one does not understand",
+                            "unfinished files of the table were written by a release whose format this one cannot read",
                             "Start that release.",
                             null)
                     .with("path", path);

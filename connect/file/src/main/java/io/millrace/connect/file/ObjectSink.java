@@ -93,7 +93,7 @@ final class ObjectSink implements Sink {
         return new MillraceException(
                         ErrorCode.IO,
                         "files cannot be written: " + FileSink.words(cause),
-                        "Check the option 'path', the address of the server and the rights.",
+                        "Check the option 'path', the address of the server and the permissions.",
                         cause)
                 .with("table", table);
     }

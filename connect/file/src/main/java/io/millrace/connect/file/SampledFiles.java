@@ -58,9 +58,9 @@ final class SampledFiles {
             if (marked == MARKED_LETTERS || UNUSED.indexOf(value) >= 0) {
                 throw new MillraceException(
                                 ErrorCode.DATA,
-                                "file is not UTF-8, and what else line " + line + " is written in cannot be told",
-                                "Say it behind the name of the file: /*+ OPTIONS('" + format
-                                        + ".charset' = 'windows-1251') */; other ones are Shift_JIS and GBK.",
+                                "file is not UTF-8, and the encoding of line " + line + " cannot be detected",
+                                "Specify it after the file name: /*+ OPTIONS('" + format
+                                        + ".charset' = 'windows-1251') */; other examples are Shift_JIS and GBK.",
                                 null)
                         .with("path", file);
             }

@@ -40,7 +40,7 @@ final class StoredFile {
         XZ("\u00FD7zXZ\0", null),
         BZIP2("BZh", null),
         ZIP("PK\u0003\u0004", null),
-        OLD_OFFICE("\u00D0\u00CF\u0011\u00E0", "an Excel workbook or another document of Office"),
+        OLD_OFFICE("\u00D0\u00CF\u0011\u00E0", "an Excel workbook or another Office document"),
         PARQUET("PAR1", "a Parquet file"),
         ORC("ORC", "an ORC file"),
         AVRO("Obj\u0001", "an Avro file"),
@@ -145,7 +145,7 @@ final class StoredFile {
                     .filter(entry -> !entry.isDirectory() && !isHidden(entry.getName()))
                     .toList();
             if (archive.getEntry("[Content_Types].xml") != null || archive.getEntry("mimetype") != null) {
-                throw refused(file, "an Excel workbook or another document of an office program");
+                throw refused(file, "an Excel workbook or another office document");
             } else if (entries.size() != 1) {
                 throw refused(file, "a ZIP archive of " + entries.size() + " files");
             }
@@ -171,7 +171,7 @@ final class StoredFile {
         boolean document = what.contains("document");
         return new MillraceException(
                         ErrorCode.DATA,
-                        "file is no text: it is " + what,
+                        "file is not text: it is " + what,
                         document
                                 ? "Save it as CSV."
                                 : "Unpack or convert it to CSV or JSON; gz, zip (of one file), zst, xz and bz2 are read as they are.",

@@ -75,7 +75,7 @@ class ChangedFilesTest {
         append("\n3,Oulu");
         assertThat(again()).containsExactly("+I[I'3', B'Oulu']");
         append("nsalo\n");
-        assertChanged("the last line was read when it was not written to its end yet");
+        assertChanged("the last line was read before it was completely written");
     }
 
     @ParameterizedTest
@@ -121,8 +121,7 @@ class ChangedFilesTest {
         assertThatThrownBy(() ->
                         RecordedSplits.readAgain(registry.createSource(RecordedSplits.all(TYPE, folder)), from, 1, 2))
                 .isNotInstanceOf(ChangedInputException.class)
-                .hasMessageContaining(
-                        "a file is gone of which the last rows before the restart have to be read once more");
+                .hasMessageContaining("a file is missing, and its last rows before the restart must be read again");
     }
 
     @Test
@@ -178,7 +177,7 @@ class ChangedFilesTest {
         next.recall(notes);
         assertThatThrownBy(() -> RecordedSplits.readAgain(next, Map.of(), 2))
                 .isInstanceOf(ChangedInputException.class)
-                .hasMessageContaining("file has changed since its rows were read: somebody has written to it");
+                .hasMessageContaining("file has changed since its rows were read: it was modified");
         assertThat(again()).as("without rows that were read before").hasSize(2);
     }
 

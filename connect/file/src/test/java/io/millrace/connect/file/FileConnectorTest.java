@@ -135,8 +135,8 @@ class FileConnectorTest {
         assertThat(new String(first.bytes(), StandardCharsets.UTF_8)).isEqualTo("2");
         assertThat(first.reason()).isEqualTo("not 2 fields: 1");
         DeadLetter second = read.deadLetters().get(1);
-        assertThat(second.reason()).isEqualTo("'id' is no INT: 'x'");
-        assertThat(second.kind()).isEqualTo("'id' is no INT");
+        assertThat(second.reason()).isEqualTo("'id' is not a valid INT: 'x'");
+        assertThat(second.kind()).isEqualTo("'id' is not a valid INT");
     }
 
     /** Rows of a batch whose expressions fail: their lines are found again, batch by batch. */
@@ -283,7 +283,7 @@ class FileConnectorTest {
     void refusesWhatItDoesNotDo() {
         assertThatThrownBy(() -> registry.createSink(sinkRequest(options("csv"), Set.of(RowKind.values()))))
                 .isInstanceOf(MillraceException.class)
-                .hasMessageContaining("cannot take updates");
+                .hasMessageContaining("does not accept updates");
         Map<String, String> compact = new HashMap<>(options("csv"));
         compact.put("auto-compaction", "true");
         assertThatThrownBy(() -> registry.createSink(sinkRequest(compact, Set.of(RowKind.INSERT))))

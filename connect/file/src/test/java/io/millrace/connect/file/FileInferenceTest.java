@@ -119,7 +119,7 @@ class FileInferenceTest {
         assertThat(words(day)).isEqualTo("`day` STRING, `n` BIGINT");
         assertThat(day.doubts())
                 .containsExactly("line 2, column 'day': '01/02/2026' may begin with the day or the month;"
-                        + " the option 'csv.date-order' = 'DMY' or 'MDY' says it");
+                        + " set 'csv.date-order' to 'DMY' or 'MDY'");
         assertThat(words(find("a.csv", dates, "csv.date-order", "MDY"))).startsWith("`day` DATE, `n` BIGINT");
 
         DeclaredFile number = find("b.csv", "v,w\n\"1,250\",a\n\"3,500\",b\n");
@@ -127,8 +127,8 @@ class FileInferenceTest {
         assertThat(number.doubts())
                 .singleElement()
                 .asString()
-                .startsWith("line 2, column 'v': '1,250' may be in thousands or a fraction; the option"
-                        + " 'csv.decimal-separator' = '.' or ',' says it");
+                .startsWith("line 2, column 'v': '1,250' may be in thousands or a fraction; set"
+                        + " 'csv.decimal-separator' to '.' or ','");
         assertThat(find("c.csv", "v;w\n1.250;a\n").doubts()).hasSize(1);
         assertThat(words(find("c.csv", "v,w\n1.250,a\n"))).startsWith("`v` DOUBLE");
 
@@ -196,7 +196,7 @@ class FileInferenceTest {
         byte[] russian = "город,n\nМосква,1\n".getBytes(Charset.forName("windows-1251"));
         assertThatThrownBy(() -> find("a.csv", russian))
                 .isInstanceOf(MillraceException.class)
-                .hasMessageStartingWith("file is not UTF-8, and what else line 1 is written in cannot be told");
+                .hasMessageStartingWith("file is not UTF-8, and the encoding of line 1 cannot be detected");
         assertThat(words(find("a.csv", russian, "csv.charset", "windows-1251")))
                 .isEqualTo("`город` STRING, `n` BIGINT, 'csv.charset' = 'windows-1251'");
     }
@@ -239,6 +239,6 @@ class FileInferenceTest {
                 .satisfies(e -> assertThat(((MillraceException) e).hint()).isEqualTo("Did you mean 'sales.csv'?"));
         assertThatThrownBy(() -> find("empty.csv", "")).hasMessageStartingWith("file is empty: it has no columns");
         assertThatThrownBy(() -> find("book.xlsx", "\u00D0\u00CF\u0011\u00E0".getBytes(StandardCharsets.ISO_8859_1)))
-                .hasMessageStartingWith("file is no text: it is an Excel workbook");
+                .hasMessageStartingWith("file is not text: it is an Excel workbook");
     }
 }

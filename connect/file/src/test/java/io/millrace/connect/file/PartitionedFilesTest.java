@@ -209,7 +209,7 @@ class PartitionedFilesTest {
         try (Sink sink = sink(PARTITION_TIME)) {
             write(sink, row(1, "00:00"), TestRow.row(null, 2, "00:00"));
             assertThat(sink.takeRefused().get(0).reason())
-                    .startsWith("the time of a partition cannot be told: ")
+                    .startsWith("the time of a partition cannot be determined: ")
                     .contains("(partition=dt=__DEFAULT_PARTITION__/hm=00%3A00/)");
             sink.finish();
         }
@@ -253,7 +253,7 @@ class PartitionedFilesTest {
         zone.put("sink.partition-commit.watermark-time-zone", "Mars");
         assertThatThrownBy(() -> sink(zone))
                 .isInstanceOf(MillraceException.class)
-                .hasMessage("'Mars' is no time zone (table=t)");
+                .hasMessage("'Mars' is not a valid time zone (table=t)");
         assertThatThrownBy(() -> sink(Map.of("sink.rolling-policy.check-interval", "0 s")))
                 .isInstanceOf(MillraceException.class)
                 .hasMessageStartingWith("sink.rolling-policy.check-interval is less than a millisecond");

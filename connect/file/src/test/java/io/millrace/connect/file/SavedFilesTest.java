@@ -143,7 +143,7 @@ class SavedFilesTest {
         assertThat(read.deadLetters())
                 .extracting(DeadLetter::offset, DeadLetter::reason)
                 .isEqualTo(List.of(org.assertj.core.groups.Tuple.tuple(
-                        2L, "not UTF-8: byte 0xC4 at byte 3; the option 'csv.charset' says in what else a file is")));
+                        2L, "not UTF-8: byte 0xC4 at byte 3; the option 'csv.charset' sets another encoding")));
         assertThat(read("csv", "a.csv", windows, Map.of("csv.charset", "windows-1252"))
                         .rows(TYPE))
                 .isEqualTo(ROWS);
@@ -174,12 +174,12 @@ class SavedFilesTest {
                         read("csv", "a.xlsx", zip(new byte[9], "[Content_Types].xml", "xl/workbook.xml"), Map.of()))
                 .isInstanceOfSatisfying(
                         MillraceException.class, e -> assertThat(e.hint()).isEqualTo("Save it as CSV."))
-                .hasMessageStartingWith("file is no text: it is an Excel workbook");
+                .hasMessageStartingWith("file is not text: it is an Excel workbook");
         assertThatThrownBy(() ->
                         read("json", "a.parquet", "PAR1\u0015\0\u0015".getBytes(StandardCharsets.US_ASCII), Map.of()))
-                .hasMessageStartingWith("file is no text: it is a Parquet file");
+                .hasMessageStartingWith("file is not text: it is a Parquet file");
         assertThatThrownBy(() -> read("csv", "a.zip", zip(new byte[9], "a.csv", "b.csv"), Map.of()))
-                .hasMessageStartingWith("file is no text: it is a ZIP archive of 2 files");
+                .hasMessageStartingWith("file is not text: it is a ZIP archive of 2 files");
     }
 
     /** What is above a header is no event, and said; a header that lacks a column is not guessed at. */
@@ -191,7 +191,8 @@ class SavedFilesTest {
                 ("Harvest of 2024\n\n" + CSV + "Total,,19.75\n").getBytes(StandardCharsets.UTF_8),
                 Map.of());
         assertThat(report.rows(TYPE)).isEqualTo(ROWS);
-        assertThat(reasons(report)).containsExactly("1 a line above the header", "7 'tree_id' is no INT: 'Total'");
+        assertThat(reasons(report))
+                .containsExactly("1 a line above the header", "7 'tree_id' is not a valid INT: 'Total'");
 
         RecordedSplits lacking =
                 read("csv", "a.csv", "fruit,tree_id,weight\nBirnen,2,7\n".getBytes(StandardCharsets.UTF_8), Map.of());
@@ -217,13 +218,14 @@ class SavedFilesTest {
     @Test
     void anOptionSaysWhetherThereIsAHeader() throws Exception {
         byte[] german = "Baum;Frucht;Gewicht\n2;Birnen;7\n".getBytes(StandardCharsets.UTF_8);
-        assertThat(reasons(read("csv", "a.csv", german, Map.of()))).containsExactly("1 'tree_id' is no INT: 'Baum'");
+        assertThat(reasons(read("csv", "a.csv", german, Map.of())))
+                .containsExactly("1 'tree_id' is not a valid INT: 'Baum'");
         RecordedSplits told = read("csv", "a.csv", german, Map.of("csv.ignore-first-line", "true"));
         assertThat(told.deadLetters()).isEmpty();
         assertThat(told.rows(TYPE)).isEqualTo(ROWS.subList(1, 2));
         RecordedSplits none =
                 read("csv", "a.csv", CSV.getBytes(StandardCharsets.UTF_8), Map.of("csv.ignore-first-line", "false"));
-        assertThat(reasons(none)).containsExactly("1 'tree_id' is no INT: 'tree_id'");
+        assertThat(reasons(none)).containsExactly("1 'tree_id' is not a valid INT: 'tree_id'");
     }
 
     /** A quote or a brace that nobody closes costs one event. */
@@ -235,7 +237,7 @@ class SavedFilesTest {
                 (CSV + "4,\"Pflaumen,1\n5,Feigen,2\n6,\"Nüsse\",3\n").getBytes(StandardCharsets.UTF_8),
                 Map.of());
         assertThat(csv.rows(TYPE)).hasSize(5);
-        assertThat(reasons(csv)).containsExactly("5 a quoted field without end at byte 2");
+        assertThat(reasons(csv)).containsExactly("5 an unterminated quoted field at byte 2");
         RecordedSplits json = read(
                 "json",
                 "a.json",

@@ -58,7 +58,7 @@ final class DataFileRows implements CloseableIterator<StructLike> {
             throw new MillraceException(
                             ErrorCode.DATA,
                             "files of format " + format + " in Iceberg tables cannot be read",
-                            "Have the table's files written anew, as Parquet.",
+                            "Rewrite the table's files as Parquet.",
                             null)
                     .with("file", input.location());
         }

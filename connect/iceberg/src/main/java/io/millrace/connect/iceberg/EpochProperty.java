@@ -47,7 +47,7 @@ final class EpochProperty {
             throw new MillraceException(
                             ErrorCode.UNAVAILABLE,
                             "another process writes the Iceberg table for the same pipeline",
-                            "One of them has to end; pipelines that write to one table need different names.",
+                            "Stop one of them; pipelines that write to one table need different names.",
                             null)
                     .with("pipeline", lineage.pipeline());
         }

@@ -112,7 +112,7 @@ final class IcebergCatalog implements Closeable {
             throw new MillraceException(
                             ErrorCode.NOT_FOUND,
                             "table " + options.table() + " is not in the Iceberg catalog " + options.catalog(),
-                            "Check 'catalog-database' and 'catalog-table'; it is made when it is first written to.",
+                            "Check 'catalog-database' and 'catalog-table'; the table is created by the first write.",
                             e)
                     .with("table", options.name());
         } catch (RuntimeException e) {
@@ -137,7 +137,7 @@ final class IcebergCatalog implements Closeable {
                 properties.putAll(options.properties());
                 opened.createTable(options.table(), schema, partitions, properties);
             } catch (AlreadyExistsException e) {
-                LOG.debug("Somebody else has made the table {}.", options.table());
+                LOG.debug("Another process has created the table {}.", options.table());
             }
         }
         return withCredentials(opened.loadTable(options.table()));
@@ -150,7 +150,7 @@ final class IcebergCatalog implements Closeable {
                     : table.properties().get(key);
             if (!value.equals(stored) && !key.equals(TableProperties.UPSERT_ENABLED)) {
                 LOG.warn(
-                        "'{}' has no effect (table={}): the Iceberg table is there already, and has its own properties.",
+                        "'{}' has no effect (table={}): the Iceberg table already exists, and has its own properties.",
                         key,
                         options.name());
             }

@@ -53,8 +53,8 @@ record IcebergOptions(
                 String warehouse = access.getOrDefault(CatalogProperties.WAREHOUSE_LOCATION, "");
                 if (!FileLocation.isHere(TableFiles.path(warehouse))) {
                     throw options.wrong(
-                            "a catalog of folders has to be on this machine, and not in " + warehouse,
-                            "Use 'catalog-type' = 'jdbc' or 'rest': its tables may be there.");
+                            "a 'hadoop' catalog must be on this machine, not in " + warehouse,
+                            "Use 'catalog-type' = 'jdbc' or 'rest', whose tables can be stored there.");
                 }
             }
             case "jdbc" -> {

@@ -86,9 +86,9 @@ final class IcebergSource implements Source {
             Long id = SnapshotUtil.nullableSnapshotIdAsOfTime(table, options.asOfMillis());
             if (id == null) {
                 throw wrong(
-                        "the Iceberg table has no snapshot that is so old ('as-of-timestamp' = '" + options.asOfMillis()
+                        "the Iceberg table has no snapshot that old ('as-of-timestamp' = '" + options.asOfMillis()
                                 + "')",
-                        "These are milliseconds since 1970.");
+                        "The value is in milliseconds since 1970.");
             }
             return table.snapshot(id);
         } else if (options.snapshot() == null) {
@@ -96,9 +96,7 @@ final class IcebergSource implements Source {
         }
         Snapshot found = table.snapshot(options.snapshot());
         if (found == null) {
-            throw wrong(
-                    "the Iceberg table has no snapshot " + options.snapshot(),
-                    "Snapshots are thrown away after some time.");
+            throw wrong("the Iceberg table has no snapshot " + options.snapshot(), "It may have expired.");
         }
         return found;
     }

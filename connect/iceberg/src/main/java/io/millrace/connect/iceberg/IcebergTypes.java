@@ -142,7 +142,7 @@ final class IcebergTypes {
                         ErrorCode.OPTION,
                         "column holds " + stored + " in the Iceberg table, and is declared as "
                                 + declared.asSummaryString(),
-                        "Declare it as what it holds, or convert it with CAST.",
+                        "Declare it with that type, or convert it with CAST.",
                         null)
                 .with("column", column);
     }

@@ -54,8 +54,7 @@ record ScanOptions(
         Long snapshot = options.find(SNAPSHOT).orElse(null);
         Long asOf = options.find(AS_OF).orElse(null);
         if (snapshot != null && asOf != null) {
-            throw options.wrong(
-                    "both 'snapshot-id' and 'as-of-timestamp' say which snapshot is read", "Leave one of them out.");
+            throw options.wrong("'snapshot-id' and 'as-of-timestamp' cannot be combined", "Leave one of them out.");
         }
         Set<String> skipped = Stream.of(DataOperations.DELETE, DataOperations.OVERWRITE)
                 .filter(operation -> options.get(skipOption(operation)))

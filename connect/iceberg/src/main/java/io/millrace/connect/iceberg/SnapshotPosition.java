@@ -22,7 +22,7 @@ record SnapshotPosition(long snapshot, long sequence) {
     static SnapshotPosition of(String split) {
         String[] words = split.split(" ", -1);
         if (words.length != 3) {
-            throw new ChangedInputException("'" + split + "' is no snapshot of an Iceberg table");
+            throw new ChangedInputException("'" + split + "' is not a snapshot of an Iceberg table");
         }
         return new SnapshotPosition(Long.parseLong(words[1]), Long.parseLong(words[2]));
     }

@@ -274,7 +274,7 @@ final class SnapshotReader implements SourceReader {
             throw new MillraceException(
                             ErrorCode.DATA,
                             "a value of the Iceberg table does not fit its declared type: " + e.getMessage(),
-                            "Declare the column as what the Iceberg table has.",
+                            "Declare the column with the type that it has in the Iceberg table.",
                             e)
                     .with("table", request.table().name());
         }

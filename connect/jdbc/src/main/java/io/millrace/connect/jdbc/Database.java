@@ -49,13 +49,13 @@ final class Database {
             }
             throw new MillraceException(
                             ErrorCode.OPTION,
-                            "driver '" + name + "' is not here",
+                            "driver '" + name + "' is not installed",
                             "Put its jar into lib/, or leave 'driver' out: a driver for "
-                                    + options.dialect().product() + " comes along.",
+                                    + options.dialect().product() + " is included.",
                             null)
                     .with("table", options.table());
         } catch (ReflectiveOperationException | ClassCastException e) {
-            throw new MillraceException(ErrorCode.OPTION, "'" + name + "' is no JDBC driver: " + e, null, e)
+            throw new MillraceException(ErrorCode.OPTION, "'" + name + "' is not a JDBC driver: " + e, null, e)
                     .with("table", options.table());
         }
     }
@@ -79,7 +79,7 @@ final class Database {
         if (connection == null) {
             throw new MillraceException(
                             ErrorCode.OPTION,
-                            "driver " + driver.getClass().getName() + " does not know the address in 'url'",
+                            "driver " + driver.getClass().getName() + " does not accept the address in 'url'",
                             null,
                             null)
                     .with("table", options.table());

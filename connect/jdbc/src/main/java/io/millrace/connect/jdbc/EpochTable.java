@@ -117,9 +117,9 @@ final class EpochTable {
         }
         throw new MillraceException(
                         ErrorCode.IO,
-                        "the table that remembers what was written cannot be made: "
+                        "the table that records the written epochs cannot be created: "
                                 + Database.text(Objects.requireNonNull(refusal)),
-                        "Have somebody make it who may, and let the user read and write it: "
+                        "Ask an administrator to create it, and to let the user read and write it: "
                                 + definition(candidates.get(0)),
                         refusal)
                 .with("table", database.options().table());

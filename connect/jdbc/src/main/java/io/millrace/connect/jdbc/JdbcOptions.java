@@ -69,8 +69,7 @@ record JdbcOptions(
         String user = options.find(JdbcConnectorOptions.USERNAME).orElse(null);
         String password = options.find(JdbcConnectorOptions.PASSWORD).orElse(null);
         if ((user == null) != (password == null)) {
-            throw options.wrong(
-                    "'username' and 'password' are given together or not at all", "A password may be empty.");
+            throw options.wrong("'username' and 'password' must be given together", "A password may be empty.");
         }
         return new JdbcOptions(
                 options.table().name(),

@@ -31,8 +31,7 @@ record ScanOptions(@Nullable Partitions partitions, int fetchRows, boolean isFil
     static ScanOptions read(TableOptions options) {
         if (options.find(JdbcConnectorOptions.SCAN_AUTO_COMMIT).orElse(false)) {
             options.withoutEffect(
-                    JdbcConnectorOptions.SCAN_AUTO_COMMIT,
-                    "rows come in pieces, for which the database wants a transaction");
+                    JdbcConnectorOptions.SCAN_AUTO_COMMIT, "rows are fetched in batches, which requires a transaction");
         }
         int fetchRows = options.get(JdbcConnectorOptions.SCAN_FETCH_SIZE);
         if (fetchRows < 0) {
@@ -74,12 +73,10 @@ record ScanOptions(@Nullable Partitions partitions, int fetchRows, boolean isFil
             throw options.wrong("'scan.partition.num' is " + partitions.count(), "It can be 1 or more.");
         }
         if (partitions.lower() > partitions.upper()) {
-            throw options.wrong(
-                    "'scan.partition.lower-bound' is above 'scan.partition.upper-bound'",
-                    "Change them with each other.");
+            throw options.wrong("'scan.partition.lower-bound' is above 'scan.partition.upper-bound'", "Swap them.");
         }
         if (options.table().physicalType().getFieldIndex(partitions.column()) < 0) {
-            throw options.wrong("'scan.partition.column' is no column of the table: " + partitions.column(), null);
+            throw options.wrong("'scan.partition.column' is not a column of the table: " + partitions.column(), null);
         }
     }
 }

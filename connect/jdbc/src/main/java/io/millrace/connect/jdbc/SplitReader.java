@@ -80,7 +80,7 @@ final class SplitReader implements SourceReader {
     private void read(TableSplit split, SplitOutput output, boolean toEnd) throws InterruptedException {
         while (hasMore(split, output, toEnd)) {
             if (split.order().isEmpty() && (position(split) > split.start() || !toEnd)) {
-                throw new ChangedInputException("rows without an order cannot be read from the middle on (table="
+                throw new ChangedInputException("the read cannot resume, because the rows have no order (table="
                         + database.options().table() + ")");
             }
             try (TableRows rows = open(split)) {

@@ -86,7 +86,7 @@ interface ValueReader {
     }
 
     private static MillraceException unfit(Object value, LogicalType type) {
-        return new MillraceException(ErrorCode.DATA, "a value is no " + type.copy(true) + ": " + value);
+        return new MillraceException(ErrorCode.DATA, "a value is not a valid " + type.copy(true) + ": " + value);
     }
 
     private static @Nullable GenericArrayData array(@Nullable Array value, LogicalType type) throws SQLException {

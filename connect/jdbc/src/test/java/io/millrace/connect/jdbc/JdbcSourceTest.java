@@ -133,7 +133,7 @@ class JdbcSourceTest {
         assertThat(database.rows("SELECT COUNT(*) FROM copies")).containsExactly("3999");
         assertThat(run.letters()).hasSize(16_001);
         assertThat(run.letters().get(0).reason())
-                .isEqualTo("'price' cannot be read: a value is no DECIMAL(5, 2): 1000.00");
+                .isEqualTo("'price' cannot be read: a value is not a valid DECIMAL(5, 2): 1000.00");
         assertThat(new String(run.letters().get(0).bytes(), StandardCharsets.UTF_8))
                 .isEqualTo("{id: 4000, price: 1000.00}");
     }

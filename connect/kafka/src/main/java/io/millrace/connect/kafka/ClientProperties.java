@@ -102,7 +102,7 @@ final class ClientProperties {
                 String meant = NearestName.of(name, known)
                         .map(nearest -> " Did you mean '" + PREFIX + nearest + "'?")
                         .orElse("");
-                LOG.warn("Kafka's clients know no property '{}' (table={}).{}", name, table, meant);
+                LOG.warn("Kafka clients have no property '{}' (table={}).{}", name, table, meant);
             }
         }
     }

@@ -86,7 +86,7 @@ final class EpochMarkers {
         try {
             return value == null ? null : marker(Json.mapper().readTree(value));
         } catch (IOException e) {
-            throw new UncheckedIOException("the marker of " + writer + " in topic " + TOPIC + " is no JSON", e);
+            throw new UncheckedIOException("the marker of " + writer + " in topic " + TOPIC + " is not valid JSON", e);
         }
     }
 

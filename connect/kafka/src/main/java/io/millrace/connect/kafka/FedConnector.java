@@ -74,8 +74,8 @@ public abstract class FedConnector implements KafkaBackedConnector {
     /** The format in which rows are written. */
     protected final Formats.Chosen writtenFormat(TableOptions options) {
         return Formats.find(options, FactoryUtil.FORMAT, formats())
-                .orElseThrow(
-                        () -> options.wrong("option 'format' is missing", "Say how rows are written, e.g. 'json'."));
+                .orElseThrow(() ->
+                        options.wrong("option 'format' is missing", "Set the format of the rows, such as 'json'."));
     }
 
     /** A table that is written to may have the options for reading, too. */
@@ -151,7 +151,7 @@ public abstract class FedConnector implements KafkaBackedConnector {
         options.checkAllRead();
         String bootstrapServers = DefaultBroker.bootstrapServers(table.options())
                 .orElseThrow(() -> options.wrong(
-                        "it is not known where the broker is that keeps its events",
+                        "the address of the broker that stores its events is not known",
                         "Give 'properties.bootstrap.servers', or start it with 'millrace up'."));
         client.put("bootstrap.servers", bootstrapServers);
         ClientProperties properties = ClientProperties.of(client, "millrace-feed-" + table.name());

@@ -30,7 +30,7 @@ final class GoneSplits implements SourceReader {
         output.open(positions.keySet());
         for (Map.Entry<String, Long> split : positions.entrySet()) {
             String name = split.getKey();
-            LOG.warn("{} was read before and is not there any more (table={}).", name, table);
+            LOG.warn("{} was read before and no longer exists (table={}).", name, table);
             repeat(name, split.getValue(), output);
             output.finish(name);
         }

@@ -117,7 +117,7 @@ final class GroupOffsets implements AutoCloseable {
         if (!failed) {
             failed = true;
             LOG.warn(
-                    "The positions cannot be kept in the consumer group '{}' ({}); processing goes on without.",
+                    "Offsets cannot be committed to the consumer group '{}' ({}); processing continues.",
                     groupId,
                     failure.getMessage());
         }

@@ -131,8 +131,7 @@ public final class KafkaConnector implements KafkaBackedConnector {
         if (range.needsGroup() && properties.groupId() == null) {
             throw options.wrong(
                     "'properties.group.id' is missing",
-                    "Reading from or up to the positions of a group needs it; 'scan.startup.mode' ="
-                            + " 'earliest-offset' needs none.");
+                    "It is required to read from or up to a group's offsets. With 'scan.startup.mode' = 'earliest-offset', it is not.");
         }
         if (options.get(FactoryUtil.WATERMARK_EMIT_STRATEGY) == WatermarkEmitStrategy.ON_EVENT) {
             throw options.notNative(FactoryUtil.WATERMARK_EMIT_STRATEGY.key()); // time moves on with epochs
@@ -232,7 +231,7 @@ public final class KafkaConnector implements KafkaBackedConnector {
     private static void checkMetadata(SinkRequest request, TopicSelection topics, TableOptions options) {
         for (String key : request.metadataKeys()) {
             if (!WRITABLE_METADATA.contains(key)) {
-                throw options.wrong("events of Kafka cannot be written with metadata '" + key + "'", null);
+                throw options.wrong("Kafka events cannot be written with metadata '" + key + "'", null);
             }
         }
         if (!topics.isSingleTopic() && !request.metadataKeys().contains(WritableMetadata.TOPIC)) {
@@ -249,7 +248,7 @@ public final class KafkaConnector implements KafkaBackedConnector {
         if (rows != interval) {
             throw options.wrong(
                     "'" + SINK_BUFFER_FLUSH_MAX_ROWS.key() + "' and '" + SINK_BUFFER_FLUSH_INTERVAL.key()
-                            + "' need each other",
+                            + "' must be given together",
                     "Give both, or none.");
         }
         return rows;

@@ -399,7 +399,7 @@ final class KafkaReader implements SourceReader {
                 throw new MillraceException(
                                 ErrorCode.NOT_FOUND,
                                 "topic '" + split.partition().topic()
-                                        + "' was deleted and made anew before it was read to its end",
+                                        + "' was deleted and recreated before it was read to its end",
                                 "Start again to read the new one.",
                                 null)
                         .with("table", source.request().table().name());

@@ -47,11 +47,11 @@ record KeyValueLayout(
         Formats.Chosen keyFormat = Formats.find(options, KEY_FORMAT, others).orElse(null);
         Formats.Chosen valueFormat = Formats.find(options, FactoryUtil.FORMAT, others)
                 .or(() -> Formats.find(options, VALUE_FORMAT, others))
-                .orElseThrow(
-                        () -> options.wrong("option 'format' is missing", "Say how events are written, e.g. 'json'."));
+                .orElseThrow(() ->
+                        options.wrong("option 'format' is missing", "Set the format of the events, such as 'json'."));
         List<String> keyFields = options.find(KEY_FIELDS).orElse(List.of());
         if (keyFormat == null && !keyFields.isEmpty()) {
-            throw options.wrong("'key.fields' is given without 'key.format'", "Say how keys are written.");
+            throw options.wrong("'key.fields' is given without 'key.format'", "Set the format of the keys.");
         }
         if (keyFormat != null && keyFields.isEmpty()) {
             throw options.wrong("'key.format' is given without 'key.fields'", "Name the columns of the key.");
@@ -73,9 +73,9 @@ record KeyValueLayout(
      */
     static KeyValueLayout forUpsert(TableOptions options, FormatFinder others) {
         Formats.Chosen keyFormat = Formats.find(options, KEY_FORMAT, others)
-                .orElseThrow(() -> options.wrong("option 'key.format' is missing", "Say how keys are written."));
+                .orElseThrow(() -> options.wrong("option 'key.format' is missing", "Set the format of the keys."));
         Formats.Chosen valueFormat = Formats.find(options, VALUE_FORMAT, others)
-                .orElseThrow(() -> options.wrong("option 'value.format' is missing", "Say how values are written."));
+                .orElseThrow(() -> options.wrong("option 'value.format' is missing", "Set the format of the values."));
         if (options.table().primaryKey().isEmpty()) {
             throw options.wrong(
                     "a table of connector 'upsert-kafka' needs a primary key: it is the key of the events",
@@ -103,7 +103,7 @@ record KeyValueLayout(
         for (String field : keyFields) {
             if (!physical.contains(field)) {
                 throw options.wrong(
-                        "'key.fields' names '" + field + "', which is no physical column",
+                        "'key.fields' names '" + field + "', which is not a physical column",
                         "Physical columns are " + String.join(", ", physical) + ".");
             }
             if (!field.startsWith(prefix)) {

@@ -83,8 +83,8 @@ final class LostPositions {
             if (cut != null || position > end) {
                 long next = cut != null ? cut.offset() : begun.contains(partition) ? end : beginning;
                 LOG.warn(
-                        "{} was read up to offset {}, and what the log has there is something else: it was cut, or made"
-                                + " anew (table={}). Reading goes on at {}.",
+                        "{} was read up to offset {}, but the log now has other events there: it was truncated or recreated"
+                                + " (table={}). Reading continues at {}.",
                         partition,
                         position,
                         table,
@@ -97,7 +97,7 @@ final class LostPositions {
                                 ErrorCode.NOT_FOUND,
                                 "the events from offset " + position + " to " + beginning + " of " + partition
                                         + " were deleted before they were read",
-                                "Set 'properties.auto.offset.reset' to 'earliest' to go on without them, and keep events"
+                                "Set 'properties.auto.offset.reset' to 'earliest' to continue without them, and keep events"
                                         + " longer ('retention.ms' of the topic).",
                                 lost)
                         .with("table", table);
@@ -106,7 +106,7 @@ final class LostPositions {
             long next = offsetReset.equals("latest") ? end : beginning;
             LOG.warn(
                     "The events from offset {} to {} of {} were deleted before they were read (table={}); keep them longer"
-                            + " ('retention.ms' of the topic). Reading goes on at {}.",
+                            + " ('retention.ms' of the topic). Reading continues at {}.",
                     position,
                     beginning,
                     partition,

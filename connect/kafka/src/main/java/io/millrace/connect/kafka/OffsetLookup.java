@@ -140,7 +140,7 @@ final class OffsetLookup {
         });
         if (!renewed.isEmpty()) {
             LOG.warn(
-                    "Made anew since the consumer group '{}' read them: {}; reading starts at the beginning.",
+                    "Recreated since the consumer group '{}' read them: {}; reading starts at the beginning.",
                     groupId,
                     renewed);
             offsets.putAll(consumer.beginningOffsets(renewed, TIMEOUT));

@@ -337,8 +337,7 @@ final class PartitionSplit {
         if (position > knownEnd) {
             if (!isLossTold) {
                 LOG.warn(
-                        "{} was read up to offset {}, and its log ends at {}: the last events are lost. What they led to"
-                                + " stays; reading goes on at {}.",
+                        "{} was read up to offset {}, and its log ends at {}: the last events are lost. Their results remain; reading continues at {}.",
                         partition,
                         position,
                         knownEnd,

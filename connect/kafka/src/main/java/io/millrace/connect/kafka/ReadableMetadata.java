@@ -100,7 +100,7 @@ enum ReadableMetadata implements EventMetadata {
             found.add(Arrays.stream(values())
                     .filter(metadata -> metadata.key.equals(key))
                     .findFirst()
-                    .orElseThrow(() -> options.wrong("events of Kafka have no metadata '" + key + "'", null)));
+                    .orElseThrow(() -> options.wrong("Kafka events have no metadata '" + key + "'", null)));
         }
         return found;
     }

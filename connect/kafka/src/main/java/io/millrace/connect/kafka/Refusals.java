@@ -34,7 +34,7 @@ final class Refusals {
             .hint("Raise 'max.message.bytes' of the topic.")
             .row(InvalidRecordException.class, InvalidTimestampException.class)
             .retry(TimeoutException.class)
-            .hint("Check that the broker runs; 'properties.delivery.timeout.ms' says how long to try.")
+            .hint("Check that the broker runs; 'properties.delivery.timeout.ms' sets how long to retry.")
             .user(AuthorizationException.class, AuthenticationException.class)
             .user(InvalidTopicException.class)
             .hint("Check 'topic'.")
@@ -103,7 +103,7 @@ final class Refusals {
     MillraceException failure(Exception cause, @Nullable String topic) {
         return new MillraceException(
                         cause instanceof TimeoutException ? ErrorCode.UNAVAILABLE : ErrorCode.IO,
-                        "Kafka at " + bootstrapServers + " did not take an event: " + cause.getMessage(),
+                        "Kafka at " + bootstrapServers + " did not accept an event: " + cause.getMessage(),
                         hint(cause),
                         cause)
                 .with("topic", String.valueOf(topic))

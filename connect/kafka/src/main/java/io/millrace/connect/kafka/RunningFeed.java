@@ -291,8 +291,8 @@ final class RunningFeed {
                 return;
             }
             Throwable root = Causes.root(problem);
-            String message = Secrets.hide(tables() + " no new events for now; it is tried again: "
-                    + problem.getMessage() + (root == problem ? "" : ", because of " + root));
+            String message = Secrets.hide(tables() + " no new events for now; retrying: " + problem.getMessage()
+                    + (root == problem ? "" : ", because of " + root));
             SourceProblem before = lastFailure;
             lastFailure = new SourceProblem(
                     message,

@@ -108,7 +108,7 @@ record ScanRange(
             Matcher matcher = PARTITION_OFFSET.matcher(pair);
             if (!matcher.matches()) {
                 throw options.wrong(
-                        "'" + option.key() + "' has a bad value '" + given + "'",
+                        "'" + option.key() + "' has an invalid value '" + given + "'",
                         "Write it as 'partition:0,offset:42;partition:1,offset:300'.");
             }
             offsets.put(Integer.valueOf(matcher.group(1)), Long.valueOf(matcher.group(2)));

@@ -139,6 +139,6 @@ final class StartingSplits {
         Set<String> topics = new TreeSet<>();
         renewed.forEach(partition -> topics.add(partition.topic()));
         topics.forEach(topic ->
-                LOG.warn("Topic '{}' was made anew; reading goes on at its beginning (table={}).", topic, table));
+                LOG.warn("Topic '{}' was recreated; reading continues at its beginning (table={}).", topic, table));
     }
 }

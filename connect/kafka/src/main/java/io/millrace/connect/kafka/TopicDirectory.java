@@ -232,7 +232,7 @@ final class TopicDirectory implements AutoCloseable {
                 && brokerSetting("inter.broker.listener.name").equals(LISTENER_OF_OURS));
         if (isOurs) {
             create(topic);
-            LOG.info("Made topic '{}', which was missing. {}", topic.name(), nearest(topic.name(), existing));
+            LOG.info("Created topic '{}', which was missing. {}", topic.name(), nearest(topic.name(), existing));
         }
     }
 

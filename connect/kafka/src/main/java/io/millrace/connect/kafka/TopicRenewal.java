@@ -70,7 +70,7 @@ final class TopicRenewal implements AutoCloseable {
             TopicDescription now = found.get(topic);
             if (now == null) {
                 if (missing.add(topic)) {
-                    LOG.warn("Topic '{}' was deleted; waiting until it is there again (table={}).", topic, table);
+                    LOG.warn("Topic '{}' was deleted; waiting until it exists again (table={}).", topic, table);
                 }
                 continue;
             }
@@ -78,7 +78,7 @@ final class TopicRenewal implements AutoCloseable {
             Uuid before = ids.put(topic, now.topicId());
             sourceIds.put(topic, now.topicId());
             if (before != null && !before.equals(now.topicId())) {
-                LOG.warn("Topic '{}' was made anew; reading goes on at its beginning (table={}).", topic, table);
+                LOG.warn("Topic '{}' was recreated; reading continues at its beginning (table={}).", topic, table);
                 renewed.put(topic, now);
             }
         }

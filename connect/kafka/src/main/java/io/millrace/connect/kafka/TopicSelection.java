@@ -41,7 +41,7 @@ record TopicSelection(List<String> topics, @Nullable Pattern pattern) {
         try {
             return new TopicSelection(List.of(), Pattern.compile(pattern));
         } catch (PatternSyntaxException e) {
-            throw options.wrong("'topic-pattern' is no regular expression: " + e.getDescription(), null);
+            throw options.wrong("'topic-pattern' is not a valid regular expression: " + e.getDescription(), null);
         }
     }
 

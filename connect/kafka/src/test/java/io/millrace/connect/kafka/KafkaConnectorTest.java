@@ -132,10 +132,10 @@ class KafkaConnectorTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "scan.startup.mode | newest | 'scan.startup.mode' has a bad value 'newest'",
+                "scan.startup.mode | newest | 'scan.startup.mode' has an invalid value 'newest'",
                 "topic-pattern | o.* | 'topic' and 'topic-pattern' are both given",
                 "scan.startup.mode | timestamp | 'scan.startup.timestamp-millis' is missing",
-                "scan.watermark.emit.strategy | sometimes | 'scan.watermark.emit.strategy' has a bad value 'sometimes'",
+                "scan.watermark.emit.strategy | sometimes | 'scan.watermark.emit.strategy' has an invalid value 'sometimes'",
                 "properties.auto.offset.reset | oldest | 'properties.auto.offset.reset' is 'oldest'",
                 "properties.default.api.timeout.ms | soon | 'properties.default.api.timeout.ms' is 'soon'",
                 "scan.bounded.mode | specific-offsets | 'scan.bounded.specific-offsets' is missing",
@@ -150,13 +150,13 @@ class KafkaConnectorTest {
     void offsetsHaveToBeWrittenAsFlinkWritesThem() {
         assertThat(refusal(
                         with(EVENTS, "scan.startup.mode", "specific-offsets", "scan.startup.specific-offsets", "0:42")))
-                .hasMessageContaining("'scan.startup.specific-offsets' has a bad value '0:42'");
+                .hasMessageContaining("'scan.startup.specific-offsets' has an invalid value '0:42'");
     }
 
     @Test
     void keyColumnsHaveToBePhysicalAndPrefixed() {
         TableDefinition keyed = with(EVENTS, "key.format", "json", "key.fields", "nope");
-        assertThat(refusal(keyed)).hasMessageContaining("'key.fields' names 'nope', which is no physical column");
+        assertThat(refusal(keyed)).hasMessageContaining("'key.fields' names 'nope', which is not a physical column");
         TableDefinition prefixed = with(
                 EVENTS,
                 "key.format",

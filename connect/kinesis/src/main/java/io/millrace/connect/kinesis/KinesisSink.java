@@ -198,7 +198,7 @@ final class KinesisSink implements Sink {
         if (writing.failsAtOnce()) {
             throw new MillraceException(
                             ErrorCode.UNAVAILABLE,
-                            stream.server() + " does not take all rows: " + reason,
+                            stream.server() + " does not accept all rows: " + reason,
                             "Without 'sink.fail-on-error' they are sent again.",
                             null)
                     .with("table", stream.table());

@@ -73,7 +73,7 @@ record ReadOptions(
             case "AT_TIMESTAMP" -> {
                 if (timestamp == null) {
                     throw options.wrong(
-                            "option '" + TIMESTAMP.key() + "' is missing", "AT_TIMESTAMP needs a time to begin at.");
+                            "option '" + TIMESTAMP.key() + "' is missing", "AT_TIMESTAMP needs a start time.");
                 }
                 yield millis(timestamp, format, options);
             }

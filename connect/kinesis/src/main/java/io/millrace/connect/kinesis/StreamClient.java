@@ -96,7 +96,7 @@ final class StreamClient {
 
     static MillraceException refusal(
             ErrorTable.Entry error, String reason, @Nullable Throwable cause, StreamOptions options) {
-        String what = error.code() == ErrorCode.NOT_FOUND ? " is not there" : " refuses: " + reason;
+        String what = error.code() == ErrorCode.NOT_FOUND ? " does not exist" : " refuses: " + reason;
         return error.failure(options.server() + what, cause).with("table", options.table());
     }
 }

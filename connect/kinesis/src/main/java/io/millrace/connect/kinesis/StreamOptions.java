@@ -50,7 +50,7 @@ record StreamOptions(
             Matcher parts = ARN_FORM.matcher(arn.get());
             if (!parts.matches()) {
                 throw options.wrong(
-                        "'stream.arn' is '" + arn.get() + "', which names no stream",
+                        "'stream.arn' is '" + arn.get() + "', which is not the ARN of a stream",
                         "It looks like arn:aws:kinesis:us-east-1:012345678901:stream/orders.");
             }
             region = region.or(() -> Optional.of(parts.group(1)).filter(found -> !found.isEmpty()));
@@ -62,8 +62,8 @@ record StreamOptions(
                         "option 'stream.arn' is missing",
                         "Name the stream, such as arn:aws:kinesis:us-east-1:012345678901:stream/orders.")),
                 arn.orElse(null),
-                region.orElseThrow(
-                        () -> options.wrong("option 'aws.region' is missing", "Say where the stream is: us-east-1.")),
+                region.orElseThrow(() ->
+                        options.wrong("option 'aws.region' is missing", "Set the stream's region, such as us-east-1.")),
                 options.find(ENDPOINT).map(text -> endpoint(text, options)).orElse(null),
                 options.get(TRUST_ALL),
                 credentials(options));
@@ -83,7 +83,7 @@ record StreamOptions(
 
     private static MillraceException noAddress(String text, TableOptions options) {
         return options.wrong(
-                "'aws.endpoint' is '" + text + "', which is no address", "Write it like https://HOST:PORT.");
+                "'aws.endpoint' is '" + text + "', which is not a valid URL", "Write it like https://HOST:PORT.");
     }
 
     private static Map<String, String> credentials(TableOptions options) {

@@ -205,10 +205,10 @@ class KinesisConnectorTest {
             assertThatThrownBy(sink::open)
                     .isInstanceOfSatisfying(
                             MillraceException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_FOUND))
-                    .hasMessageContaining("the Kinesis stream 'nowhere' in us-east-1 is not there");
+                    .hasMessageContaining("the Kinesis stream 'nowhere' in us-east-1 does not exist");
         }
         assertThatThrownBy(() -> sink(table("orders", List.of(), "stream.arn", "orders")))
-                .hasMessageContaining("'stream.arn' is 'orders', which names no stream");
+                .hasMessageContaining("'stream.arn' is 'orders', which is not the ARN of a stream");
         assertThatThrownBy(() -> sink(table("orders", List.of("customer"), "sink.partitioner", "fixed")))
                 .hasMessageContaining("PARTITIONED BY");
         assertThatThrownBy(() -> sink(table("orders", List.of(), "aws.credentials.basic.accesskey", "x")))

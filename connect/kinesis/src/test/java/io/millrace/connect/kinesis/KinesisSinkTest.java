@@ -76,7 +76,7 @@ class KinesisSinkTest extends SinkContract {
     protected List<LastingFault> lastingFaults() {
         return List.of(
                 new LastingFault(
-                        "no stream", () -> requestError = "ResourceNotFoundException", this::recover, "is not there"),
+                        "no stream", () -> requestError = "ResourceNotFoundException", this::recover, "does not exist"),
                 new LastingFault(
                         "no permission", () -> requestError = "AccessDeniedException", this::recover, "AccessDenied"),
                 new LastingFault(

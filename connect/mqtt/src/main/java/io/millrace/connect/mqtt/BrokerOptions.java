@@ -123,7 +123,7 @@ record BrokerOptions(
 
     private static MillraceException noAddress(TableOptions options) {
         return options.wrong(
-                "'url' is no address of an MQTT broker",
+                "'url' is not a valid MQTT broker URL",
                 "Write it like mqtt://broker.example.org:1883, or mqtts:// for TLS; 'username' and 'password' are options.");
     }
 

@@ -53,7 +53,7 @@ final class Inbox {
         }
         if (leftOut > 0) {
             LOG.warn(
-                    "{} messages of quality 0 for table {} were lost, since they came faster than the log takes them.",
+                    "{} messages of quality 0 for table {} were lost, because they arrived faster than the log could store them.",
                     leftOut,
                     table);
             leftOut = 0;

@@ -35,7 +35,7 @@ final class MqttFeed implements Feed {
             boolean goesOn = BrokerConnection.await(connection.connect());
             if (!goesOn && position != null) {
                 LOG.warn(
-                        "{} does not know '{}' any more: table {} lacks what was sent while it was away.",
+                        "{} does not know '{}' any more: table {} lacks the messages that were sent while it was disconnected.",
                         options.server(),
                         options.clientId(),
                         options.table());

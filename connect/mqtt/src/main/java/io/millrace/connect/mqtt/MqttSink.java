@@ -118,7 +118,7 @@ final class MqttSink implements Sink {
             } catch (Exception e) {
                 ErrorTable.Entry error = classify(e);
                 if (error.fault() == Fault.USER && (Refusal.isOfOneMessage(e) || messages.size() == 1)) {
-                    throw error.failure(options.server() + " takes no messages: " + Refusal.publishReason(e), e)
+                    throw error.failure(options.server() + " does not accept messages: " + Refusal.publishReason(e), e)
                             .with("table", options.table());
                 } else if (error.fault() == Fault.ROW && Refusal.isOfOneMessage(e)) {
                     refuse(messages.get(i), e);
@@ -155,7 +155,7 @@ final class MqttSink implements Sink {
                 null,
                 message.payload(),
                 "MQTT topic " + message.topic(),
-                "the broker does not take it: "
+                "the broker does not accept it: "
                         + (Refusal.isUnexplained(reason) ? reason : Refusal.publishReason(reason))));
     }
 

@@ -37,7 +37,7 @@ final class TopicPattern {
             int column = type.getFieldIndex(matcher.group(1));
             if (column < 0) {
                 throw options.wrong(
-                        "'topic' has " + matcher.group() + ", which is no column",
+                        "'topic' has " + matcher.group() + ", which is not a column",
                         "Columns are " + String.join(", ", type.getFieldNames()) + ".");
             }
             pattern.texts.add(topic.substring(end, matcher.start()));
@@ -49,8 +49,8 @@ final class TopicPattern {
             MqttTopic.of(matcher.replaceAll("x"));
         } catch (IllegalArgumentException e) {
             throw options.wrong(
-                    "'" + topic + "' is no topic to write to",
-                    "It has no wildcards; {column} stands for the value that a row has there.");
+                    "'" + topic + "' is not a valid topic to write to",
+                    "It cannot contain wildcards; {column} is replaced with the row's value.");
         }
         return pattern;
     }
@@ -64,7 +64,8 @@ final class TopicPattern {
         try {
             MqttTopicFilter.of(filter);
         } catch (IllegalArgumentException e) {
-            throw options.wrong("'topic' names '" + filter + "', which is none: " + e.getMessage(), null);
+            throw options.wrong(
+                    "'topic' names '" + filter + "', which is not a valid topic filter: " + e.getMessage(), null);
         }
     }
 

@@ -396,12 +396,13 @@ class MqttConnectorTest {
 
     @Test
     void mistakesAreNamed() {
-        assertThatThrownBy(() -> sink(options("a/#"))).hasMessage("'a/#' is no topic to write to (table=written)");
+        assertThatThrownBy(() -> sink(options("a/#")))
+                .hasMessage("'a/#' is not a valid topic to write to (table=written)");
         assertThatThrownBy(() -> sink(options("a/{m}")))
-                .hasMessage("'topic' has {m}, which is no column (table=written)");
+                .hasMessage("'topic' has {m}, which is not a column (table=written)");
         assertThatThrownBy(() -> ReadTable.start("t", options("a/#/b"))).hasMessageContaining("'topic' names 'a/#/b'");
         assertThatThrownBy(() -> ReadTable.start("t", options("a", "url", "http://x")))
-                .hasMessage("'url' is no address of an MQTT broker (table=t)");
+                .hasMessage("'url' is not a valid MQTT broker URL (table=t)");
         assertThatThrownBy(() -> ReadTable.start("t", options("a", "json.ignore-parse-error", "true")))
                 .hasMessageContaining("json.ignore-parse-error' is not known");
     }

@@ -181,7 +181,7 @@ final class BulkDelivery implements AutoCloseable {
                     ErrorCode.UNAVAILABLE,
                     cause.getMessage() + " (" + failuresInARow + " times in a row)",
                     "'" + Retries.MOST
-                            + "' says how often to try again; without it, documents wait as long as it takes.");
+                            + "' sets the number of retries; without it, documents wait as long as it takes.");
         }
         Duration pause = retries.pauseAfter(failuresInARow);
         if (pause == null) {

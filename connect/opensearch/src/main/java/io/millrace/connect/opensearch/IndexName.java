@@ -83,7 +83,7 @@ final class IndexName {
     private static void addText(TableOptions options, List<Part> parts, String text) {
         if (text.contains("{") || text.contains("}")) {
             throw options.wrong(
-                    "'index' has a brace without its other half: " + text,
+                    "'index' has an unmatched brace: " + text,
                     "Write it like orders-{country} or orders-{ordered_at|yyyy-MM-dd}.");
         }
         if (!text.isEmpty()) {

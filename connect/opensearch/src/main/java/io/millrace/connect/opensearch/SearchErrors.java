@@ -14,7 +14,7 @@ final class SearchErrors {
     /** Errors whose type does not tell them from those of a document. */
     private static final List<String> PHRASES = List.of(NO_ROOM, NO_WRITE_INDEX, NO_PIPELINE, DATA_STREAM);
 
-    private static final String MAKE_INDEX = "Make the index, or let the server do so: 'action.auto_create_index'.";
+    private static final String MAKE_INDEX = "Create the index, or let the server do so: 'action.auto_create_index'.";
     private static final String OF_ROW = ", named by the row";
     private static final String NO_INDEX = "index_not_found_exception";
     private static final String BAD_INDEX = "invalid_index_name_exception";
@@ -30,7 +30,7 @@ final class SearchErrors {
             .retry("item 408", "item 409", "item 429", "item 5xx") // 409: somebody else has updated the document
             .retry("cluster_block_exception", "index_closed_exception", NO_ROOM) // a full disk, or maintenance
             .user("item 401", "item 403")
-            .hint("Give the user of the table the right to write there.")
+            .hint("Grant the table's user permission to write there.")
             .user(NO_INDEX, NO_WRITE_INDEX)
             .code(ErrorCode.NOT_FOUND)
             .hint(MAKE_INDEX)

@@ -139,7 +139,7 @@ record SearchOptions(
             // The message that follows says how it has to be.
         }
         throw options.wrong(
-                "'hosts' has no address of a server: " + text.replaceFirst("//.*@", "//"),
+                "'hosts' has no valid server address: " + text.replaceFirst("//.*@", "//"),
                 "Write it like http://localhost:9200, with ; between several.");
     }
 
@@ -147,7 +147,7 @@ record SearchOptions(
         String user = options.find(USERNAME).orElse(null);
         String password = options.find(PASSWORD).orElse(null);
         if ((user == null) != (password == null)) {
-            throw options.wrong("'username' and 'password' are given together or not at all", null);
+            throw options.wrong("'username' and 'password' must be given together", null);
         }
         return user == null
                 ? null

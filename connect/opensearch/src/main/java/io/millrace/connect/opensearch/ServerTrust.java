@@ -36,7 +36,9 @@ record ServerTrust(boolean isAny, @Nullable String fingerprint) {
                 .map(text -> text.replace(":", "").trim().toLowerCase(Locale.ROOT))
                 .orElse(null);
         if (fingerprint != null && !fingerprint.matches("[0-9a-f]{64}")) {
-            throw options.wrong("'ssl.certificate-fingerprint' is no SHA-256", "It has 64 digits from 0 to f.");
+            throw options.wrong(
+                    "'ssl.certificate-fingerprint' is not a valid SHA-256 digest",
+                    "It must have 64 hexadecimal digits.");
         }
         return new ServerTrust(options.get(ANY), fingerprint);
     }

@@ -22,7 +22,7 @@ final class PluginClasses {
                     e);
         } catch (ReflectiveOperationException | ClassCastException e) {
             throw new MillraceException(
-                    ErrorCode.OPTION, name + " is no " + kind.getSimpleName() + " of Kafka Connect", null, e);
+                    ErrorCode.OPTION, name + " is not a " + kind.getSimpleName() + " of Kafka Connect", null, e);
         }
     }
 }

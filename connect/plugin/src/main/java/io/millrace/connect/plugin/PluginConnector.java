@@ -84,12 +84,12 @@ public final class PluginConnector extends FedConnector {
         if (!config.containsKey(CLASS)) {
             throw options.wrong(
                     "option '" + CONFIG + CLASS + "' is missing",
-                    "Give the class of the plugin, and each setting of it behind '" + CONFIG + "'.");
+                    "Give the class of the plugin, and prefix each of its settings with '" + CONFIG + "'.");
         }
         if (config.containsKey("transforms")) {
             throw options.wrong(
-                    "'" + CONFIG + "transforms' has no place in a table: rows go to the plugin as they are",
-                    "Say it in SQL, in the query beside the table.");
+                    "'" + CONFIG + "transforms' is not supported in a table: rows go to the plugin unchanged",
+                    "Do the transformation in the SQL query.");
         }
         config.putIfAbsent("name", options.table().name());
         return config;

@@ -33,8 +33,7 @@ final class PluginContext implements SourceConnectorContext, SourceTaskContext, 
             throw raised;
         }
         if (isReconfigured) {
-            throw new IllegalStateException(
-                    "the plugin wants to be started again, since there is something new to read");
+            throw new IllegalStateException("the plugin requested a restart, because there is new input to read");
         }
     }
 

@@ -52,7 +52,7 @@ final class TargetContext implements SinkConnectorContext, SinkTaskContext, Auto
     @Override
     public void offset(TopicPartition which, long offset) {
         if (hasBegun) {
-            failure = new IllegalStateException("the plugin wants rows again, which start it anew");
+            failure = new IllegalStateException("the plugin requested earlier rows again, which restarts it");
         }
     }
 
@@ -93,7 +93,7 @@ final class TargetContext implements SinkConnectorContext, SinkTaskContext, Auto
 
     @Override
     public void requestTaskReconfiguration() {
-        failure = new IllegalStateException("the plugin wants to be started again with another configuration");
+        failure = new IllegalStateException("the plugin requested a restart with another configuration");
     }
 
     @Override

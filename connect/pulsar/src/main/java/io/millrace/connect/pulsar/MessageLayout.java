@@ -30,17 +30,17 @@ record MessageLayout(
         Formats.Chosen format = Formats.find(options, FactoryUtil.FORMAT, formats)
                 .or(() -> Formats.find(options, VALUE_FORMAT, formats))
                 .orElseThrow(() ->
-                        options.wrong("option 'format' is missing", "Say how messages are written, e.g. 'json'."));
+                        options.wrong("option 'format' is missing", "Set the format of the messages, such as 'json'."));
         List<String> keyFields = options.get(KEY_FIELDS);
         if ((keyFormat == null) != keyFields.isEmpty()) {
-            throw options.wrong("'key.format' and 'key.fields' need each other", "Give both, or none.");
+            throw options.wrong("'key.format' and 'key.fields' must be given together", "Give both, or none.");
         }
         List<String> valueFields =
                 new ArrayList<>(options.table().physicalType().getFieldNames());
         for (String field : keyFields) {
             if (!valueFields.remove(field)) {
                 throw options.wrong(
-                        "'key.fields' names '" + field + "', which is no physical column, or names it twice",
+                        "'key.fields' names '" + field + "', which is not a physical column, or names it twice",
                         "Physical columns are "
                                 + String.join(
                                         ", ", options.table().physicalType().getFieldNames()) + ".");

@@ -28,7 +28,7 @@ record ServiceOptions(String table, String url, List<String> topics, Map<String,
     }
 
     static ServiceOptions read(TableOptions options) {
-        options.withoutEffect(ADMIN_URL, "all is asked at 'service-url'");
+        options.withoutEffect(ADMIN_URL, "all requests go to 'service-url'");
         String url = options.get(URL);
         if (!url.matches("pulsar(\\+ssl)?://.+")) {
             throw options.wrong(

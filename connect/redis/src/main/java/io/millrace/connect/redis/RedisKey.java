@@ -69,7 +69,7 @@ record RedisKey(List<String> texts, List<String> columns, List<LogicalType> type
         List<String> key = options.table().primaryKey();
         if (key.isEmpty()) {
             throw options.wrong(
-                    "nothing says which key a row has",
+                    "the table does not define a key for its rows",
                     "Declare a PRIMARY KEY, or give 'key' = 'customer:{id}' with a column of the table.");
         }
         return options.table().name() + ":{" + String.join("}:{", key) + "}";

@@ -80,7 +80,7 @@ final class RedisLookupTable implements LookupTable {
     private MillraceException wrongValue(byte[] name, DecodeException reason) {
         return new MillraceException(
                         ErrorCode.DATA,
-                        "the value of key '" + new String(name, StandardCharsets.UTF_8) + "' is no row: "
+                        "the value of key '" + new String(name, StandardCharsets.UTF_8) + "' is not a valid row: "
                                 + reason.getMessage(),
                         null,
                         reason)

@@ -55,7 +55,7 @@ record RedisOptions(
         String host = options.find(HOST).orElse(null);
         if ((cluster == null) == (host == null)) {
             throw options.wrong(
-                    "one of 'host' and 'cluster-nodes' says where the server is",
+                    "exactly one of 'host' and 'cluster-nodes' must be set",
                     "Give 'host' for a single server, 'cluster-nodes' for a cluster: 'a:7000,b:7000'.");
         }
         int port = options.get(PORT);

@@ -99,7 +99,7 @@ final class ValueDecoder {
             try {
                 into.put(Json.mapper().writeValueAsBytes(STRICT.readTree(text)));
             } catch (JsonProcessingException e) {
-                throw new DecodeException("a value is no JSON: " + e.getOriginalMessage());
+                throw new DecodeException("a value is not valid JSON: " + e.getOriginalMessage());
             } catch (IOException e) {
                 throw new IllegalStateException(e);
             }

@@ -28,7 +28,7 @@ enum ValueForm {
         if (form == STRING && others.size() != 1) {
             throw options.wrong(
                     "'value.type' is string, and the columns beside the key are " + others,
-                    "Declare one of them, or take hash or json.");
+                    "Declare one of them, or use hash or json.");
         }
         return form;
     }

@@ -75,7 +75,7 @@ public final class S3Provider extends FileSystemProvider {
     private static String bucket(URI uri) {
         String bucket = uri.getAuthority();
         if (bucket == null || bucket.isEmpty()) {
-            throw new IllegalArgumentException("'" + uri + "' names no bucket; it is s3://bucket/name");
+            throw new IllegalArgumentException("'" + uri + "' names no bucket; write s3://bucket/name");
         }
         return bucket;
     }

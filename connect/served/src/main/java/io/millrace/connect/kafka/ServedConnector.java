@@ -154,7 +154,7 @@ public final class ServedConnector implements KafkaBackedConnector {
         String bootstrapServers = ServedOptions.bootstrapServers(table.options())
                 .orElseThrow(() -> new TableOptions(table)
                         .wrong(
-                                "it is not known where the broker is",
+                                "the address of the broker is not known",
                                 "Give 'properties.bootstrap.servers', or set the system property '"
                                         + ServedOptions.BOOTSTRAP_SERVERS_PROPERTY + "'."));
         return new TableDefinition(

@@ -91,7 +91,7 @@ final class ServedSink implements Sink {
             throw new MillraceException(
                             ErrorCode.DATA,
                             "topic '" + name + "' was deleted, which had the rows of this version of the table",
-                            "Save SQL that computes something else: it begins anew.",
+                            "Save SQL that computes something else, which restarts it from scratch.",
                             null)
                     .with("topic", topic);
         }

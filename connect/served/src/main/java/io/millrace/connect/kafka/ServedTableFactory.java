@@ -85,8 +85,9 @@ public class ServedTableFactory implements DynamicTableSourceFactory, DynamicTab
         Map<String, String> given = context.getCatalogTable().getOptions();
         Optional<String> bootstrapServers = ServedOptions.bootstrapServers(given);
         if (bootstrapServers.isEmpty()) {
-            throw new ValidationException("It is not known where the broker of the served table "
-                    + tableName(context) + " is. Give 'properties.bootstrap.servers', or set the system property '"
+            throw new ValidationException("The broker's address for the served table "
+                    + tableName(context)
+                    + " is not known. Give 'properties.bootstrap.servers', or set the system property '"
                     + ServedOptions.BOOTSTRAP_SERVERS_PROPERTY + "'.");
         }
         Map<String, String> kafka =

@@ -157,7 +157,7 @@ class ServedConnectorTest {
                         .isEqualTo("Did you mean 'partitions'?"));
         assertThatThrownBy(() ->
                         new ServedConnector().createSource(all(served("t", List.of("country"), "alert", "maybe"))))
-                .hasMessageContaining("'alert' has a bad value 'maybe'");
+                .hasMessageContaining("'alert' has an invalid value 'maybe'");
     }
 
     @Test
@@ -165,7 +165,7 @@ class ServedConnectorTest {
         TableDefinition silent =
                 new TableDefinition("t", "silent", TYPE, List.of("country"), List.of(), Map.of("connector", "served"));
         assertThatThrownBy(() -> new ServedConnector().createSource(all(silent)))
-                .hasMessageContaining("it is not known where the broker is");
+                .hasMessageContaining("the address of the broker is not known");
         System.setProperty(ServedOptions.BOOTSTRAP_SERVERS_PROPERTY, broker.bootstrapServers());
         try {
             write(silent, UPSERTS, row(RowKind.INSERT, "France"));

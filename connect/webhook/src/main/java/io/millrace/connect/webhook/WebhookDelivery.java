@@ -178,7 +178,7 @@ final class WebhookDelivery implements AutoCloseable {
                 || options.retries() != null) { // 'retry.attempts' asks that no row blocks others
             remove(row, answer.reason() + (error.hint() == null ? "" : ": " + error.hint()));
         } else {
-            throw error.failure("the webhook takes no rows: " + answer.reason(), null)
+            throw error.failure("the webhook does not accept rows: " + answer.reason(), null)
                     .with("table", options.table());
         }
     }
@@ -238,7 +238,7 @@ final class WebhookDelivery implements AutoCloseable {
         boolean isRare = Integer.bitCount(failuresInARow) == 1; // the 4th, 8th, 16th
         if (failuresInARow > QUIET_FAILURES && isRare) {
             LOG.warn(
-                    "Webhook '{}' does not take rows: {}. They wait; the next attempt is in {} s.",
+                    "Webhook '{}' does not accept rows: {}. They wait; the next attempt is in {} s.",
                     options.table(),
                     answer.reason(),
                     Math.max(1, pauseMillis / 1_000));

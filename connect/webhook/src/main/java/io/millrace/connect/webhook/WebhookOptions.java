@@ -79,7 +79,7 @@ record WebhookOptions(
         }
         int queueRows = options.get(QUEUE_ROWS);
         if (queueRows < 1) {
-            throw options.wrong("'queue.rows' is " + queueRows, "One row at least has to fit.");
+            throw options.wrong("'queue.rows' is " + queueRows, "It must be at least 1.");
         }
         URI url = url(options);
         WebhookOptions read = new WebhookOptions(
@@ -115,7 +115,7 @@ record WebhookOptions(
 
     private static MillraceException notAnAddress(TableOptions options, String reason) {
         return options.wrong(
-                "'url' is no address of a web server" + reason, "Write it like https://example.com/alerts.");
+                "'url' is not a valid HTTP or HTTPS URL" + reason, "Write it like https://example.com/alerts.");
     }
 
     private static URI withoutUser(URI url) {

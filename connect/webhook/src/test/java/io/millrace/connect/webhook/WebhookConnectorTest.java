@@ -252,7 +252,7 @@ class WebhookConnectorTest {
         url.put("url", "127.0.0.1");
         assertThatThrownBy(() -> sink(url))
                 .isInstanceOf(MillraceException.class)
-                .hasMessageContaining("'url' is no address of a web server");
+                .hasMessageContaining("'url' is not a valid HTTP or HTTPS URL");
     }
 
     private Sink sink(Map<String, String> options) {

@@ -106,7 +106,7 @@ public final class HostedOperators {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new MillraceException(
                     ErrorCode.OPTION,
-                    "Model " + node.model().displayName() + " cannot be asked: " + cause.getMessage(),
+                    "Model " + node.model().displayName() + " cannot be called: " + cause.getMessage(),
                     null,
                     e);
         }

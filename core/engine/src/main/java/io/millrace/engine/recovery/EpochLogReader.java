@@ -93,7 +93,7 @@ final class EpochLogReader {
         if (magic == 0) {
             return; // a power failure may leave a file's length and not its bytes
         } else if (magic != EpochLog.MAGIC) {
-            throw damaged(file, "it does not begin as such a file does", null);
+            throw damaged(file, "it has an invalid header", null);
         }
         while (bytes.remaining() >= EpochLog.HEADER_BYTES) {
             int length = bytes.getInt();
@@ -125,7 +125,7 @@ final class EpochLogReader {
         if (record.epoch() < firstEpoch) {
             return;
         } else if (record.epoch() != next) {
-            throw damaged(file, "it goes on with epoch " + record.epoch() + ", not " + next, null);
+            throw damaged(file, "it continues with epoch " + record.epoch() + ", not " + next, null);
         }
         epochs.add(record);
         next++;

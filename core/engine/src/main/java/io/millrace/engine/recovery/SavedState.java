@@ -136,10 +136,9 @@ public record SavedState(
                 }
                 throw EpochLogReader.damaged(folder.path(), "its snapshots are missing", null);
             }
-            String reason =
-                    "events that the pipeline had read, or results that it had delivered, are not there any more, so "
-                            + "that its state does not fit them"
-                            + (lost.isEmpty() ? "" : ": the log of " + String.join(", ", lost) + " was truncated");
+            String reason = "events that the pipeline had read, or results that it had delivered, no longer exist, so "
+                    + "that its state does not fit them"
+                    + (lost.isEmpty() ? "" : ": the log of " + String.join(", ", lost) + " was truncated");
             inputs.noSnapshotFits(reason);
             throw new MillraceException(
                             ErrorCode.DATA,
@@ -317,8 +316,8 @@ public record SavedState(
             return this;
         }
         LOG.warn(
-                "Something of the last moments before the restart is lost, as after a power failure: results of events"
-                        + " that are not there any more may stay, and others may be delivered again ({}).",
+                "Some data from just before the restart is lost, as after a power failure: results of events"
+                        + " that no longer exist may stay, and others may be delivered again ({}).",
                 folder.path());
         long next = newest + 2;
         EpochLog.goOn(folder, lastEpoch(), next);

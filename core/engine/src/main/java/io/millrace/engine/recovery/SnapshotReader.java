@@ -43,7 +43,7 @@ final class SnapshotReader implements AutoCloseable {
                         ? null
                         : new SnapshotReader(folder, StateFolder.snapshot(number));
             } else {
-                throw EpochLogReader.damaged(path, "it does not begin as a snapshot does", null);
+                throw EpochLogReader.damaged(path, "it has an invalid header", null);
             }
         } catch (IOException | RuntimeException e) {
             file.close();
@@ -163,7 +163,7 @@ final class SnapshotReader implements AutoCloseable {
                 isOver = true;
                 return;
             } else if (length > MAX_CHUNK_BYTES) {
-                throw EpochLogReader.damaged(path, "a part of it cannot be as long as it says", null);
+                throw EpochLogReader.damaged(path, "a part of it has an invalid length", null);
             }
             int sum = file.readInt();
             if (chunk.length < length) {

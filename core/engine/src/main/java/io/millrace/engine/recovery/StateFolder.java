@@ -127,7 +127,7 @@ public final class StateFolder implements AutoCloseable {
             throw new MillraceException(
                             ErrorCode.IO,
                             "the folder for the pipeline's state cannot be used: " + e,
-                            "Check its rights and the room on the disk.",
+                            "Check its permissions and the free disk space.",
                             e)
                     .with("path", folder);
         }
@@ -404,7 +404,7 @@ public final class StateFolder implements AutoCloseable {
         try {
             lock.close();
         } catch (IOException e) {
-            throw new MillraceException(ErrorCode.IO, "the lock of the state folder cannot be given back", null, e)
+            throw new MillraceException(ErrorCode.IO, "the lock of the state folder cannot be released", null, e)
                     .with("path", folder);
         }
     }

@@ -194,7 +194,7 @@ public final class StateKeeper implements AutoCloseable {
             log.arrived(epoch);
             Steps.done("arrival recorded");
         } catch (IOException e) {
-            LOG.debug("That epoch {} has arrived could not be written; it may be delivered again.", epoch, e);
+            LOG.debug("The delivery of epoch {} could not be recorded; it may be delivered again.", epoch, e);
         }
     }
 
@@ -381,7 +381,7 @@ public final class StateKeeper implements AutoCloseable {
                 }
                 folder.files().delete(StateFolder.newSnapshot(firstEpoch));
             } catch (IOException e) {
-                LOG.debug("What there was of a snapshot could not be deleted.", e);
+                LOG.debug("An incomplete snapshot could not be deleted.", e);
             }
         }
     }

@@ -384,8 +384,8 @@ final class Committer {
         MillraceException failure = new MillraceException(
                         ErrorCode.DATA,
                         letter.reason(),
-                        "Correct the event or the SQL, or have such events put aside: SET '" + OnError.OPTION.key()
-                                + "' = 'dead-letter'.",
+                        "Correct the event or the SQL, or send such events to the dead-letter topic: SET '"
+                                + OnError.OPTION.key() + "' = 'dead-letter'.",
                         null)
                 .with("from", letter.origin());
         if (letter.partition() >= 0) {

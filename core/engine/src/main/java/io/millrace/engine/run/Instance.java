@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Instance implements OperatorContext, Output {
     private static final String HINT =
-            "Guard the expression in the SQL (CASE, TRY_CAST, a WHERE), or run with --debug for the place in the code.";
+            "Guard the expression in the SQL (CASE, TRY_CAST, a WHERE), or run with --debug for the stack trace.";
 
     private final GraphNode node;
     private final InstanceId id;

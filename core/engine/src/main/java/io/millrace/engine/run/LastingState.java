@@ -162,7 +162,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
                 throw new MillraceException(
                                 ErrorCode.IO,
                                 "the pipeline's state cannot be written: " + opened.keeper.snapshotFailure(),
-                                "Check the rights of the folder and the room on the disk.",
+                                "Check the folder's permissions and the free disk space.",
                                 null)
                         .with("path", settings.folder().path());
             }

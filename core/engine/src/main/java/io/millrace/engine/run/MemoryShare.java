@@ -127,14 +127,14 @@ final class MemoryShare implements AutoCloseable {
                         holder.stateRows())
                 : String.format(
                         Locale.ROOT,
-                        "%s has made %,d rows at once",
+                        "%s has produced %,d rows at once",
                         maker.name(),
                         maker.rowsOut() - before.get(maker.index()).rowsOut());
         return new MillraceException(
                 ErrorCode.EXHAUSTED,
                 String.format(Locale.ROOT, "The memory of %,d MB is full: %s", heap >> 20, what),
-                "`millrace explain` says which state must stay in memory. Have rows forgotten (SET 'table.exec.state.ttl', a window, a join on time), look for a join without an equality"
-                        + " there, or give more memory: MILLRACE_JAVA_OPTIONS=-Xmx16g.",
+                "`millrace explain` shows which state must stay in memory. Limit the state (SET 'table.exec.state.ttl', a window, an interval"
+                        + " join), check for a join without an equality condition, or add memory: MILLRACE_JAVA_OPTIONS=-Xmx16g.",
                 null);
     }
 

@@ -44,7 +44,10 @@ final class RecordedCalls implements ExternalCalls {
             return answer;
         } catch (IOException e) {
             throw new MillraceException(
-                    ErrorCode.DATA, "what was answered before the restart cannot be read: " + e.getMessage(), null, e);
+                    ErrorCode.DATA,
+                    "the recorded results of external calls cannot be read: " + e.getMessage(),
+                    null,
+                    e);
         }
     }
 

@@ -58,8 +58,8 @@ final class RecordedEpochs {
     /** @param found what is there instead */
     static MillraceException gone(EpochRecord.Range range, String found) {
         return new UnusableStateException(
-                        "events that the pipeline had read before the restart are not there any more: " + range.from()
-                                + " to " + range.to() + " of " + range.split().split() + ", but " + found,
+                        "events that the pipeline had read before the restart no longer exist: " + range.from() + " to "
+                                + range.to() + " of " + range.split().split() + ", but " + found,
                         null,
                         null)
                 .with("split", range.split().split());

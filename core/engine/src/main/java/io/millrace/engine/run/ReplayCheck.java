@@ -94,8 +94,8 @@ final class ReplayCheck {
                             && !feedsState(difference.split().source()))) {
                 continue;
             }
-            String reason = "events that the pipeline had read before the restart are not there any more: "
-                    + difference.description();
+            String reason =
+                    "events that the pipeline had read before the restart no longer exist: " + difference.description();
             if (!folder.acceptsChangedInput()) {
                 throw rebuildOrStop(reason);
             }

@@ -24,7 +24,7 @@ final class StateCalls {
             throw new MillraceException(
                             ErrorCode.IO,
                             "the pipeline's state cannot be read or written: " + e.getMessage(),
-                            "Check the rights of the folder and the room on the disk.",
+                            "Check the folder's permissions and the free disk space.",
                             e)
                     .with("path", folder.path());
         }

@@ -144,7 +144,7 @@ class EpochLogTest {
             log.append(epoch(3));
         }
         assertThatThrownBy(() -> EpochLogReader.read(folder, NODES, 1))
-                .hasMessageContaining("goes on with epoch 3, not 2");
+                .hasMessageContaining("continues with epoch 3, not 2");
     }
 
     private static EpochRecord epoch(long epoch) {

@@ -25,7 +25,8 @@ class MemoryShareTest {
     void namesTheOperatorThatMakesMostWhereStateIsSmall() {
         List<NodeCounters> before = List.of(node(0, "Source", 9_000_000, 0, 0), node(1, "Join", 0, 10, 1_000));
         List<NodeCounters> nodes = List.of(node(0, "Source", 9_001_000, 0, 0), node(1, "Join", 4_000_000, 10, 1_000));
-        assertThat(MemoryShare.outgrown(nodes, before)).hasMessageContaining("Join has made 4,000,000 rows at once");
+        assertThat(MemoryShare.outgrown(nodes, before))
+                .hasMessageContaining("Join has produced 4,000,000 rows at once");
     }
 
     @Test

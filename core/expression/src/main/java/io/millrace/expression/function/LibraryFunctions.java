@@ -81,6 +81,6 @@ final class LibraryFunctions {
         if (function instanceof ScalarFunction scalar) {
             return scalar;
         }
-        throw new NotNativeException("function " + definition.getName() + " is no scalar function");
+        throw new NotNativeException("function " + definition.getName() + " is not a scalar function");
     }
 }

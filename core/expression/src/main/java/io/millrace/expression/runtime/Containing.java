@@ -52,7 +52,7 @@ public final class Containing {
     /** Whether a subquery, whose values these are, has given a row; fails if it has given more than one. */
     public static boolean isOneRow(ArrayData values) {
         if (values.size() > 1) {
-            throw new TableRuntimeException("it gives more than one row, where one value is wanted");
+            throw new TableRuntimeException("it returns more than one row, where a single value is expected");
         }
         return values.size() == 1;
     }

@@ -33,12 +33,12 @@ public final class FunctionRuntime {
     public <F extends UserDefinedFunction> F create(FunctionIdentifier function, Class<F> kind) {
         Class<?> functionClass = classOf(function);
         if (!kind.isAssignableFrom(functionClass)) {
-            throw refuse(function, functionClass.getName() + " is no " + kind.getSimpleName());
+            throw refuse(function, functionClass.getName() + " does not extend " + kind.getSimpleName());
         }
         try {
             return kind.cast(UserDefinedFunctionHelper.instantiateFunction(functionClass));
         } catch (ValidationException e) {
-            throw refuse(function, "it cannot be made: " + e.getMessage());
+            throw refuse(function, "it cannot be instantiated: " + e.getMessage());
         }
     }
 

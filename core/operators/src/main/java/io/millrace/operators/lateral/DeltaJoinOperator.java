@@ -49,7 +49,7 @@ public final class DeltaJoinOperator implements StatelessOperator {
             if (size <= 0) {
                 throw new MillraceException(
                         ErrorCode.OPTION,
-                        "Option " + option.key() + " is " + size + "; a cache has room for one key at least",
+                        "Option " + option.key() + " is " + size + "; a cache must hold at least one key",
                         "To do without caches, set " + ExecutionConfigOptions.TABLE_EXEC_DELTA_JOIN_CACHE_ENABLED.key()
                                 + " to false.",
                         null);

@@ -78,7 +78,7 @@ final class SharedLookupCache {
                 // A full cache that was closed does not open again; its copy does.
                 cache = InstantiationUtil.clone(original, classLoader);
             } catch (IOException | ClassNotFoundException e) {
-                throw new MillraceException(ErrorCode.IO, "The lookup cache cannot be made: " + e, null, e);
+                throw new MillraceException(ErrorCode.IO, "The lookup cache cannot be created: " + e, null, e);
             }
             if (cache instanceof LookupFullCache full) {
                 full.setUserCodeClassLoader(classLoader);

@@ -74,7 +74,7 @@ final class MatchPlan {
         for (String name : output.getFieldNames().subList(partition.length, output.getFieldCount())) {
             Expression measure = node.measures().get(name);
             if (measure == null) {
-                throw new NotNativeException("column " + name + " of MATCH_RECOGNIZE, which is no measure");
+                throw new NotNativeException("column " + name + " of MATCH_RECOGNIZE, which is not a measure");
             }
             measured.add(navigations.rewrite(measure));
         }

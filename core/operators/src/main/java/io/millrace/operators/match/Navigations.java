@@ -91,7 +91,7 @@ final class Navigations {
                 && literal.value() instanceof Number count) {
             return Math.toIntExact(count.longValue());
         }
-        throw new NotNativeException("an offset in MATCH_RECOGNIZE that is no constant: " + call);
+        throw new NotNativeException("an offset in MATCH_RECOGNIZE that is not a constant: " + call);
     }
 
     private int variable(String alpha) {

@@ -66,7 +66,7 @@ record SkipStrategy(Kind kind, int variable, String name) {
                     ErrorCode.DATA,
                     "Could not skip to variable " + name
                             + " of MATCH_RECOGNIZE: it is the first row of the match, which"
-                            + " would be found for ever.",
+                            + " would cause an infinite loop.",
                     "Skip to a variable that is not the first of the pattern.",
                     null);
         }

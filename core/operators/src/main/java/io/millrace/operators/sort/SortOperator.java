@@ -54,7 +54,7 @@ public final class SortOperator implements Operator {
     public static OperatorFactory factory(Sort node, RowType inputType, boolean isEnabled) {
         if (!isEnabled) {
             throw new NotNativeException(
-                    "sorting by something else than time, which never ends, and which Flink refuses");
+                    "sorting by something other than time, which never ends, and which Flink refuses");
         }
         SortOrder.check(node.orderBy(), inputType);
         GroupingKeys.types(IntStream.range(0, inputType.getFieldCount()).toArray(), inputType);

@@ -295,6 +295,6 @@ class ObjectFunctionsTest {
                 .hasMessageContaining("where the function has");
         assertThatThrownBy(() -> group(output, false, user(String.class, "STRING", 1)))
                 .isInstanceOf(NotNativeException.class)
-                .hasMessageContaining("is no AggregateFunction");
+                .hasMessageContaining("does not extend AggregateFunction");
     }
 }

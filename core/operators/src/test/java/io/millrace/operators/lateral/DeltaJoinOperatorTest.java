@@ -486,7 +486,7 @@ class DeltaJoinOperatorTest {
         join.settings = caches(0, 1);
         assertThatThrownBy(join::factory)
                 .isInstanceOf(MillraceException.class)
-                .hasMessage("Option table.exec.delta-join.left.cache-size is 0; a cache has room for one key at least");
+                .hasMessage("Option table.exec.delta-join.left.cache-size is 0; a cache must hold at least one key");
     }
 
     @Test

@@ -134,7 +134,7 @@ class SortOperatorsTest {
                 .hasMessageContaining("not there");
         assertThatThrownBy(() -> SortOperator.factory(node, type, false))
                 .isInstanceOf(NotNativeException.class)
-                .hasMessageContaining("else than time");
+                .hasMessageContaining("other than time");
     }
 
     @Test

@@ -177,7 +177,7 @@ final class PlanEditor {
         if (!awaitTime(source(node, input))) {
             throw new MillraceException(
                     ErrorCode.SQL,
-                    "the query reads rows that are replaced later on, where only rows that stay can be read: "
+                    "the query reads rows that can be updated, where only append-only input is supported: "
                             + node.description(),
                     "Begin the ORDER BY of the ROW_NUMBER before it with the event time, ascending.",
                     null);

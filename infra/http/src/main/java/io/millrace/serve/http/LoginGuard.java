@@ -65,9 +65,9 @@ final class LoginGuard {
             throw new ApiException(
                     403,
                     "not_allowed",
-                    user.name() + " has the role " + user.role().word() + "; this takes " + needed.word() + ".",
+                    user.name() + " has the role " + user.role().word() + "; this requires " + needed.word() + ".",
                     "'millrace secure --add " + user.name() + " --role " + needed.word()
-                            + "', on the server, gives it.");
+                            + "', on the server, grants it.");
         }
     }
 
@@ -83,7 +83,7 @@ final class LoginGuard {
             return;
         }
         throw new ApiException(
-                403, "needs_tls", "Other machines are answered over TLS only.", "Use https:// and the same port.");
+                403, "needs_tls", "Connections from other machines must use TLS.", "Use https:// and the same port.");
     }
 
     private static void refuseStranger(Context context) {
@@ -99,9 +99,9 @@ final class LoginGuard {
                 401,
                 "login_needed",
                 context.header("Authorization") == null
-                        ? "This takes a login."
+                        ? "This requires a login."
                         : "There is no user with this name and password.",
-                "Send 'Authorization: Basic', or 'Authorization: Bearer NAME.PASSWORD'. 'millrace secure' makes users.");
+                "Send 'Authorization: Basic', or 'Authorization: Bearer NAME.PASSWORD'. 'millrace secure' creates users.");
     }
 
     private Optional<User> find(Context context) {

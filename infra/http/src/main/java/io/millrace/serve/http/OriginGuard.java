@@ -45,10 +45,10 @@ public final class OriginGuard {
                     "foreign_host",
                     isLoopbackOnly
                             ? "This server answers on this machine only, not as '" + host + "'."
-                            : "This server does not know itself as '" + host + "'.",
+                            : "This server does not accept the host name '" + host + "'.",
                     isLoopbackOnly
                             ? "Use http://localhost, or start the server with --host, or with --allow-host "
-                                    + withoutPort(host) + " if a proxy calls it so."
+                                    + withoutPort(host) + " if a proxy uses that name."
                             : "Use its address, or start the server with --allow-host " + withoutPort(host) + ".");
         }
         String origin = context.header("Origin");

@@ -92,7 +92,7 @@ final class ClusterPipeline {
             throw new MillraceException(
                     ErrorCode.IO,
                     "The jar of " + now.name() + " is gone: " + e.getMessage(),
-                    "Make it anew with 'millrace deploy'.",
+                    "Build it again with 'millrace deploy'.",
                     e);
         }
     }
@@ -140,7 +140,7 @@ final class ClusterPipeline {
             submit();
             throw new MillraceException(
                     e.code(),
-                    "The new version of " + now.name() + " does not start, and the one before goes on: "
+                    "The new version of " + now.name() + " does not start, and the previous one keeps running: "
                             + e.getMessage(),
                     e.hint(),
                     e);

@@ -191,8 +191,8 @@ public final class DeployedPipelines implements RemotePipelines {
             case ROLLBACK ->
                 throw new MillraceException(
                         ErrorCode.USAGE,
-                        name + " runs on a cluster, which keeps no version before",
-                        "Put the SQL back, and 'millrace deploy' it again.",
+                        name + " runs on a cluster, which keeps no previous version",
+                        "Restore the earlier SQL, and 'millrace deploy' it again.",
                         null);
         }
         if (action != PipelineControl.Action.STOP) {

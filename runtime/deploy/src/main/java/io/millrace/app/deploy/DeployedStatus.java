@@ -46,11 +46,11 @@ final class DeployedStatus {
                             State.FAILED,
                             new Problem(
                                     "The cluster at " + deployment.cluster() + " does not know the job any more",
-                                    "It was started anew, without high availability. 'millrace start "
+                                    "It was restarted without high availability. 'millrace start "
                                             + deployment.name()
-                                            + "' goes on from the last savepoint"
+                                            + "' resumes from the last savepoint"
                                             + (deployment.savepoint() == null
-                                                    ? ", of which there is none: from nothing."
+                                                    ? "; there is none, so it starts from scratch."
                                                     : "."),
                                     nowMillis,
                                     null))
@@ -75,12 +75,12 @@ final class DeployedStatus {
 
     private static Problem problem(List<FlinkCluster.JobException> exceptions, String name, long nowMillis) {
         if (exceptions.isEmpty()) {
-            return new Problem("The cluster does not say why", null, nowMillis, null);
+            return new Problem("The cluster reports no reason", null, nowMillis, null);
         }
         FlinkCluster.JobException newest = exceptions.get(exceptions.size() - 1);
         return new Problem(
                 newest.text(),
-                "'millrace logs " + name + "' has the rest.",
+                "'millrace logs " + name + "' shows the details.",
                 newest.at().toEpochMilli(),
                 null);
     }

@@ -95,7 +95,7 @@ public final class FlinkDeployer {
             throw new MillraceException(
                     ErrorCode.IN_USE,
                     name + " runs on " + before.cluster() + " already",
-                    "Take it from there first: millrace deploy " + name + ".sql --to here",
+                    "Move it back first: millrace deploy " + name + ".sql --to here",
                     null);
         }
         if (before != null && !wishes.isAnew()) {
@@ -152,15 +152,15 @@ public final class FlinkDeployer {
         if (!there.takesJars()) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
-                    "The cluster at " + address + " takes no jobs from outside",
+                    "The cluster at " + address + " does not accept job submissions",
                     "Set web.submit.enable: true in its configuration.",
                     null);
         }
         if (there.savepoints() == null && wishes.savepoints() == null) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "The cluster has no place for savepoints, without which a pipeline cannot be stopped and go on",
-                    "Say where with --savepoints s3://bucket/savepoints, or set execution.checkpointing.savepoint-dir there.",
+                    "The cluster has no savepoint directory, which is needed to stop and resume a pipeline",
+                    "Specify one with --savepoints s3://bucket/savepoints, or set execution.checkpointing.savepoint-dir there.",
                     null);
         }
     }
@@ -200,7 +200,8 @@ public final class FlinkDeployer {
         if (!outcome.lost().isEmpty()) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "The state of " + name + " cannot be taken over by the new SQL; what runs goes on. New are:\n  "
+                    "The state of " + name
+                            + " cannot be taken over by the new SQL; the current job keeps running. These parts are new:\n  "
                             + String.join("\n  ", outcome.lost()),
                     "They would lack what has been read so far. --begin-anew empties the served tables of " + name
                             + " and fills them from the beginning of its input.",
@@ -263,7 +264,7 @@ public final class FlinkDeployer {
         pipeline.start();
         pipeline.awaitRunning();
         notices.accept(pipeline.now().name() + " runs on the Flink cluster at "
-                + pipeline.now().cluster() + ": its SQL does the same as before.");
+                + pipeline.now().cluster() + ": its SQL computes the same as before.");
     }
 
     /** Takes a file from {@code millrace up}, which resumes if the job does not start. */
@@ -316,7 +317,7 @@ public final class FlinkDeployer {
         Deployment next = readsMore || progress.run().isEmpty() ? folder.fromScratch(written) : written.with(progress);
         running.replace(next.goingOnAt(running.now().savepoint()));
         notices.accept(next.name()
-                + " goes on with the new SQL. What it has written stays as it is; rows that change from now on"
+                + " continues with the new SQL. What it has written stays as it is; rows that change from now on"
                 + " follow the new SQL.");
     }
 
@@ -325,7 +326,8 @@ public final class FlinkDeployer {
         ClusterPipeline.clear(running.now().tables());
         ClusterPipeline.clear(next.tables());
         running.replace(folder.fromScratch(next));
-        notices.accept(next.name() + " has begun anew: its served tables fill from the beginning of its input.");
+        notices.accept(
+                next.name() + " has restarted from scratch: its served tables fill from the beginning of its input.");
     }
 
     /**
@@ -340,7 +342,7 @@ public final class FlinkDeployer {
                 .orElseThrow(() -> new MillraceException(
                         ErrorCode.NOT_FOUND,
                         name + " does not run on a cluster",
-                        "'millrace status' shows what does.",
+                        "'millrace status' shows where each pipeline runs.",
                         null));
         if (deployment.awaitsFirstJob()) {
             folder.remove(name);

@@ -95,8 +95,8 @@ public final class KubernetesFiles {
         if (state == null) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "It is not said where the cluster keeps state",
-                    "Give a place that all its machines reach, such as --savepoints s3://bucket/flink.",
+                    "No location for the cluster's state is given",
+                    "Give a location that all its machines can reach, such as --savepoints s3://bucket/flink.",
                     null);
         }
         int parallelism = wishes.parallelism() == null ? 1 : wishes.parallelism();

@@ -48,7 +48,7 @@ final class UnreachableTables {
             throw new MillraceException(
                     ErrorCode.USAGE,
                     "These tables cannot be reached from the cluster:\n  " + String.join("\n  ", problems),
-                    "Nothing was sent. Name places that all machines reach, such as --broker kafka:9092 or files in a bucket.",
+                    "Nothing was sent. Use locations that all machines can reach, such as --broker kafka:9092 or files in a bucket.",
                     null);
         }
     }

@@ -145,7 +145,7 @@ class FlinkDeployerTest {
     @Test
     void stateNeedsAPlace() {
         answers.put("/jobmanager/config", "[]");
-        assertThatThrownBy(() -> deploy("127.0.0.1:9092")).hasMessageContaining("no place for savepoints");
+        assertThatThrownBy(() -> deploy("127.0.0.1:9092")).hasMessageContaining("no savepoint directory");
     }
 
     @Test

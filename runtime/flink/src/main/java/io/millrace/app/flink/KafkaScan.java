@@ -120,7 +120,7 @@ public record KafkaScan(String table, String group, Map<String, String> options,
         try (SourceTopics topics = new SourceTopics(Secrets.resolve(options))) {
             return Optional.ofNullable(question.apply(topics));
         } catch (KafkaException | MillraceException e) {
-            LoggerFactory.getLogger(KafkaScan.class).debug("The broker of {} cannot be asked.", table, e);
+            LoggerFactory.getLogger(KafkaScan.class).debug("The broker of {} cannot be queried.", table, e);
             return Optional.empty();
         }
     }

@@ -81,7 +81,7 @@ final class ClusterClient {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
                     "No Flink cluster answers at " + address,
-                    "Give the address of its page and REST API, which is port 8081 of the JobManager as a rule.",
+                    "Give the address of its web UI and REST API, usually port 8081 of the JobManager.",
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -103,8 +103,8 @@ final class ClusterClient {
         } catch (IOException e) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
-                    "What answers at " + address + " is no Flink cluster",
-                    "Give the address of its page and REST API.",
+                    "The server at " + address + " is not a Flink cluster",
+                    "Give the address of its web UI and REST API.",
                     e);
         }
     }

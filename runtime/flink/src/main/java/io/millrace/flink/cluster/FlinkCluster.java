@@ -69,8 +69,8 @@ public final class FlinkCluster {
         if (!config.has("flink-version")) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
-                    "What answers at " + client.address() + " is no Flink cluster",
-                    "Give the address of its page and REST API.",
+                    "The server at " + client.address() + " is not a Flink cluster",
+                    "Give the address of its web UI and REST API.",
                     null);
         }
         List<String> libraries = texts(client.get("/jobmanager/environment").path("classpath"));
@@ -155,7 +155,7 @@ public final class FlinkCluster {
                 throw new MillraceException(
                         ErrorCode.UNAVAILABLE,
                         "The savepoint failed: " + ClusterFailure.reason(trace),
-                        "The job goes on as it was.",
+                        "The job keeps running.",
                         null);
             }
             if (System.nanoTime() > deadline) {

@@ -190,7 +190,7 @@ public final class OfflineProject {
             diagnostics.add(new Diagnostic(
                     pipeline.statements().get(0).position(),
                     false,
-                    "Pipeline '" + pipeline.name() + "' runs on Flink, because the native engine does not have "
+                    "Pipeline '" + pipeline.name() + "' runs on Flink, because the native engine does not support "
                             + reason.get(),
                     "See 'millrace explain'."));
             FlinkPlan.check(script);

@@ -70,11 +70,14 @@ public final class DeadLetterReport implements DeadLetters {
         }
         if (rowsRead == 0 && !unread.isEmpty()) {
             throw new MillraceException(
-                    ErrorCode.DATA, text, "Compare the columns and the format of the table with that place.", null);
+                    ErrorCode.DATA,
+                    text,
+                    "Compare the columns and the format of the table with the data at that position.",
+                    null);
         }
         terminal.say(text);
         if (keeper != null) {
-            terminal.say("They are kept in Kafka's topic " + DeadLetterTopic.DEFAULT_TOPIC + ".");
+            terminal.say("They are kept in the Kafka topic " + DeadLetterTopic.DEFAULT_TOPIC + ".");
         }
     }
 

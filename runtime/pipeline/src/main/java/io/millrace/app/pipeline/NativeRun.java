@@ -207,7 +207,7 @@ final class NativeRun implements RunningPipeline {
         StateKeeper keeper = pipeline.keeper();
         return keeper == null || keeper.snapshotFailure() == null
                 ? null
-                : "Its state could not be written; what was written before counts: " + keeper.snapshotFailure();
+                : "Its state could not be written; the previous snapshot remains valid: " + keeper.snapshotFailure();
     }
 
     /** The disk or outside system that it waits for; null if there is none. */

@@ -118,8 +118,9 @@ public final class PipelineStarter {
                 states == null || engine == EngineChoice.FLINK ? newest : states.withStoredPlan(name, newest);
         if (!script.equals(newest)) {
             terminal.say(name
-                    + " goes on with the plan that its state belongs to; this release would plan it otherwise: 'millrace"
-                    + " reset " + name + "', or --begin-anew with 'millrace run', begins anew with that.");
+                    + " resumes with the plan that its state belongs to. This release would plan it differently: 'millrace"
+                    + " reset " + name
+                    + "', or --begin-anew with 'millrace run', restarts it from scratch with the new plan.");
         }
         SqlWarning.aboutResults(newest.warnings()).forEach(warning -> terminal.say(warning.render()));
         if (engine == EngineChoice.FLINK) {
@@ -163,7 +164,7 @@ public final class PipelineStarter {
                     null);
         }
         beforeFlink(name, script, states, place);
-        terminal.say(name + " runs on Flink in this process: the native engine does not have " + reason + ".");
+        terminal.say(name + " runs on Flink in this process: the native engine does not support " + reason + ".");
         return flink(name, script, workers, reason, deadLetters);
     }
 
@@ -210,7 +211,7 @@ public final class PipelineStarter {
                 .sorted()
                 .toList();
         if (!keys.isEmpty()) {
-            terminal.say(name + ": not needed here, since state is kept in another way than on Flink: "
+            terminal.say(name + ": these settings have no effect, because state is stored differently than on Flink: "
                     + String.join(", ", keys) + ".");
         }
     }

@@ -512,7 +512,7 @@ public final class PipelineStates {
         return new MillraceException(
                         ErrorCode.IO,
                         "the folder for the state of pipelines cannot be used: " + cause,
-                        "Check its rights and the room on the disk.",
+                        "Check its permissions and the free disk space.",
                         cause)
                 .with("path", path);
     }

@@ -32,7 +32,7 @@ public final class PlainWords {
             return message.contains("thread")
                     ? new MillraceException(
                             ErrorCode.EXHAUSTED,
-                            "The machine gives no more threads",
+                            "The operating system cannot create more threads",
                             "Raise its limit (ulimit -u).",
                             failure)
                     : new MillraceException(
@@ -41,25 +41,26 @@ public final class PlainWords {
                                     Locale.ROOT,
                                     "Out of memory: the heap of %,.0f MiB is full",
                                     Runtime.getRuntime().maxMemory() / MEBIBYTE),
-                            "Give it more, such as MILLRACE_JAVA_OPTIONS=-Xmx8g, or let the query keep less: windows, or"
+                            "Enlarge it, for example with MILLRACE_JAVA_OPTIONS=-Xmx8g, or limit the query's state with windows or"
                                     + " SET 'table.exec.state.ttl'.",
                             failure);
         } else if (cause instanceof StackOverflowError) {
             return new MillraceException(
                     ErrorCode.EXHAUSTED,
-                    "An expression is nested more deeply than the stack is high",
+                    "An expression is nested too deeply for the stack",
                     "Write it in several steps, or set MILLRACE_JAVA_OPTIONS=-Xss16m.",
                     failure);
         } else if (cause instanceof UnsupportedClassVersionError) {
             return new MillraceException(
                     ErrorCode.USAGE,
-                    "A jar was made for a newer Java than " + Runtime.version().feature() + ": " + message,
-                    "Run Millrace with a newer one: MILLRACE_JAVA_HOME says where it is.",
+                    "A jar was compiled for a newer Java than "
+                            + Runtime.version().feature() + ": " + message,
+                    "Set MILLRACE_JAVA_HOME to a newer JDK.",
                     failure);
         } else if (cause instanceof ClassNotFoundException || cause instanceof NoClassDefFoundError) {
             return new MillraceException(
                     ErrorCode.NOT_FOUND,
-                    "Class " + message.replace('/', '.') + " is in none of the jars",
+                    "Class " + message.replace('/', '.') + " was not found in any jar",
                     "Put the jar that has it into lib/.",
                     failure);
         } else if (cause instanceof ArithmeticException

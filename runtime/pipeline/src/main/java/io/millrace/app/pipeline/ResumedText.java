@@ -15,7 +15,7 @@ public final class ResumedText {
 
     private ResumedText() {}
 
-    /** Such as {@code counts goes on at epoch 48,213 of 10:14:02, 1.2 GB of state.} */
+    /** Such as {@code counts resumes at epoch 48,213 from 10:14:02, with 1.2 GB of state.} */
     public static String of(String pipeline, Resumed resumed) {
         ZoneId zone = ZoneId.systemDefault();
         return of(pipeline, resumed, zone, LocalDate.now(zone));
@@ -26,7 +26,7 @@ public final class ResumedText {
         ZonedDateTime at = Instant.ofEpochMilli(resumed.atMillis()).atZone(zone);
         return String.format(
                 Locale.ROOT,
-                "%s goes on at epoch %,d of %s, %s of state%s.",
+                "%s resumes at epoch %,d from %s, with %s of state%s.",
                 pipeline,
                 resumed.epoch(),
                 (at.toLocalDate().equals(today) ? TIME : DAY_AND_TIME).format(at),

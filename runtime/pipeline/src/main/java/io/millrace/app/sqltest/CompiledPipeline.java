@@ -88,7 +88,7 @@ final class CompiledPipeline {
         for (NodeCoverage each : coverage) {
             planNodes.put(each.node().id(), each.node());
             if (!each.isNative()) {
-                throw untestable("it runs on Flink, because the native engine does not have " + each.reason());
+                throw untestable("it runs on Flink, because the native engine does not support " + each.reason());
             } else if (each.node() instanceof VectorSearch || each.node() instanceof DeltaJoin) {
                 throw untestable("a test cannot replace the table of a vector search or a delta join");
             }

@@ -23,12 +23,13 @@ class DeadLetterReportTest {
 
     @Test
     void countsByReasonAndShowsTheFirstPlaceOfEach() throws Exception {
-        report.accept(List.of(line(3, "'speed' is no DOUBLE: fast"), line(9, "too few columns")));
-        report.accept(List.of(line(12, "'speed' is no DOUBLE: slow"), line(20, "'speed' is no DOUBLE: calm")));
+        report.accept(List.of(line(3, "'speed' is not a valid DOUBLE: fast"), line(9, "too few columns")));
+        report.accept(List.of(
+                line(12, "'speed' is not a valid DOUBLE: slow"), line(20, "'speed' is not a valid DOUBLE: calm")));
 
         assertThat(report.text(1996)).isEqualTo("""
                 4 of 2,000 lines could not be read:
-                  3, first at wind.csv line 3: 'speed' is no DOUBLE: fast
+                  3, first at wind.csv line 3: 'speed' is not a valid DOUBLE: fast
                   1, at wind.csv line 9: too few columns""");
     }
 

@@ -35,7 +35,7 @@ final class Failures {
         if (failure instanceof UnusableStateException) {
             hint = (hint == null ? "" : hint + "\n") + """
                     millrace start %1$s   tries again, for example with files that were put back
-                    millrace reset %1$s   throws its state away and begins anew, with what its sources have now""".formatted(pipeline);
+                    millrace reset %1$s   discards its state and restarts from scratch, with the input that is left""".formatted(pipeline);
         }
         return new Problem(message(failure), hint, nowMillis, retryAtMillis);
     }
@@ -47,7 +47,7 @@ final class Failures {
             return hint == null ? text : text.substring(0, text.length() - hint.length() - "\nhint: ".length());
         }
         boolean isKnown = failure instanceof MillraceException || failure instanceof BrokerException;
-        return isKnown ? String.valueOf(failure.getMessage()) : "A defect of Millrace: " + failure;
+        return isKnown ? String.valueOf(failure.getMessage()) : "A bug in Millrace: " + failure;
     }
 
     private static @Nullable String hint(RuntimeException failure) {

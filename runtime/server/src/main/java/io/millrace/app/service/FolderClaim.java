@@ -121,8 +121,8 @@ public final class FolderClaim implements AutoCloseable {
             closeQuietly(channel);
             throw new MillraceException(
                     ErrorCode.IO,
-                    "It cannot be seen who runs the pipelines of " + marks.getParent() + ": " + e,
-                    "A process that stands by has to be able to write to " + marks + ".",
+                    "Cannot determine which process runs the pipelines of " + marks.getParent() + ": " + e,
+                    "A standby must be able to write to " + marks + ".",
                     e);
         }
     }
@@ -154,8 +154,8 @@ public final class FolderClaim implements AutoCloseable {
                 .orElse("it is just starting");
         return new MillraceException(
                 ErrorCode.IN_USE,
-                "The pipelines of " + marks(folder).getParent() + " run already (" + who + ")",
-                "See them with 'millrace status'; changed files take effect there by themselves.",
+                "The pipelines of " + marks(folder).getParent() + " are already running (" + who + ")",
+                "See them with 'millrace status'; changed files take effect there automatically.",
                 null);
     }
 

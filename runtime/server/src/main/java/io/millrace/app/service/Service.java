@@ -272,7 +272,7 @@ public final class Service implements PipelineControl, AutoCloseable {
         factory.end(name);
         String path = pipeline.file().path();
         if (!files.exists(pipeline.file())) {
-            notices.say(name, path + " is gone: " + name + " has ended.");
+            notices.say(name, path + " was removed: " + name + " has ended.");
         } else if (!pipeline.statements().isEmpty()) {
             notices.say(name, name + " is no longer in " + path + ", and has ended.");
         }

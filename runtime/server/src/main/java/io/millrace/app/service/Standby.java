@@ -94,7 +94,7 @@ public final class Standby implements AutoCloseable {
         try {
             elsewhere.tables().forEach(factory::showFollowed);
         } catch (MillraceException e) {
-            LOG.debug("What runs on clusters is just being changed.", e);
+            LOG.debug("A deployment to a cluster is being changed.", e);
         }
     }
 

@@ -106,7 +106,7 @@ final class SupervisorMachine {
                 to.say(name + " was stopped.");
             }
             case RESTART -> relaunch(name + " was started again.");
-            case RESET -> reset(name + " was reset: its served tables are filled anew.");
+            case RESET -> reset(name + " was reset: its served tables are rebuilt.");
             case ROLL_BACK -> {
                 if (hasScriptTo("go back from")) {
                     to.call(new SupervisorAction.RollBack(script()));
@@ -250,9 +250,9 @@ final class SupervisorMachine {
             case ROLL_BACK -> {
                 String goes = name
                         + (versions.isUndone()
-                                ? " goes back to the version before"
-                                : " goes forward to what is in its file");
-                follow(versions, goes + ".", goes + ", when that has worked through what has come since.");
+                                ? " goes back to the previous version"
+                                : " goes forward to the version in its file");
+                follow(versions, goes + ".", goes + ", once that version has caught up.");
             }
             case RETRY_NEXT -> retryNext(versions);
         }

@@ -15,12 +15,13 @@ final class SupervisorText {
 
     /** The problem of a version that is to take over. */
     static String ofNext(String name, Problem problem) {
-        return of("the new version of " + name, problem) + "\nThe version before goes on; the new one is tried again "
+        return of("the new version of " + name, problem)
+                + "\nThe previous version keeps running; the new one is retried "
                 + (problem.retryAtMillis() == null ? "when its file is saved." : "until it runs.");
     }
 
     static String runsVersionBefore(String name) {
-        return name + " runs the version before what is in " + name + ".sql, until that has worked through its input.";
+        return name + " runs its previous version until the one in " + name + ".sql has caught up.";
     }
 
     static String end(String name, RunSummary summary) {
@@ -40,7 +41,7 @@ final class SupervisorText {
                 ? ""
                 : String.format(
                         Locale.ROOT,
-                        "%n%,d rows, or groups of rows, were late and are left out: they are older than the WATERMARK of their table"
+                        "%n%,d rows, or groups of rows, were late and were dropped: they are older than the WATERMARK of their table"
                                 + " allows.",
                         rows);
     }
@@ -48,16 +49,16 @@ final class SupervisorText {
     /** @param isBack whether it is the version before what is in the file */
     static String takenOver(String name, boolean isBack) {
         return isBack
-                ? name + " is back at the version before. " + wayForward(name)
+                ? name + " is back at the previous version. " + wayForward(name)
                 : "The new version of " + name + " has taken over; 'millrace rollback " + name + "' goes back.";
     }
 
     static String onItsWay(String name) {
-        return "A new version of " + name + " works through its input; the one that runs goes on until then.";
+        return "A new version of " + name + " is catching up; the current version keeps running until then.";
     }
 
     static String rolledBack(String name) {
-        return "What is in " + name + ".sql was rolled back: the version before it runs. " + wayForward(name);
+        return "The version in " + name + ".sql was rolled back: the previous version runs. " + wayForward(name);
     }
 
     private static String wayForward(String name) {

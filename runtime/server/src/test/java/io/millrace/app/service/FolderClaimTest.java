@@ -34,7 +34,7 @@ class FolderClaimTest {
             claim.announce(PLACE);
 
             assertThatThrownBy(() -> FolderClaim.take(folder.resolve("../" + folder.getFileName())))
-                    .hasMessageContaining("run already (process 17, http://127.0.0.1:1)");
+                    .hasMessageContaining("are already running (process 17, http://127.0.0.1:1)");
             assertThat(FolderClaim.find(folder)).contains(PLACE);
         }
         FolderClaim.take(folder).orElseThrow().close();

@@ -192,7 +192,7 @@ class SupervisorTest {
         save("SELECT 1");
         await(State.RUNNING);
         assertThat(said.get(said.size() - 1))
-                .matches("shop goes on at epoch 48,213 of \\d\\d:\\d\\d:\\d\\d, 1.2 GB of state\\.");
+                .matches("shop resumes at epoch 48,213 from \\d\\d:\\d\\d:\\d\\d, with 1.2 GB of state\\.");
     }
 
     @Test
@@ -258,7 +258,7 @@ class SupervisorTest {
         assertThat(supervisor.status().state()).isEqualTo(State.RUNNING);
         assertThat(said.get(said.size() - 1))
                 .contains("such a value does not fit")
-                .contains("The version before goes on");
+                .contains("The previous version keeps running");
 
         factory.log.clear();
         save("SELECT 3");
@@ -288,7 +288,7 @@ class SupervisorTest {
         takeOver("SELECT 2");
         supervisor.rollBack().get();
         takeOver("SELECT 1");
-        assertThat(said.get(said.size() - 1)).startsWith("shop is back at the version before.");
+        assertThat(said.get(said.size() - 1)).startsWith("shop is back at the previous version.");
     }
 
     @Test

@@ -45,7 +45,7 @@ public final class AlertMetrics {
                     objective.budgetLeft()));
             all.add(new Measure(
                     "millrace.objective.burn.rate",
-                    "How fast the budget went in the last hour; at 1 it lasts",
+                    "Burn rate of the error budget in the last hour; at 1 it lasts the whole period",
                     tags,
                     false,
                     objective.burnRate()));

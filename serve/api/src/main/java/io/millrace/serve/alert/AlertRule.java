@@ -42,7 +42,7 @@ public final class AlertRule {
         this.options = Map.copyOf(options);
         this.columns = table.columns().stream().map(TableColumn::name).toList();
         if (!table.alert()) {
-            throw wrong("alert", "it has to be 'true' for the options 'alert.*' to count", "Add 'alert' = 'true'.");
+            throw wrong("alert", "it has to be 'true' for the options 'alert.*' to apply", "Add 'alert' = 'true'.");
         }
         if (!table.appendOnly() && options.containsKey("alert.resolve-after")) {
             throw wrong(

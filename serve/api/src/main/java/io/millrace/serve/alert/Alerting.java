@@ -148,7 +148,7 @@ public final class Alerting implements AutoCloseable {
         } catch (RuntimeException e) {
             if (!isFailing) {
                 LOG.warn(
-                        "Alerts wait, and are tried again: {}",
+                        "Alerts are delayed, and will be retried: {}",
                         e.getMessage(),
                         e instanceof LogUnavailableException ? null : e);
             }

@@ -110,7 +110,7 @@ final class Notifier {
                     "Alerts have not reached '{}': {}. {}",
                     receiver.name(),
                     reason,
-                    isFinal ? "This message is given up." : "It is tried again.");
+                    isFinal ? "This message is dropped." : "It will be retried.");
         }
         problem = reason;
     }

@@ -99,7 +99,7 @@ final class ObjectiveWatch {
     private Problem problem(ObjectiveStatus status) {
         String text = String.format(
                 Locale.ROOT,
-                "In the last hour its error budget went %.0f times as fast as it may. %.0f %% of the budget for %s is left.",
+                "In the last hour, it used its error budget at %.0f times the sustainable rate. %.0f %% of the budget for %s is left.",
                 status.burnRate(),
                 Math.max(0, status.budgetLeft()) * 100,
                 Spans.text(status.periodMillis()));

@@ -21,7 +21,8 @@ public final class Cursor {
             Matcher matcher = PART.matcher(part);
             if (!matcher.matches()) {
                 throw new QueryException(
-                        "'" + part + "' is not a place in a topic.", "Write PARTITION:OFFSET, such as 0:120,1:98.");
+                        "'" + part + "' is not a valid position in a topic.",
+                        "Write PARTITION:OFFSET, such as 0:120,1:98.");
             }
             offsets.put(Integer.valueOf(matcher.group(1)), Long.valueOf(matcher.group(2)));
         }

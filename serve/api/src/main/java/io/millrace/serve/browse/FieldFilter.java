@@ -46,7 +46,7 @@ public final class FieldFilter {
         for (int at = 0; at < text.length() && !text.isBlank(); at = matcher.end()) {
             if (!matcher.region(at, text.length()).lookingAt()) {
                 throw new QueryException(
-                        "The filter is not understood from here on: " + text.substring(at),
+                        "The filter cannot be parsed at: " + text.substring(at),
                         "Write it like this: amount > 100 and customer.city = 'New York'");
             }
             String quoted = matcher.group(3);

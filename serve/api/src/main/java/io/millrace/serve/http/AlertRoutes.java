@@ -159,8 +159,7 @@ final class AlertRoutes {
             throw asked.wrong(e.getMessage() + ".", String.valueOf(e.hint()));
         }
         if (millis <= 0 || millis > LONGEST_SILENCE_MILLIS) {
-            throw asked.wrong(
-                    "A silence lasts for some time, and a year at most.", "Write for example \"for\": \"2 h\".");
+            throw asked.wrong("A silence needs a duration of at most one year.", "Write for example \"for\": \"2 h\".");
         }
         String source = asked.text("source");
         Map<String, String> labels = asked.texts("labels");
@@ -197,7 +196,7 @@ final class AlertRoutes {
                 .filter(one -> one.id().equals(id))
                 .findFirst()
                 .orElseThrow(() ->
-                        ApiException.unknown("silence", id, List.of(), "GET /api/silences lists those that hold."));
+                        ApiException.unknown("silence", id, List.of(), "GET /api/silences lists the active silences."));
         board.endSilence(id);
         JsonResponses.answer(context, silence);
     }

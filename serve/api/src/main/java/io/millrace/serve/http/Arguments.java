@@ -27,7 +27,8 @@ final class Arguments {
         this.code = code;
         values.fieldNames().forEachRemaining(name -> {
             if (!names.contains(name)) {
-                throw wrong("This request takes no '" + name + "'.", NearestName.hint(name, names, "Leave it out."));
+                throw wrong(
+                        "This request does not accept '" + name + "'.", NearestName.hint(name, names, "Leave it out."));
             }
         });
     }
@@ -63,7 +64,7 @@ final class Arguments {
     @Nullable
     String longText(String name) {
         if (values.hasNonNull(name) && !values.get(name).isTextual()) {
-            throw wrong("'" + name + "' has to be one text.", "Give it once, as a string.");
+            throw wrong("'" + name + "' must be a single string.", "Give it once, as a string.");
         }
         return values.path(name).textValue();
     }

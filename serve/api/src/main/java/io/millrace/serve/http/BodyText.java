@@ -66,7 +66,10 @@ final class BodyText {
                     return Charset.forName(name);
                 } catch (IllegalCharsetNameException | UnsupportedCharsetException e) {
                     throw new ApiException(
-                            415, "unsupported_charset", "Text in '" + name + "' is not read.", "Send it as UTF-8.");
+                            415,
+                            "unsupported_charset",
+                            "The encoding '" + name + "' is not supported.",
+                            "Send it as UTF-8.");
                 }
             }
         }
@@ -95,7 +98,7 @@ final class BodyText {
                 throw new ApiException(
                         400,
                         "malformed_body",
-                        "The body is no text in " + charset.name() + ": byte " + in.position() + " is wrong.",
+                        "The body is not valid " + charset.name() + ": byte " + in.position() + " is invalid.",
                         "Send it as UTF-8, or name its encoding: Content-Type: application/json; charset=…"
                                 + " Nothing was written.");
             }

@@ -97,8 +97,8 @@ final class ChangeStream implements TableChange.Listener {
             events.event(
                     "missed",
                     told(
-                            "Not all changes since the last that this client has are kept.",
-                            "Forget the rows you have, and connect with ?snapshot=true to get those of now."));
+                            "Some changes after this client's last one are no longer available.",
+                            "Discard the rows you have, and connect with ?snapshot=true to get the current ones."));
             return;
         }
         for (TableChange change : missed) {

@@ -29,7 +29,7 @@ final class ControlGuard {
             throw new ApiException(
                     403,
                     "not_from_here",
-                    "Without a login, pipelines are started and stopped from the machine that runs them only.",
+                    "Without a login, pipelines can be started and stopped only from the machine that runs them.",
                     "Use the command line there, such as 'millrace restart NAME'.");
         }
         String host = context.host() == null ? "" : context.host();
@@ -37,7 +37,7 @@ final class ControlGuard {
             throw new ApiException(
                     403,
                     "foreign_host",
-                    "Pipelines are not started and stopped as '" + host + "'.",
+                    "Pipelines cannot be started or stopped through the host name '" + host + "'.",
                     "Use http://localhost, or the machine's address.");
         }
         String site = context.header("Sec-Fetch-Site");

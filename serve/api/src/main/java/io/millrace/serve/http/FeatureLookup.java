@@ -54,7 +54,7 @@ final class FeatureLookup {
             throw new ApiException(
                     400,
                     "malformed_body",
-                    "Column '" + timeColumn + "' of '" + name() + "' is no timestamp.",
+                    "Column '" + timeColumn + "' of '" + name() + "' is not a timestamp.",
                     "Without 'timeColumn', the age counts from when the row was written.");
         }
         this.time = timeColumn == null ? null : new RowFields(List.of(timeColumn));

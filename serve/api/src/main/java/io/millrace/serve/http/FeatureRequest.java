@@ -42,26 +42,26 @@ record FeatureRequest(List<Wanted> tables, JsonNode keys) {
         try {
             json = ExactJson.MAPPER.readTree(body);
         } catch (JsonProcessingException e) {
-            throw malformed("The body is no JSON: " + e.getOriginalMessage());
+            throw malformed("The body is not valid JSON: " + e.getOriginalMessage());
         }
         checkFields(json, List.of("tables", "keys"));
         JsonNode tables = json.path("tables");
         JsonNode keys = json.path("keys");
         if (!tables.isArray() || tables.isEmpty() || !keys.isArray()) {
-            throw malformed("The body needs the arrays 'tables', with one at least, and 'keys'.");
+            throw malformed("The body needs the arrays 'tables', with at least one entry, and 'keys'.");
         }
         if ((long) tables.size() * keys.size() > MAX_LOOKUPS) {
             throw new ApiException(
                     413,
                     "too_many_keys",
-                    "Keys times tables may be " + MAX_LOOKUPS + " at most.",
-                    "Ask in several requests.");
+                    "The number of keys times the number of tables must not exceed " + MAX_LOOKUPS + ".",
+                    "Split it into several requests.");
         }
         Map<String, Wanted> wanted = new LinkedHashMap<>();
         for (JsonNode table : tables) {
             Wanted one = wanted(table);
             if (wanted.put(one.name(), one) != null) {
-                throw malformed("Table '" + one.name() + "' is asked for twice.");
+                throw malformed("Table '" + one.name() + "' is listed twice.");
             }
         }
         return new FeatureRequest(List.copyOf(wanted.values()), keys);
@@ -91,7 +91,7 @@ record FeatureRequest(List<Wanted> tables, JsonNode keys) {
 
     private static String text(JsonNode name, String field) {
         if (!name.isTextual()) {
-            throw malformed("A name in '" + field + "' is missing, or no text.");
+            throw malformed("A name in '" + field + "' is missing or not a string.");
         }
         return name.asText();
     }

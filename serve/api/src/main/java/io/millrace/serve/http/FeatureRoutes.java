@@ -55,7 +55,7 @@ final class FeatureRoutes {
                     413,
                     "body_too_large",
                     "The body is larger than " + FeatureRequest.MAX_BYTES + " bytes.",
-                    "Ask in several requests.");
+                    "Split it into several requests.");
         }
         return BodyText.utf8(body, context.contentType());
     }

@@ -46,7 +46,7 @@ final class HttpServer implements AutoCloseable {
                                 503,
                                 "log_unavailable",
                                 String.valueOf(e.getMessage()),
-                                "Check that the broker runs, then ask again.")));
+                                "Check that the broker runs, then try again.")));
         javalin.exception(HttpResponseException.class, (e, context) -> answer(context, refused(context, e)));
         javalin.exception(Exception.class, (e, context) -> {
             LOG.error("Request failed: {} {}", context.method(), context.path(), e);
@@ -92,7 +92,7 @@ final class HttpServer implements AutoCloseable {
             return new ApiException(
                     405,
                     "method_not_allowed",
-                    asked + " is not offered; this path takes " + allowed + ".",
+                    asked + " is not allowed; this path accepts " + allowed + ".",
                     "GET /api/openapi.json describes every route.");
         }
         String code = refusal.getStatus() == 404 ? "unknown_path" : "refused";

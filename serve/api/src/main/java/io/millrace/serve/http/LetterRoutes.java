@@ -102,7 +102,7 @@ final class LetterRoutes {
             throw new ApiException(
                     409,
                     "not_possible",
-                    "The letter stays where it is, since "
+                    "The dead letter was not resent, because "
                             + String.join(", ", outcome.left().keySet()) + ".",
                     "Nothing was written.");
         }
@@ -163,8 +163,8 @@ final class LetterRoutes {
             throw new ApiException(
                     413,
                     "event_too_large",
-                    "A letter would have " + bytes + " bytes; " + maxEventBytes + " can be sent from here.",
-                    "Letters before it were sent. Shorten it, or leave it out with a filter.");
+                    "A dead letter would have " + bytes + " bytes; the limit is " + maxEventBytes + ".",
+                    "Earlier dead letters were sent. Shorten it, or leave it out with a filter.");
         }
     }
 }

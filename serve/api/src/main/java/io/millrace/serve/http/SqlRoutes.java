@@ -37,7 +37,7 @@ final class SqlRoutes {
         JsonNode body = body(context);
         JsonNode limit = body.path("limit");
         if (!body.path("sql").isTextual()) {
-            throw malformed("The body has no text under 'sql'.");
+            throw malformed("The body has no string field 'sql'.");
         }
         if (body.hasNonNull("limit") && (!limit.isInt() || limit.asInt() < 1 || limit.asInt() > MAX_ROWS)) {
             throw malformed("'limit' is a whole number from 1 to " + MAX_ROWS + ".");

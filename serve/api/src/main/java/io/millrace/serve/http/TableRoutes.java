@@ -148,9 +148,7 @@ final class TableRoutes {
         long left = pipeline.sources().stream()
                 .mapToLong(split -> split.lag() == null ? 0 : split.lag())
                 .sum();
-        return left == 0
-                ? "It works through old events."
-                : String.format(Locale.ROOT, "It has %,d old events to go.", left);
+        return left == 0 ? "It is catching up." : String.format(Locale.ROOT, "It has %,d old events to go.", left);
     }
 
     /** Every route gets its table here, so that none can miss the check of rights. */
@@ -184,7 +182,7 @@ final class TableRoutes {
                     "table_loading",
                     "Table '" + name + "' is still being read from its topic: "
                             + table.counts().rows() + " rows so far.",
-                    "Ask again in a moment. GET /health says if the log is away.");
+                    "Try again in a moment. GET /health reports whether the broker is reachable.");
         }
         if (table.hasEnded()) {
             return open(context, name); // it was replaced while this request waited

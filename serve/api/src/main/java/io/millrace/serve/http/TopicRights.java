@@ -61,7 +61,7 @@ final class TopicRights {
                     403,
                     "not_allowed",
                     rights.user() + " may not " + operation.name().toLowerCase(Locale.ROOT) + " topic '" + topic + "'.",
-                    "It is for the role operate, or for those whom its rules in Kafka name.");
+                    "This requires the role operate, or a Kafka ACL on the topic.");
         }
     }
 

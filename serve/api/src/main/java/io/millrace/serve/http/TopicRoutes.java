@@ -76,8 +76,8 @@ final class TopicRoutes {
             throw new ApiException(
                     415,
                     "unsupported_encoding",
-                    "Bodies in encoding '" + encoding + "' are not read.",
-                    "Send it plain.");
+                    "The content encoding '" + encoding + "' is not supported.",
+                    "Send the body uncompressed.");
         }
         byte[] body = context.req().getContentLengthLong() > maxBodyBytes
                 ? new byte[0]

@@ -125,7 +125,7 @@ final class MailChannel implements Channel {
                     && ".".equals(failed.getCommand());
             Exception reason = Objects.requireNonNullElse(e.getNextException(), e);
             throw new DeliveryException(
-                    url.getHost() + " does not take the mail" + (isPartlySent ? " for all recipients: " : ": ")
+                    url.getHost() + " does not accept the mail" + (isPartlySent ? " for all recipients: " : ": ")
                             + String.valueOf(reason.getMessage()).strip()
                             + (reason instanceof SSLException
                                             && url.getUserInfo() == null

@@ -77,7 +77,7 @@ public final class Receiver {
                         case "teams" -> new Receiver(name, Kind.TEAMS, rest);
                         case "alertmanager" -> new Receiver(name, Kind.ALERTMANAGER, rest);
                         case "kafka" -> new Receiver(name, Kind.KAFKA, rest);
-                        default -> throw new IllegalArgumentException("its address is of no known kind");
+                        default -> throw new IllegalArgumentException("its address has an unknown scheme");
                     };
             receiver.check();
             return receiver;

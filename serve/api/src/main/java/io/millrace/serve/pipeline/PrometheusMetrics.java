@@ -123,7 +123,7 @@ public final class PrometheusMetrics {
         counter("millrace.pipeline.rows.out", "Rows written by sinks", pipeline, summary.rowsOut());
         counter("millrace.pipeline.late.rows", "Rows behind the watermark", pipeline, summary.lateRows());
         counter("millrace.pipeline.epochs", "Epochs committed", pipeline, summary.epochs());
-        counter("millrace.pipeline.dead.letters", "Events given up on", pipeline, summary.deadLetters());
+        counter("millrace.pipeline.dead.letters", "Events that became dead letters", pipeline, summary.deadLetters());
         counter("millrace.pipeline.alerts", "Alerts raised", pipeline, summary.alerts());
         counter("millrace.pipeline.restarts", "Starts after a failure", pipeline, summary.restarts());
         recordState(pipeline, summary.committedEpoch(), summary.snapshot());
@@ -139,7 +139,7 @@ public final class PrometheusMetrics {
 
     private void recordState(Tags pipeline, @Nullable Long epoch, PipelineStatus.@Nullable Snapshot snapshot) {
         if (epoch != null) {
-            String help = "Number of the last epoch of which all has arrived, counted over restarts";
+            String help = "Number of the last fully delivered epoch, counted across restarts";
             gauge("millrace.pipeline.committed.epoch", help, pipeline, epoch.doubleValue());
         }
         if (snapshot != null) {
@@ -158,8 +158,8 @@ public final class PrometheusMetrics {
     private void recordNode(Tags pipeline, PipelineView.NodeView node) {
         Tags tags = pipeline.and(
                 "node", node.id(), "name", node.name(), "kind", node.kind().word());
-        counter("millrace.node.rows.in", "Rows that a node took", tags, node.rowsIn());
-        counter("millrace.node.rows.out", "Rows that a node gave", tags, node.rowsOut());
+        counter("millrace.node.rows.in", "Rows that a node received", tags, node.rowsIn());
+        counter("millrace.node.rows.out", "Rows that a node emitted", tags, node.rowsOut());
         counter("millrace.node.late.rows", "Rows that a node dropped as late", tags, node.lateRows());
         gauge("millrace.node.state.rows", "Rows that a node holds", tags, (double) node.stateRows());
         gauge("millrace.node.state.bytes", "Bytes of state that a node holds", tags, (double) node.stateBytes());
@@ -185,7 +185,7 @@ public final class PrometheusMetrics {
         gauge("millrace.table.rows", "Rows of a served table", tags, (double) counts.rows());
         gauge("millrace.table.bytes", "Encoded bytes of a served table's rows", tags, (double) counts.bytes());
         counter("millrace.table.changes", "Changes of a served table", tags, counts.changes());
-        String help = "Records of the table's topic that are no rows of it";
+        String help = "Records of the table's topic that are not valid rows";
         counter("millrace.table.malformed.records", help, tags, counts.malformedRecords());
     }
 

@@ -52,7 +52,7 @@ public final class TableKeeper implements AutoCloseable {
             endRefills(all);
             all.forEach(table -> table.endOldChange(System.currentTimeMillis() - LONGEST_CHANGE_MILLIS));
         } catch (RuntimeException e) {
-            LOG.warn("Cannot look after the served tables; trying again.", e);
+            LOG.warn("Cannot maintain the served tables; trying again.", e);
         }
     }
 

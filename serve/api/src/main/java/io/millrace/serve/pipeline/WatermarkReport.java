@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record WatermarkReport(
         String pipeline, List<Step> steps, @Nullable String note) {
     private static final String IDLE_TIMEOUT =
-            "If it can be quiet for long, let the others go on without it: SET 'table.exec.source.idle-timeout' = '1 min';";
+            "If it can be idle for long, let the watermark advance without it: SET 'table.exec.source.idle-timeout' = '1 min';";
 
     /**
      * A window or another step that waits for event time.
@@ -99,7 +99,8 @@ public record WatermarkReport(
 
     private static Why why(List<PipelineView.SplitView> splits, @Nullable Long firesAtMillis) {
         String newerEvents =
-                "Event time moves with events, not with the clock. It takes an event later than the window's end plus the delay in WATERMARK FOR.";
+                "Event time advances with events, not with the clock. A window closes at the first event later than"
+                        + " the window's end plus the delay in WATERMARK FOR.";
         if (splits.isEmpty()) {
             return new Why("Its sources have found nothing to read yet.", null);
         }
@@ -116,7 +117,7 @@ public record WatermarkReport(
                     name + " has rows but no watermark.",
                     "Check that the table has WATERMARK FOR, and that its time is not null.");
         } else if (newestMillis == Long.MIN_VALUE) {
-            return new Why("No event has come yet.", newerEvents);
+            return new Why("No event has arrived yet.", newerEvents);
         } else if (slowest.watermarkMillis() == null) {
             return new Why(name + " has had no event yet, and holds all others back.", IDLE_TIMEOUT);
         } else if (slowest.lag() != null && slowest.lag() > 0) {

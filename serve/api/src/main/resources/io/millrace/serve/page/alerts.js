@@ -82,7 +82,7 @@ function actions(alert, desk) {
     desk.refresh();
   });
   return element("div", { class: "actions" },
-    alert.acknowledged ? button("Take back", () => desk.undo(path), { "data-focus": path, title: "Take the acknowledgement back" }) : button("Acknowledge", acknowledge, { "data-focus": path }),
+    alert.acknowledged ? button("Unacknowledge", () => desk.undo(path), { "data-focus": path, title: "Remove the acknowledgement" }) : button("Acknowledge", acknowledge, { "data-focus": path }),
     alert.silence ? null : button("Silence…", () => askSilence(alert, desk), { "data-focus": `silence ${alert.id}` }));
 }
 

@@ -72,7 +72,7 @@ function letterEntry(letter) {
 }
 
 function noAlerts() {
-  return element("div", { class: "empty small" }, element("p", { class: "lead" }, "All quiet."), element("p", {}, "A row of a table of alerts is shown here until it is resolved."));
+  return element("div", { class: "empty small" }, element("p", { class: "lead" }, "All quiet."), element("p", {}, "A row of an alert table is shown here until it is resolved."));
 }
 
 function noLetters() {

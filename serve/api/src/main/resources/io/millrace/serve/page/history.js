@@ -42,7 +42,7 @@ function changesOf(table, key, signal) {
   const pages = paging({ path: `/api/tables/${encodeURIComponent(table.name)}/${key.map(encodeURIComponent).join(",")}/history`, query: {}, signal, draw, isFollowing: () => true });
   return [
     head("History of a row", element("a", { class: "more", href: address({ table: table.name }) }, `Back to ${table.name}`)),
-    element("div", { class: "verdict" }, pairs(table.primaryKey.map((name, index) => [name, key[index] ?? ""])), element("p", { class: "origin" }, "As far back as the topic has it: compaction removes older states of a row.")),
+    element("div", { class: "verdict" }, pairs(table.primaryKey.map((name, index) => [name, key[index] ?? ""])), element("p", { class: "origin" }, "The history is limited to what the topic still has: compaction removes older versions of a row.")),
     pages.failure, figure.root, body, pages.foot,
   ];
 }

@@ -9,7 +9,7 @@ import { button, card, code, empty, field, form, head, input, keepFocus, pill } 
 export function openLetters({ search, topic, pipeline }, signal) {
   const query = { search, topic, pipeline };
   const list = element("ol", { class: "feed entries" });
-  const nothing = () => (search || topic || pipeline ? empty("No letter matches.") : empty("None.", "An event that cannot be decoded or delivered is kept here with the reason, and the pipeline goes on. You can correct it and send it again."));
+  const nothing = () => (search || topic || pipeline ? empty("No dead letter matches.") : empty("None.", "An event that cannot be decoded or delivered is kept here with the reason, and the pipeline continues. You can correct it and send it again."));
   const pages = paging({ path: "/api/dead-letters/events", query, signal, draw: eventList(list, entry, nothing), isFollowing: () => true });
   const filters = form("toolbar", amend,
     field("Search", input("search", search, { type: "search", placeholder: "In events and reasons" })),

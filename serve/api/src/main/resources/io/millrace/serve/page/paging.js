@@ -23,7 +23,7 @@ export function paging({ path, query, signal, draw, isFollowing = () => false })
   function show() {
     const shown = draw(events, before === null) ?? events.length;
     more.hidden = before === null;
-    setText(note, searched ? `${count(shown)} shown · ${plural(searched, "event")} searched${before === null ? ", which is all" : ""}` : "");
+    setText(note, searched ? `${count(shown)} shown · ${plural(searched, "event")} searched${before === null ? ", none left" : ""}` : "");
   }
 
   async function first() {

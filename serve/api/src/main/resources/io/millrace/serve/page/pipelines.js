@@ -17,7 +17,7 @@ export function openPipelines(asked, signal) {
     const pipelines = [...status.pipelines].sort((one, other) => one.healthy - other.healthy);
     const rows = pipelines.map((pipeline) => row(pipeline, history.get(pipeline.name) ?? [], status.objectives.filter((one) => one.pipeline === pipeline.name)));
     const note = element("p", { class: "note" }, `${pipelines.filter((pipeline) => pipeline.healthy).length} of ${pipelines.length} healthy`);
-    redraw(host, head("Pipelines", note), rows.length ? grid("Pipelines", COLUMNS, rows) : empty("No pipeline is running.", "Each SQL file in the folder of millrace up is one."));
+    redraw(host, head("Pipelines", note), rows.length ? grid("Pipelines", COLUMNS, rows) : empty("No pipeline is running.", "Pipelines come from the SQL files in the folder of millrace up."));
   }, signal);
   return [host, memoryCard(signal)];
 }

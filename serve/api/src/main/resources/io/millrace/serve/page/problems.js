@@ -50,7 +50,7 @@ function coming({ name, next }) {
   const share = next.rowsLeft === null || next.rowsIn + next.rowsLeft === 0 ? null : Math.floor((100 * next.rowsIn) / (next.rowsIn + next.rowsLeft));
   return {
     pipeline: name,
-    title: next.problem ? `The new version of ${name} does not run` : `A new version of ${name} is on its way`,
+    title: next.problem ? `The new version of ${name} does not run` : `A new version of ${name} is catching up`,
     message: next.problem?.message ?? `It has read ${share === null ? `${next.rowsIn} rows` : `${share} % of its input`}, and takes over when it has caught up.`,
     hint: next.problem?.hint ?? null,
     since: next.sinceMillis,

@@ -5,7 +5,7 @@ import { element } from "./format.js";
 import { shownText } from "./paging.js";
 import { dialog, field, input, plural } from "./widgets.js";
 
-const warning = () => element("p", { class: "origin" }, "Everybody who reads the topic gets it, also those who could use the original. A window that has fired counts it as late.");
+const warning = () => element("p", { class: "origin" }, "Every consumer of the topic receives it, including those that could process the original. A window that has closed counts it as late.");
 const signed = (values) => given({ ...values, by: localStorage.getItem("millrace.name") });
 
 export function resendOne(letter, done) {
@@ -43,7 +43,7 @@ export function resendAll(query, done) {
         batch = await post("/api/dead-letters/resend", signed({ ...query, ...values, after: batch.after, before: batch.before }));
         sent += batch.sent;
         for (const [reason, number] of Object.entries(batch.left)) left.set(reason, (left.get(reason) ?? 0) + number);
-        progress.replaceChildren(element("strong", {}, `${plural(sent, "letter")} sent${batch.after ? " so far…" : "."}`), ...[...left].map(([reason, number]) => element("p", {}, `${plural(number, "letter")} left out, since ${reason}.`)));
+        progress.replaceChildren(element("strong", {}, `${plural(sent, "letter")} sent${batch.after ? " so far…" : "."}`), ...[...left].map(([reason, number]) => element("p", {}, `${plural(number, "letter")} skipped, because ${reason}.`)));
       } while (batch.after && !signal.aborted);
     } finally {
       done();

@@ -23,7 +23,7 @@ export function askSilence(alert, desk) {
     ["All alerts", {}],
   ].filter(Boolean);
   dialog("Silence", [
-    field("Tell nobody of", select("scope", scopes.map(([text], index) => [index, text]), 0)),
+    field("Alerts to silence", select("scope", scopes.map(([text], index) => [index, text]), 0)),
     field("For", select("for", LENGTHS.map((length) => [length, length]), "1 hour")),
     ...signature(desk.user),
   ], "Silence", async ({ scope, ...values }) => {

@@ -27,7 +27,7 @@ export function openTopics(asked, signal) {
 function events({ topic, search, where, key, partition, until, follow }, signal) {
   const list = element("ol", { class: "events" });
   const following = element("input", { type: "checkbox", role: "switch", checked: follow === "true", onchange: () => remember({ follow: following.checked ? "true" : null }) });
-  const nothing = (isAll) => empty(!isAll ? "None among the newest events." : search || where || key || until ? "No event matches." : "There are no events yet.");
+  const nothing = (isAll) => empty(!isAll ? "No match among the newest events." : search || where || key || until ? "No event matches." : "There are no events yet.");
   const pages = paging({ path: `/api/topics/${encodeURIComponent(topic)}/events`, query: { search, where, key, partition, until }, signal, draw: eventList(list, entry, nothing), isFollowing: () => following.checked });
   const filters = form("toolbar", (values) => amend({ ...values, until: values.until && new Date(values.until).toISOString() }),
     field("Search", input("search", search, { type: "search", placeholder: "Any text" })),

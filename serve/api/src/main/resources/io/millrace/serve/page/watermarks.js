@@ -28,7 +28,7 @@ function step({ name, stateRows, lateRows, watermarkMillis, firesAtMillis, reaso
   const [from, to] = [Math.min(...times), Math.max(...times)];
   const place = (millis) => (millis === null ? 0 : 0.2 + (0.7 * (millis - from)) / (to - from || 1));
   const facts = [["Watermark (UTC)", watermarkMillis === null ? "none" : eventTime(watermarkMillis)]];
-  if (firesAtMillis !== null) facts.push(["Next window ends", eventTime(firesAtMillis)], ["Event time to go", uptime(firesAtMillis - watermarkMillis)]);
+  if (firesAtMillis !== null) facts.push(["Next window ends", eventTime(firesAtMillis)], ["Event time remaining", uptime(firesAtMillis - watermarkMillis)]);
   return card(
     head(operatorName(name), element("p", { class: "note" }, `${plural(stateRows, "row")} held · ${short(lateRows)} late`)),
     element("div", { class: "verdict" }, element("div", {}, element("p", { class: "lead" }, reason), element("p", { class: "origin" }, hint ?? "")), pairs(facts)),

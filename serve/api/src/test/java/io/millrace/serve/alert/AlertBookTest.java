@@ -179,7 +179,7 @@ class AlertBookTest implements AlertBook.Surroundings {
                         "alert.key=id,",
                         "no column ''",
                         "alert.repeat=often",
-                        "not a length of time",
+                        "not a valid duration",
                         "alert.resolve-after=1 h",
                         "primary key")
                 .forEach((option, message) -> assertThatThrownBy(

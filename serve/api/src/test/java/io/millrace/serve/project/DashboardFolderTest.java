@@ -79,7 +79,7 @@ class DashboardFolderTest {
             pannels: []                                       | :1:1: A dashboard has no key 'pannels'
             home: maybe                                       | :1:7: 'maybe' is not a valid value for 'home'
             refresh: 5 ms                                     | :1:10: 'refresh' must be from 1s to 60m
-            refresh: often                                    | :1:10: 'often' is not a length of time
+            refresh: often                                    | :1:10: 'often' is not a valid duration
             panels:~- title: a                                | :2:3: The panel has no 'sql'
             panels:~- title: a~  sql:                         | :3:7: 'sql' needs one value
             panels:~- title: a~  sql: b~  title: c            | :4:3: 'title' is set twice

@@ -34,9 +34,10 @@ public final class AvroSchema implements ParsedSchema {
             return new AvroSchema(schema, known.isEmpty() ? schema.toString() : textBeside(known, schema));
         } catch (NullPointerException e) {
             // Avro's way to say that a schema is nothing but the name of a type that nobody defines.
-            throw new InvalidSchemaException(name + "This is no Avro schema: the type is not defined. " + text, e);
+            throw new InvalidSchemaException(
+                    name + "This is not a valid Avro schema: the type is not defined. " + text, e);
         } catch (AvroRuntimeException e) {
-            throw new InvalidSchemaException(name + "This is no Avro schema: " + e.getMessage(), e);
+            throw new InvalidSchemaException(name + "This is not a valid Avro schema: " + e.getMessage(), e);
         }
     }
 
@@ -75,7 +76,7 @@ public final class AvroSchema implements ParsedSchema {
         String detail = found.getMessage();
         String reason =
                 switch (found.getType()) {
-                    case NAME_MISMATCH -> "it is called otherwise (" + detail + ")";
+                    case NAME_MISMATCH -> "it has another name (" + detail + ")";
                     case FIXED_SIZE_MISMATCH -> "it has another size (" + detail + ")";
                     case MISSING_ENUM_SYMBOLS -> "symbols are gone, and there is no default for them: " + detail;
                     case READER_FIELD_MISSING_DEFAULT_VALUE ->

@@ -122,9 +122,9 @@ final class Call {
             }
             return json;
         } catch (JsonProcessingException e) {
-            throw RegistryException.of(400, "The request is no JSON: " + e.getOriginalMessage());
+            throw RegistryException.of(400, "The request is not valid JSON: " + e.getOriginalMessage());
         } catch (IOException e) {
-            throw RegistryException.of(400, "The request is no JSON: " + e.getMessage());
+            throw RegistryException.of(400, "The request is not valid JSON: " + e.getMessage());
         }
     }
 
@@ -133,7 +133,7 @@ final class Call {
         JsonNode body = body();
         for (String name : NOT_OFFERED) {
             if (!body.path(name).isEmpty()) {
-                throw RegistryException.of(422, "'" + name + "' is not offered by this registry.");
+                throw RegistryException.of(422, "'" + name + "' is not supported by this registry.");
             }
         }
         SchemaType type = SchemaType.named(textOrNull(body, "schemaType"));

@@ -81,7 +81,7 @@ final class SettingRoutes {
         JsonNode body = call.body();
         for (String name : NOT_OFFERED) {
             if (body.hasNonNull(name)) {
-                throw RegistryException.of(422, "'" + name + "' is not offered by this registry.");
+                throw RegistryException.of(422, "'" + name + "' is not supported by this registry.");
             }
         }
         String wanted = Call.textOrNull(body, "compatibility");

@@ -49,7 +49,7 @@ public final class JsonSchema implements ParsedSchema {
         try {
             schema = JSON.readTree(text);
         } catch (JsonProcessingException e) {
-            throw new InvalidSchemaException("This is no JSON: " + e.getOriginalMessage(), e);
+            throw new InvalidSchemaException("This is not valid JSON: " + e.getOriginalMessage(), e);
         }
         if (!schema.isObject() && !schema.isBoolean()) {
             throw new InvalidSchemaException("A JSON Schema is an object, or true or false; this is "

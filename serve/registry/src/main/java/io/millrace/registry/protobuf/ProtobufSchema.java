@@ -72,7 +72,7 @@ public final class ProtobufSchema implements ParsedSchema {
             }
             return element;
         } catch (IllegalStateException | IllegalArgumentException e) {
-            throw new InvalidSchemaException("This is no Protobuf file: " + e.getMessage(), e);
+            throw new InvalidSchemaException("This is not a valid Protobuf file: " + e.getMessage(), e);
         }
     }
 
@@ -109,7 +109,7 @@ public final class ProtobufSchema implements ParsedSchema {
             errors.throwIfNonEmpty();
             return schema;
         } catch (SchemaException | IllegalStateException | IllegalArgumentException e) {
-            throw new InvalidSchemaException("This Protobuf file is wrong: " + e.getMessage(), e);
+            throw new InvalidSchemaException("This Protobuf file is invalid: " + e.getMessage(), e);
         }
     }
 

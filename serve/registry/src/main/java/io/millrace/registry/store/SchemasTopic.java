@@ -126,7 +126,7 @@ public final class SchemasTopic implements AutoCloseable {
         if (!policy.equals(TopicConfig.CLEANUP_POLICY_COMPACT) || partitions != 1) {
             throw new RegistryUnavailableException("Topic " + NAME + " has " + partitions
                     + " partition(s) and cleanup.policy=" + policy
-                    + ". Schemas need one partition, and compact: else they would be lost one day.");
+                    + ". Schemas need one partition and cleanup.policy=compact, or they would eventually be lost.");
         }
     }
 
@@ -245,7 +245,7 @@ public final class SchemasTopic implements AutoCloseable {
                 ? "no answer within " + TIMEOUT.toMillis() + " ms"
                 : cause.getMessage();
         return new RegistryUnavailableException(
-                "The log at " + bootstrapServers + " does not take or give schemas: " + why, cause);
+                "The log at " + bootstrapServers + " cannot store or read schemas: " + why, cause);
     }
 
     @Override

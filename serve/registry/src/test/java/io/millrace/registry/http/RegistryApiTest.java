@@ -146,7 +146,7 @@ class RegistryApiTest {
                 .isEqualTo("{\"compatibilityLevel\":\"BACKWARD\"}");
         assertThat(registry.put("/config/nobody", "{\"compatibility\": \"BACK\"}"))
                 .startsWith("422 42203 ");
-        assertThat(registry.put("/config/nobody", "{\"alias\": \"x\"}")).startsWith("422 422 'alias' is not offered");
+        assertThat(registry.put("/config/nobody", "{\"alias\": \"x\"}")).startsWith("422 422 'alias' is not supported");
         assertThat(registry.delete("/config/level-FULL")).isEqualTo("{\"compatibilityLevel\":\"FULL\"}");
     }
 
@@ -370,7 +370,7 @@ class RegistryApiTest {
     @Test
     void answersOtherMistakesInTheSameForm() throws Exception {
         assertThat(registry.get("/nothing/here")).startsWith("404 404 ");
-        assertThat(registry.post("/subjects/a/versions", "{")).startsWith("400 400 The request is no JSON");
+        assertThat(registry.post("/subjects/a/versions", "{")).startsWith("400 400 The request is not valid JSON");
         assertThat(registry.post("/subjects/a/versions", "{}")).startsWith("422 42201 The request has no \"schema\"");
         assertThat(registry.register("large", "{\"type\":\"string\",\"x\":\"" + "x".repeat(1_000_000) + "\"}"))
                 .startsWith("422 42209 The schema takes 1000");

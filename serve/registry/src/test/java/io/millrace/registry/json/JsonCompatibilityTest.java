@@ -119,7 +119,7 @@ class JsonCompatibilityTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            {                                    | This is no JSON
+            {                                    | This is not valid JSON
             "string"                             | is an object, or true or false
             {"type":"strin"}                     | At /type there should be one of
             {"properties":{"a":{"type":"x"}}}    | At /properties/a/type

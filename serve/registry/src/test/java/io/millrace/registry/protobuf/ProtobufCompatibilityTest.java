@@ -110,7 +110,7 @@ class ProtobufCompatibilityTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            messag A {}                                            | This is no Protobuf file
+            messag A {}                                            | This is not a valid Protobuf file
             syntax = "proto3";                                     | neither a message nor an enum
             syntax = "proto3"; message A { B b = 1; }              | unable to resolve B
             syntax = "proto3"; message A { int32 a = 1; int32 b = 1; } | multiple fields share tag 1

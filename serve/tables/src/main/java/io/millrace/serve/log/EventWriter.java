@@ -52,7 +52,8 @@ public final class EventWriter implements AutoCloseable {
         try {
             new TopicAdmin(clients.admin(), CREATE_TIMEOUT).createIfMissing(wanted);
         } catch (KafkaException e) {
-            throw new LogUnavailableException("The Kafka log did not make topic '" + topic + "': " + e.getMessage(), e);
+            throw new LogUnavailableException(
+                    "The Kafka log did not create topic '" + topic + "': " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new LogUnavailableException("Interrupted while creating topic '" + topic + "'.", e);
@@ -102,7 +103,7 @@ public final class EventWriter implements AutoCloseable {
             knownTopics = Set.of();
             Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
             throw new LogUnavailableException(
-                    "The Kafka log at " + clients.address() + " did not take the events for topic '" + topic + "': "
+                    "The Kafka log at " + clients.address() + " did not accept the events for topic '" + topic + "': "
                             + cause.getMessage(),
                     cause);
         } catch (InterruptedException e) {

@@ -37,7 +37,7 @@ public final class Spans {
         }
         throw new MillraceException(
                 ErrorCode.OPTION,
-                what + ": '" + text + "' is not a length of time",
+                what + ": '" + text + "' is not a valid duration",
                 "Write a number and ms, s, min, h or d, such as '5 min'.",
                 null);
     }

@@ -96,7 +96,8 @@ final class RecordDecoder {
             }
             return json.ascii("}").toByteArray();
         } catch (IOException e) {
-            throw new IllegalStateException("A stored row is no JSON object although it was checked when stored.", e);
+            throw new IllegalStateException(
+                    "A stored row is not a JSON object although it was checked when stored.", e);
         }
     }
 }

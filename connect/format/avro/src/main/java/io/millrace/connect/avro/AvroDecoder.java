@@ -27,7 +27,7 @@ final class AvroDecoder implements Decoder {
                         SchemaHeader.isThere(bytes, from, to)
                                 ? "not written with the schema of the table; if events begin with the id of a schema,"
                                         + " the format is 'avro-confluent'"
-                                : "not written with the schema of the table: bytes are left behind the last field");
+                                : "not written with the schema of the table: bytes remain after the last field");
             }
         } catch (DecodeException e) {
             into.truncate(rows);

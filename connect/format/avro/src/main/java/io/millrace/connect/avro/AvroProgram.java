@@ -48,7 +48,7 @@ final class AvroProgram {
             }
         }
         if (!isAnyRecord) {
-            throw new DecodeException("it is " + AvroSchemas.name(writer) + " and no record");
+            throw new DecodeException("it is " + AvroSchemas.name(writer) + ", not a record");
         }
         return new AvroProgram(records, isUnion);
     }

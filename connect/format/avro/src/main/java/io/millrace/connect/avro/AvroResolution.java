@@ -167,8 +167,8 @@ final class AvroResolution {
         }
         return field != null
                 ? field
-                : new WrongField(DecodeException.ofValue("is written as " + AvroSchemas.name(writer) + ", which is no "
-                        + type.copy(true).asSummaryString()));
+                : new WrongField(DecodeException.ofValue("is written as " + AvroSchemas.name(writer)
+                        + ", which cannot be read as " + type.copy(true).asSummaryString()));
     }
 
     /** Decimals become any scalar. Strings become dates, times and decimals, and doubles decimals: Debezium writes them so. */

@@ -60,7 +60,7 @@ final class DebeziumAvroDecoder implements Decoder {
             Schema record = AvroSchemas.withoutNull(writer);
             if (record.getType() != Schema.Type.RECORD
                     || NAMES.stream().anyMatch(name -> record.getField(name) == null)) {
-                throw new DecodeException("it has no 'before', 'after' and 'op', which changes of Debezium have");
+                throw new DecodeException("it has no 'before', 'after' and 'op', which Debezium change events have");
             }
             Schema row = reader == null ? null : AvroSchemas.withoutNull(reader);
             Schema operation = record.getField("op").schema();
@@ -130,8 +130,7 @@ final class DebeziumAvroDecoder implements Decoder {
             boolean isOld = rowKind == Batch.UPDATE_BEFORE || rowKind == Batch.DELETE;
             throw new DecodeException(
                     isOld
-                            ? "'before' is null, so it is not known what has changed; in PostgreSQL, ALTER TABLE ..."
-                                    + " REPLICA IDENTITY FULL has it written"
+                            ? "'before' is null, so the old row is unknown; in PostgreSQL, run ALTER TABLE ... REPLICA IDENTITY FULL"
                             : "'after' is null");
         }
         program.run(cursor, into);

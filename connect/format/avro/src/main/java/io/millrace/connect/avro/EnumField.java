@@ -48,7 +48,7 @@ final class EnumField extends AvroField {
         }
         byte[] symbol = symbols[(int) number];
         if (symbol == null) {
-            throw DecodeException.ofValue("is none of the names in the table's schema: " + names.get((int) number));
+            throw DecodeException.ofValue("is not a symbol in the table's schema: " + names.get((int) number));
         }
         return symbol;
     }

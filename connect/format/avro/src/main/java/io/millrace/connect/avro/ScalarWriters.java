@@ -146,7 +146,7 @@ final class ScalarWriters {
             if (!schema.hasEnumSymbol(name)) {
                 throw new MillraceException(
                         ErrorCode.DATA,
-                        "'" + name + "' is none of the names of enum " + schema.getName(),
+                        "'" + name + "' is not a symbol of enum " + schema.getName(),
                         "They are: " + String.join(", ", schema.getEnumSymbols()) + ".",
                         null);
             }

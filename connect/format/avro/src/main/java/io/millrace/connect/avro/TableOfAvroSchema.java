@@ -52,7 +52,7 @@ public final class TableOfAvroSchema implements TableOfSchema {
         Schema row = isChange ? AvroSchemas.withoutNull(schema.getField("after").schema()) : schema;
         if (row.getType() != Schema.Type.RECORD) {
             throw new MillraceException(
-                    ErrorCode.DATA, "The schema is " + AvroSchemas.name(row) + ", and no record: it has no columns");
+                    ErrorCode.DATA, "The schema is " + AvroSchemas.name(row) + ", not a record: it has no columns");
         }
         List<Column> columns = new ArrayList<>();
         List<String> notes = new ArrayList<>();
@@ -60,7 +60,7 @@ public final class TableOfAvroSchema implements TableOfSchema {
             Optional<LogicalType> type = type(field.schema(), new HashSet<>(Set.of(row)));
             type.ifPresentOrElse(
                     found -> columns.add(new Column(field.name(), found, field.doc())),
-                    () -> notes.add("'" + field.name() + "' is left out: SQL has no type for what it can be."));
+                    () -> notes.add("'" + field.name() + "' is left out: SQL has no matching type."));
         }
         return new Description(isChange ? "debezium-avro-confluent" : "avro-confluent", columns, notes);
     }

@@ -21,7 +21,7 @@ record TableSchema(Schema schema, WrittenSchema written) {
             try {
                 return new Schema.Parser().parse(text);
             } catch (SchemaParseException e) {
-                throw options.wrong("the option 'schema' is no schema of Avro: " + e.getMessage(), null);
+                throw options.wrong("the option 'schema' is not a valid Avro schema: " + e.getMessage(), null);
             }
         });
     }

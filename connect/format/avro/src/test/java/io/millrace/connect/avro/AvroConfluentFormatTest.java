@@ -127,7 +127,9 @@ class AvroConfluentFormatTest {
         Schema wrong = parse(
                 "{\"type\": \"record\", \"name\": \"Sale\", \"fields\": [{\"name\": \"id\", \"type\": \"string\"}]}");
         assertRefused(
-                decoder, event(wrong, record(wrong, "x")), "'id' is written as string, which is no BIGINT (schema 1)");
+                decoder,
+                event(wrong, record(wrong, "x")),
+                "'id' is written as string, which cannot be read as BIGINT (schema 1)");
         Schema other = parse(
                 "{\"type\": \"record\", \"name\": \"Other\", \"fields\": [{\"name\": \"x\", \"type\": \"int\"}]}");
         assertRefused(
@@ -149,7 +151,7 @@ class AvroConfluentFormatTest {
         assertRefused(
                 decoder,
                 Arrays.copyOf(event, event.length - 1),
-                "not as its schema says: the event ends within a value that begins at byte 5 (schema 4)");
+                "does not match its schema: the event ends within a value that begins at byte 5 (schema 4)");
         assertThat(decode(decoder, event)).containsExactly("+I[300, null, null, null]");
     }
 
@@ -230,8 +232,8 @@ class AvroConfluentFormatTest {
         Batch batch = batch(TYPE, GenericRowData.of(1L, null, null, null));
         assertThatThrownBy(() -> encode(encoder, batch, 0)).isInstanceOfSatisfying(MillraceException.class, e -> {
             assertThat(e.code()).isEqualTo(ErrorCode.OPTION);
-            assertThat(e.getMessage()).contains("'sales-value' does not take the schema", "missing a default value");
-            assertThat(e.hint()).contains("new ones that may be null");
+            assertThat(e.getMessage()).contains("'sales-value' does not accept the schema", "missing a default value");
+            assertThat(e.hint()).contains("add only nullable ones");
         });
     }
 

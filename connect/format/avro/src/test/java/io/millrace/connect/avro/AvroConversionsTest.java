@@ -93,15 +93,15 @@ class AvroConversionsTest {
 
     @ParameterizedTest(name = "{0} {1} as {2}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            ZonedTimestamp       | "infinity"                       | TIMESTAMP_LTZ(3) | 'it' is no TIMESTAMP_LTZ(3): 'infinity'
+            ZonedTimestamp       | "infinity"                       | TIMESTAMP_LTZ(3) | 'it' is not a valid TIMESTAMP_LTZ(3): 'infinity'
             "string"             | "2024-05-01 10:00:00"            | TIMESTAMP_LTZ(3) | an offset such as Z or +02:00 is missing
-            VariableScaleDecimal | {"scale": -9, "value": "\\u0007"} | DECIMAL(10, 2)   | 'it' is no DECIMAL(10, 2): '7000000000'
+            VariableScaleDecimal | {"scale": -9, "value": "\\u0007"} | DECIMAL(10, 2)   | 'it' is not a valid DECIMAL(10, 2): '7000000000'
             VariableScaleDecimal | {"scale": -2000000000, "value": "\\u0007"} | DECIMAL(10, 2) | '7E+2000000000'
             VariableScaleDecimal | {"scale": 0, "value": ""}        | DECIMAL(10, 2)   | a decimal without a byte
-            scalars              | {"string": "many"}               | BIGINT           | 'it' is no BIGINT: 'many'
+            scalars              | {"string": "many"}               | BIGINT           | 'it' is not a valid BIGINT: 'many'
             scalars              | {"double": 7.5}                  | BIGINT           | it has a fraction
-            scalars              | {"long": 300}                    | TINYINT          | out of its range
-            ["null", "string"]   | {"string": "7"}                  | BIGINT           | is written as string, which is no BIGINT
+            scalars              | {"long": 300}                    | TINYINT          | out of range
+            ["null", "string"]   | {"string": "7"}                  | BIGINT           | is written as string, which cannot be read as BIGINT
             """)
     void isRefused(String schema, String value, String column, String reason) {
         assertThatThrownBy(() -> read(schema, value, column, false))

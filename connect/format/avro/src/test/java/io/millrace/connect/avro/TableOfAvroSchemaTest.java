@@ -44,8 +44,8 @@ class TableOfAvroSchemaTest {
         assertThat(table.columns().get(0).comment()).isEqualTo("The number on the receipt");
         assertThat(table.notes())
                 .containsExactly(
-                        "'before' is left out: SQL has no type for what it can be.",
-                        "'any' is left out: SQL has no type for what it can be.");
+                        "'before' is left out: SQL has no matching type.",
+                        "'any' is left out: SQL has no matching type.");
     }
 
     @Test

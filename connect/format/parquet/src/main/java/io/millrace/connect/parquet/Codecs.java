@@ -99,7 +99,7 @@ final class Codecs implements CompressionCodecFactory {
         return new MillraceException(
                 ErrorCode.DATA,
                 "Parquet files compressed with " + codec + " cannot be read or written",
-                "Known are SNAPPY, ZSTD, GZIP, LZ4_RAW and UNCOMPRESSED.",
+                "Supported codecs are SNAPPY, ZSTD, GZIP, LZ4_RAW and UNCOMPRESSED.",
                 null);
     }
 

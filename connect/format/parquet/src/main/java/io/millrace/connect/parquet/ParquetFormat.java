@@ -55,7 +55,7 @@ public final class ParquetFormat implements Format {
 
     private static MillraceException notOfEvents(TableOptions options) {
         return options.wrong(
-                "format 'parquet' is one of files, and not of single events",
+                "format 'parquet' is a file format, and cannot encode single events",
                 "Use it with the connector 'filesystem'.");
     }
 

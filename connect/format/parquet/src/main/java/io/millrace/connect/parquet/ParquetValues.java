@@ -51,7 +51,7 @@ record ParquetValues(ZoneId zone, ParquetValue.Failures failures) {
         return new MillraceException(
                         ErrorCode.DATA,
                         "column holds " + held + " in the file, and is declared as " + type.asSummaryString(),
-                        "SHOW CREATE TABLE with the name of the file in quotes says how it has to be declared.",
+                        "SHOW CREATE TABLE with the name of the file in quotes shows how to declare it.",
                         null)
                 .with("column", column);
     }

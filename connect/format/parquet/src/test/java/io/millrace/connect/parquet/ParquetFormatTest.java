@@ -196,7 +196,7 @@ class ParquetFormatTest {
             assertThat(open.hasNext()).isTrue();
             assertThatThrownBy(() -> open.append(rows))
                     .isInstanceOf(DecodeException.class)
-                    .hasMessage("'id' is no INT: '3000000000' (out of its range)");
+                    .hasMessage("'id' is not a valid INT: '3000000000' (out of range)");
             assertThat(open.hasNext()).isTrue();
             open.append(rows);
             rows.endRow(Batch.INSERT);
@@ -235,6 +235,6 @@ class ParquetFormatTest {
                         .files(options(Map.of("parquet.compression", "LZO")), DecoderRequest.all(RowType.of())))
                 .hasMessageStartingWith("compression of format 'parquet' is 'LZO'");
         assertThatThrownBy(() -> new ParquetFormat().decoders(options(Map.of()), DecoderRequest.all(RowType.of())))
-                .hasMessageStartingWith("format 'parquet' is one of files");
+                .hasMessageStartingWith("format 'parquet' is a file format");
     }
 }

@@ -137,7 +137,8 @@ record ColumnFit(LogicalType read, @Nullable Conversion conversion) {
     static Misfit misfit(FieldDescriptor field, LogicalType type) {
         String declared = (field.isRepeated() && !field.isMapField() ? "repeated " : "")
                 + (field.isMapField() ? "map" : field.getType().name().toLowerCase(Locale.ROOT));
-        return new Misfit("'" + field.getName() + "' is " + declared + ", which is no " + type.asSummaryString());
+        return new Misfit(
+                "'" + field.getName() + "' is " + declared + ", which cannot be read as " + type.asSummaryString());
     }
 
     /** Types that Protobuf has nothing for. */
@@ -195,7 +196,7 @@ record ColumnFit(LogicalType read, @Nullable Conversion conversion) {
                         default -> number;
                     };
             if (((Number) narrow).longValue() != number || (isUnsigned && number < 0)) {
-                throw new DecodeException("no " + type.asSummaryString() + ": "
+                throw new DecodeException("not a valid " + type.asSummaryString() + ": "
                         + (isUnsigned ? Long.toUnsignedString(number) : Long.toString(number)));
             }
             return narrow;
@@ -213,7 +214,7 @@ record ColumnFit(LogicalType read, @Nullable Conversion conversion) {
                 long seconds = row.getLong(0);
                 int nanos = row.getInt(1);
                 if (Math.abs(seconds) > MOST_SECONDS || nanos < 0 || nanos >= NANOS_PER_SECOND) {
-                    throw new DecodeException("no timestamp: " + seconds + " s and " + nanos + " ns");
+                    throw new DecodeException("not a valid timestamp: " + seconds + " s and " + nanos + " ns");
                 }
                 int kept = nanos / unit * unit;
                 return TimestampData.fromEpochMillis(seconds * 1_000 + kept / NANOS_PER_MILLI, kept % NANOS_PER_MILLI);
@@ -232,7 +233,7 @@ record ColumnFit(LogicalType read, @Nullable Conversion conversion) {
                 default -> decimal(new BigDecimal(text), type);
             };
         } catch (DateTimeException | NumberFormatException e) {
-            throw new DecodeException("no " + type.asSummaryString() + ": '" + text + "'");
+            throw new DecodeException("not a valid " + type.asSummaryString() + ": '" + text + "'");
         }
     }
 
@@ -240,7 +241,7 @@ record ColumnFit(LogicalType read, @Nullable Conversion conversion) {
         try {
             return NumberText.decimal(value, ((DecimalType) type).getPrecision(), ((DecimalType) type).getScale());
         } catch (ArithmeticException e) {
-            throw new DecodeException("no " + type.asSummaryString() + ": '" + value + "'");
+            throw new DecodeException("not a valid " + type.asSummaryString() + ": '" + value + "'");
         }
     }
 

@@ -118,7 +118,7 @@ final class FieldWriter {
         if (named == null) {
             throw new MillraceException(
                     ErrorCode.DATA,
-                    "'" + value + "' is none of the names of enum " + type.getName(),
+                    "'" + value + "' is not a symbol of enum " + type.getName(),
                     "They are: "
                             + String.join(
                                     ", ",

@@ -88,7 +88,7 @@ final class RegisteredMessage {
             return RegisteredFile.link(file);
         } catch (DescriptorValidationException e) {
             throw wrong(
-                    "the columns make no message of Protobuf: " + e.getMessage(),
+                    "the columns do not form a valid Protobuf message: " + e.getMessage(),
                     "Names have letters, digits and underscores; AS gives a column another one.");
         }
     }

@@ -90,7 +90,7 @@ enum ScalarMessage {
                 }
             };
         } catch (DateTimeException e) {
-            throw new DecodeException("no " + type.asSummaryString() + ": " + e.getMessage());
+            throw new DecodeException("not a valid " + type.asSummaryString() + ": " + e.getMessage());
         }
     }
 

@@ -69,8 +69,7 @@ public final class TableOfProtobufSchema implements TableOfSchema {
             type(field, new HashSet<>(Set.of(message)))
                     .ifPresentOrElse(
                             type -> columns.add(new Column(field.getName(), type, null)),
-                            () -> notes.add(
-                                    "'" + field.getName() + "' is left out: SQL has no type for what it can be."));
+                            () -> notes.add("'" + field.getName() + "' is left out: SQL has no matching type."));
         }
         return new Description("protobuf-confluent", columns, notes);
     }

@@ -64,7 +64,7 @@ class RegisteredTypesTest {
     void aValueThatDoesNotFitIsRefused(String field, String message, String column) {
         assertThatThrownBy(() -> read(field, message, column))
                 .isInstanceOf(DecodeException.class)
-                .hasMessageContaining("no " + column);
+                .hasMessageContaining("not a valid " + column);
     }
 
     @ParameterizedTest(name = "{0}")

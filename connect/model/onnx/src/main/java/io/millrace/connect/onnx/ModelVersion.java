@@ -89,7 +89,7 @@ final class ModelVersion implements AutoCloseable {
         } catch (NoSuchFileException e) {
             throw declared.misfit("there is no such file", "'${DATA}/NAME.onnx' is beside the SQL file.");
         } catch (IOException e) {
-            throw declared.misfit("the file cannot be read: " + e, "Check the path, and who may read it.");
+            throw declared.misfit("the file cannot be read: " + e, "Check the path and the file's permissions.");
         }
     }
 

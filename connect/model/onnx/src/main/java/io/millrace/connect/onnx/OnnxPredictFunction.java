@@ -58,7 +58,7 @@ public final class OnnxPredictFunction extends PredictFunction {
             column.appendInternal(value);
         } catch (ClassCastException e) {
             throw declared.misfit(
-                    "what is given for '" + declared.input().getFieldNames().get(index) + "' is no " + type,
+                    "the argument for '" + declared.input().getFieldNames().get(index) + "' is not of type " + type,
                     "On Flink, CAST the column to the declared type.");
         }
         return column.build();

@@ -69,7 +69,7 @@ final class WatchedModel implements ColumnModel {
         try {
             offer(ModelVersion.load(declared));
         } catch (RuntimeException e) {
-            LOG.warn("{}. The version before goes on answering.", e.getMessage());
+            LOG.warn("{}. The previous version stays in use.", e.getMessage());
         }
     }
 

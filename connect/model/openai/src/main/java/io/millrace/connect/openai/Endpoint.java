@@ -96,7 +96,7 @@ final class Endpoint {
         private final String text;
         private final long deadlineNanos;
         private final CompletableFuture<Reply> result = new CompletableFuture<>();
-        private Reply last = Reply.unanswered("the rate limit leaves it no turn within the timeout of ML_PREDICT");
+        private Reply last = Reply.unanswered("the rate limit allows no request within the timeout of ML_PREDICT");
         private int retries;
 
         Question(String text, long deadlineNanos) {
@@ -141,7 +141,7 @@ final class Endpoint {
                 return;
             }
             if (retries++ == 0) {
-                LOG.warn("Model {} is asked again: {}", options.get(OpenAiOptions.MODEL), reply.problem());
+                LOG.warn("Model {} is called again: {}", options.get(OpenAiOptions.MODEL), reply.problem());
             }
             after(pause, this::awaitTurn);
         }

@@ -97,7 +97,7 @@ final class OpenAiOptions {
     /** What the types of the options do not say. */
     static void check(ReadableConfig options, Task task) {
         for (ConfigOption<?> option : task == Task.CHAT ? OF_EMBEDDINGS : OF_CHATS) {
-            require(options.getOptional(option).isEmpty(), option, "does not go with this kind of endpoint");
+            require(options.getOptional(option).isEmpty(), option, "is not supported for this kind of endpoint");
         }
         for (ConfigOption<Integer> option : List.of(MAX_CONTEXT_SIZE, REQUESTS_PER_MINUTE, CACHE_ROWS)) {
             require(options.getOptional(option).orElse(1) > 0, option, "has to be 1 or more");

@@ -83,7 +83,7 @@ public final class OpenAiPredictFunction extends AsyncPredictFunction {
                             + " With the strategy 'ignore', such rows get NULL.",
                     null);
         }
-        LOG.warn("Model {} has no answer, and a row goes on with NULL: {}", name, reply.problem());
+        LOG.warn("Model {} has no answer, so a row gets NULL: {}", name, reply.problem());
         return List.of(row(column -> column.ofFailure(reply)));
     }
 

@@ -149,7 +149,7 @@ class OpenAiProviderTest {
                 .hasMessageContaining("test.sql:1:14: Model 'm' lacks the option 'endpoint'");
         assertThatThrownBy(() -> predict("", TEXT, "'n' = '1'")).hasMessageContaining("ends in /chat/completions");
         assertThatThrownBy(() -> predict(CHAT, "answer INT", "'n' = '1'")).hasMessageContaining("has to be STRING");
-        assertThatThrownBy(() -> answers("'dimension' = '3'")).hasMessageContaining("'dimension' does not go with");
+        assertThatThrownBy(() -> answers("'dimension' = '3'")).hasMessageContaining("'dimension' is not supported for");
         assertThatThrownBy(() -> answers("'temprature' = '3'")).hasMessageContaining("temprature");
         assertThat(server.requests).isEmpty();
     }

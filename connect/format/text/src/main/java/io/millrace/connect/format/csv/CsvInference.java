@@ -120,7 +120,7 @@ final class CsvInference {
         }
         if (hasHeader && columns.stream().skip(count).anyMatch(column -> column.first() != null)) {
             options.put("csv.ignore-trailing-unmappable", "true");
-            doubts.add("rows have more fields than the header has names; what is behind them is left out");
+            doubts.add("rows have more fields than the header has names; the extra fields are ignored");
         }
         // As databases read files: without it, a missing text would be another thing than a missing number.
         options.put("csv.empty-string-as-null", "true");

@@ -119,7 +119,7 @@ final class CsvRecord {
         int opened = position - 1;
         while (true) {
             if (position >= limit) {
-                throw new DecodeException("a quoted field without end at byte " + (opened - start));
+                throw new DecodeException("an unterminated quoted field at byte " + (opened - start));
             }
             if (in[position] != options.quote()) {
                 put();
@@ -133,7 +133,7 @@ final class CsvRecord {
         position++;
         while (position < limit && in[position] != options.delimiter()) {
             if (!isSpace(in[position])) {
-                throw new DecodeException("text behind a quoted field at byte " + (position - start));
+                throw new DecodeException("text after a quoted field at byte " + (position - start));
             }
             position++;
         }
@@ -144,7 +144,7 @@ final class CsvRecord {
         byte value = in[position++];
         if (value == options.escape()) {
             if (position >= limit) {
-                throw new DecodeException("an escape without end at byte " + (position - 1 - start));
+                throw new DecodeException("an unterminated escape at byte " + (position - 1 - start));
             }
             value = in[position++];
             value = switch (value) {

@@ -161,12 +161,10 @@ record CsvValues(int numbers, DateOrder order, @Nullable String nothing, CsvOpti
         }
         String at = "line " + first.line() + ", column '" + name + "': '" + first.text() + "' ";
         if (order == DateOrder.UNKNOWN && isDate(column, DateOrder.DMY)) {
-            return Optional.of(
-                    at + "may begin with the day or the month; the option 'csv.date-order' = 'DMY' or 'MDY' says it");
+            return Optional.of(at + "may begin with the day or the month; set 'csv.date-order' to 'DMY' or 'MDY'");
         } else if (numbers == 0 && (column.kinds() & TextKinds.NUMBERS) != 0) {
-            return Optional.of(
-                    at + "may be in thousands or a fraction; the option 'csv.decimal-separator' = '.' or ',' says it"
-                            + " (with 'csv.thousands-separator')");
+            return Optional.of(at + "may be in thousands or a fraction; set 'csv.decimal-separator' to '.' or ','"
+                    + " (with 'csv.thousands-separator')");
         }
         TextColumn.Example outlier = column.outlier();
         return Optional.ofNullable(outlier)

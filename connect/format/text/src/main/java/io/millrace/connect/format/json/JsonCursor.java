@@ -182,7 +182,7 @@ final class JsonCursor {
                 i += Long.numberOfTrailingZeros(found) >>> 3;
             }
             if (i >= end) {
-                throw failAt(first - 1, "a string without end");
+                throw failAt(first - 1, "an unterminated string");
             }
             byte value = in[i];
             if (value == '"') {
@@ -227,7 +227,7 @@ final class JsonCursor {
                 }
                 i += 6;
             } else if ("\"\\/bfnrt".indexOf(bytes[i + 1]) < 0) {
-                throw failAt(i, "an escape that JSON does not have");
+                throw failAt(i, "an invalid escape");
             } else {
                 i += 2;
             }

@@ -75,7 +75,7 @@ abstract class JsonWriter {
     static MillraceException noNames(LogicalType map) {
         return new MillraceException(
                 ErrorCode.DATA,
-                "format 'json' has no form for " + map.asSummaryString() + ": the names of an object are text",
+                "format 'json' cannot encode " + map.asSummaryString() + ": the keys of an object must be strings",
                 "Declare the keys as STRING.",
                 null);
     }

@@ -36,7 +36,8 @@ public final class TableOfJsonSchema implements TableOfSchema {
         try {
             schema = JSON.readTree(registered.text());
         } catch (JsonProcessingException e) {
-            throw new MillraceException(ErrorCode.DATA, "The schema is no JSON: " + e.getOriginalMessage(), null, e);
+            throw new MillraceException(
+                    ErrorCode.DATA, "The schema is not valid JSON: " + e.getOriginalMessage(), null, e);
         }
         List<Column> columns = new ArrayList<>();
         schema.path("properties").properties().forEach(property -> {

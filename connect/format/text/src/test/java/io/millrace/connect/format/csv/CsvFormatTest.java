@@ -213,7 +213,7 @@ class CsvFormatTest {
                 RowType.of(new LogicalType[] {new IntType(), VarCharType.STRING_TYPE}, new String[] {"id", "name"});
         assertThatThrownBy(() -> add(decoder(type, Map.of()), "id,name", new BatchBuilder(type)))
                 .isInstanceOf(DecodeException.class)
-                .hasMessage("'id' is no INT: 'id'");
+                .hasMessage("'id' is not a valid INT: 'id'");
         BatchBuilder builder = new BatchBuilder(type);
         add(decoder(type, Map.of("csv.ignore-parse-errors", "true")), "id,name", builder);
         assertThat(RowText.of(builder.build(), type)).containsExactly("+I[null, B'name']");
@@ -227,7 +227,7 @@ class CsvFormatTest {
         assertThat(RowText.of(builder.build(), type))
                 .containsExactly("+I[I'1', B'a']", "+I[I'2', B'two\nlines']", "+I[I'3', B'c']");
         assertThatThrownBy(() -> add(decoder(type, Map.of()), "4,d\nx,e", builder))
-                .hasMessage("'f0' is no INT: 'x'");
+                .hasMessage("'f0' is not a valid INT: 'x'");
         assertThat(builder.isEmpty()).isTrue();
     }
 
@@ -243,22 +243,23 @@ class CsvFormatTest {
     /** Where Flink's format takes false, null or another day. */
     @Test
     void aValueThatIsNoneOfItsTypeIsNotMadeAnother() {
-        assertWrong(new BooleanType(), "maybe", "'v' is no BOOLEAN: 'maybe'");
-        assertWrong(new DecimalType(5, 2), "1000", "'v' is no DECIMAL(5, 2): '1000' (out of its range)");
-        assertWrong(new DecimalType(30, 2), "1e28", "'v' is no DECIMAL(30, 2): '1e28' (out of its range)");
+        assertWrong(new BooleanType(), "maybe", "'v' is not a valid BOOLEAN: 'maybe'");
+        assertWrong(new DecimalType(5, 2), "1000", "'v' is not a valid DECIMAL(5, 2): '1000' (out of range)");
+        assertWrong(new DecimalType(30, 2), "1e28", "'v' is not a valid DECIMAL(30, 2): '1e28' (out of range)");
         assertWrong(
                 new DecimalType(5, 2),
                 "12,5",
-                "'v' is no DECIMAL(5, 2): '12,5' (a number has a point, and no other separators, unless the options"
-                        + " 'csv.decimal-separator' and 'csv.thousands-separator' say so)");
-        assertWrong(new TinyIntType(), "128", "'v' is no TINYINT: '128' (out of its range)");
-        assertWrong(new BigIntType(), "1.5", "'v' is no BIGINT: '1.5' (it has a fraction)");
-        assertWrong(new DateType(), "2023-02-29", "'v' is no DATE: '2023-02-29'");
+                "'v' is not a valid DECIMAL(5, 2): '12,5' (a number has a decimal point and no other separators, unless"
+                        + " 'csv.decimal-separator' and 'csv.thousands-separator' are set)");
+        assertWrong(new TinyIntType(), "128", "'v' is not a valid TINYINT: '128' (out of range)");
+        assertWrong(new BigIntType(), "1.5", "'v' is not a valid BIGINT: '1.5' (it has a fraction)");
+        assertWrong(new DateType(), "2023-02-29", "'v' is not a valid DATE: '2023-02-29'");
         assertWrong(
                 new DateType(),
                 "31/12/2023",
-                "'v' is no DATE: '31/12/2023' (the option 'csv.date-order' = 'DMY' or 'MDY' says which of them is the day)");
-        assertWrong(new DateType(), "31/12/23", "'v' is no DATE: '31/12/23' (a date is written as 2024-12-31)");
+                "'v' is not a valid DATE: '31/12/2023' (set 'csv.date-order' to 'DMY' or 'MDY' to specify which part is the day)");
+        assertWrong(
+                new DateType(), "31/12/23", "'v' is not a valid DATE: '31/12/23' (a date is written as 2024-12-31)");
     }
 
     @Test
@@ -280,7 +281,7 @@ class CsvFormatTest {
                         "+I[D'0.25', I'17', I'20485', L'1767186300500']",
                         "+I[D'1234.50', I'1000', I'20485', L'1767186300000']");
         assertThatThrownBy(() -> add(decoder(type, german), "1.5,1,2026-01-01,2026-01-01", new BatchBuilder(type)))
-                .hasMessageStartingWith("'f0' is no DECIMAL(10, 2): '1.5'");
+                .hasMessageStartingWith("'f0' is not a valid DECIMAL(10, 2): '1.5'");
         assertThatThrownBy(() -> new CsvFormat().encoders(options(type, german), EncoderRequest.all(type)))
                 .hasMessageStartingWith("numbers and dates of format 'csv' are written as 12.5 and 2024-12-31 only");
     }
@@ -300,7 +301,7 @@ class CsvFormatTest {
         assertThatThrownBy(() -> add(decoder(type, Map.of()), "1,a,b", new BatchBuilder(type)))
                 .hasMessage("not 2 fields: 3");
         assertThatThrownBy(() -> add(decoder(type, Map.of()), "1,\"a", new BatchBuilder(type)))
-                .hasMessage("a quoted field without end at byte 2");
+                .hasMessage("an unterminated quoted field at byte 2");
         assertThatThrownBy(() -> decoder(type, Map.of("csv.field-delimiter", "||")))
                 .isInstanceOf(MillraceException.class)
                 .hasMessageContaining("field-delimiter of format 'csv' is '||'");

@@ -139,10 +139,10 @@ class JsonDecoderTest {
     void saysWhatIsWrongAndWhere() {
         assertRefused("{\"id\":1", "not JSON: the event ends where ',' or '}' should be at byte 7");
         assertRefused("{\"id\":x}", "not JSON: 'x' where a value should be at byte 6");
-        assertRefused("{\"id\":\"abc\"}", "'id' is no BIGINT: 'abc'");
+        assertRefused("{\"id\":\"abc\"}", "'id' is not a valid BIGINT: 'abc'");
         assertRefused("{\"id\":1} {", "not JSON: '{' where the end of the event should be at byte 9");
-        assertRefused("{\"name\":\"abc", "not JSON: a string without end at byte 8");
-        assertRefused("{\"other\":\"a\\x\"}", "not JSON: an escape that JSON does not have at byte 11");
+        assertRefused("{\"name\":\"abc", "not JSON: an unterminated string at byte 8");
+        assertRefused("{\"other\":\"a\\x\"}", "not JSON: an invalid escape at byte 11");
         assertRefused("{\"other\":01}", "not JSON: a number with a leading zero at byte 9");
         assertRefused("null", "not JSON: 'n' where an object should be at byte 0");
         assertRefused("  ", "not JSON: the event ends where an object should be at byte 2");
@@ -170,31 +170,34 @@ class JsonDecoderTest {
                     new FloatType()
                 },
                 new String[] {"i", "b", "d", "wide", "day", "t", "z", "list", "row", "f"});
-        assertRefused(type, "'i':1.5", "'i' is no INT: '1.5' (it has a fraction)");
-        assertRefused(type, "'i':2147483648", "'i' is no INT: '2147483648' (out of its range)");
-        assertRefused(type, "'b':'maybe'", "'b' is no BOOLEAN: 'maybe'");
-        assertRefused(type, "'d':1000", "'d' is no DECIMAL(5, 2): '1000' (out of its range)");
-        assertRefused(type, "'d':'999.995'", "'d' is no DECIMAL(5, 2): '999.995' (out of its range)");
-        assertRefused(type, "'wide':1e28", "'wide' is no DECIMAL(30, 2): '1e28' (out of its range)");
-        assertRefused(type, "'day':'2023-02-29'", "'day' is no DATE: '2023-02-29'");
-        assertRefused(type, "'day':'31.12.2023'", "'day' is no DATE: '31.12.2023' (a date is written as 2024-12-31)");
+        assertRefused(type, "'i':1.5", "'i' is not a valid INT: '1.5' (it has a fraction)");
+        assertRefused(type, "'i':2147483648", "'i' is not a valid INT: '2147483648' (out of range)");
+        assertRefused(type, "'b':'maybe'", "'b' is not a valid BOOLEAN: 'maybe'");
+        assertRefused(type, "'d':1000", "'d' is not a valid DECIMAL(5, 2): '1000' (out of range)");
+        assertRefused(type, "'d':'999.995'", "'d' is not a valid DECIMAL(5, 2): '999.995' (out of range)");
+        assertRefused(type, "'wide':1e28", "'wide' is not a valid DECIMAL(30, 2): '1e28' (out of range)");
+        assertRefused(type, "'day':'2023-02-29'", "'day' is not a valid DATE: '2023-02-29'");
+        assertRefused(
+                type,
+                "'day':'31.12.2023'",
+                "'day' is not a valid DATE: '31.12.2023' (a date is written as 2024-12-31)");
         assertRefused(
                 type,
                 "'t':'2023-01-01T00:00:00Z'",
-                "'t' is no TIMESTAMP(3): '2023-01-01T00:00:00Z' (TIMESTAMP_LTZ takes an offset)");
+                "'t' is not a valid TIMESTAMP(3): '2023-01-01T00:00:00Z' (TIMESTAMP_LTZ takes an offset)");
         assertRefused(
                 type,
                 "'z':'2023-01-01 00:00:00'",
-                "'z' is no TIMESTAMP_LTZ(3): '2023-01-01 00:00:00' (an offset such as Z or +02:00 is missing)");
+                "'z' is not a valid TIMESTAMP_LTZ(3): '2023-01-01 00:00:00' (an offset such as Z or +02:00 is missing)");
         assertRefused(
                 type,
                 "'z':1700000000123",
-                "'z' is no TIMESTAMP_LTZ(3): '1700000000123'"
+                "'z' is not a valid TIMESTAMP_LTZ(3): '1700000000123'"
                         + " (declare a column of such numbers as BIGINT, and use TO_TIMESTAMP_LTZ)");
-        assertRefused(type, "'list':{'a':1}", "'list' is no ARRAY<INT>: '{\"a\":1}'");
-        assertRefused(type, "'list':[1,'x']", "'list' is no INT: 'x'");
-        assertRefused(type, "'row':{'price':'n/a'}", "'row.price' is no DECIMAL(5, 2): 'n/a'");
-        assertRefused(type, "'f':1e39", "'f' is no FLOAT: '1e39' (out of its range)");
+        assertRefused(type, "'list':{'a':1}", "'list' is not a valid ARRAY<INT>: '{\"a\":1}'");
+        assertRefused(type, "'list':[1,'x']", "'list' is not a valid INT: 'x'");
+        assertRefused(type, "'row':{'price':'n/a'}", "'row.price' is not a valid DECIMAL(5, 2): 'n/a'");
+        assertRefused(type, "'f':1e39", "'f' is not a valid FLOAT: '1e39' (out of range)");
     }
 
     private static void assertRefused(RowType type, String members, String message) {
@@ -263,7 +266,7 @@ class JsonDecoderTest {
         add(decoder, "[{\"f0\":1e-999999999},{\"f0\":0e999999999}]", builder);
         assertThat(RowText.of(builder.build(), decimals)).containsExactly("+I[D'0.0000000000']", "+I[D'0.0000000000']");
         assertThatThrownBy(() -> add(decoder, "{\"f0\":1e999999999}", builder))
-                .hasMessage("'f0' is no DECIMAL(38, 10): '1e999999999' (out of its range)");
+                .hasMessage("'f0' is not a valid DECIMAL(38, 10): '1e999999999' (out of range)");
     }
 
     @Test
@@ -278,7 +281,7 @@ class JsonDecoderTest {
         RowType numbers = RowType.of(new MapType(new IntType(), new IntType()));
         assertThatThrownBy(() -> decoder(Map.of(), DecoderRequest.all(numbers)))
                 .isInstanceOf(MillraceException.class)
-                .hasMessageContaining("no form for MAP<INT, INT>");
+                .hasMessageContaining("cannot encode MAP<INT, INT>");
     }
 
     private static void assertRefused(String event, String message) {

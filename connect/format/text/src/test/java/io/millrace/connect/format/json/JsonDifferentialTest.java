@@ -46,7 +46,7 @@ class JsonDifferentialTest {
 
     /** Values of which Flink makes others: see {@code JsonDecoderTest}. */
     private static final Pattern OTHERS_OF_FLINK = Pattern.compile(
-            ".*is no (TINYINT|SMALLINT|INT|BIGINT|BOOLEAN|DECIMAL|FLOAT|DOUBLE|DATE|TIME|TIMESTAMP)\\b.*",
+            ".*is not a valid (TINYINT|SMALLINT|INT|BIGINT|BOOLEAN|DECIMAL|FLOAT|DOUBLE|DATE|TIME|TIMESTAMP)\\b.*",
             Pattern.DOTALL);
 
     /** Values that Flink refuses: timestamps in the other standard, numbers in text with an exponent. */

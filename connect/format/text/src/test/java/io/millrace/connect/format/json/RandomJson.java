@@ -277,7 +277,7 @@ final class RandomJson {
             if (exactText
                     && !type.is(LogicalTypeRoot.VARCHAR)
                     && type.getChildren().isEmpty()) {
-                // No value of any of them, whoever reads it; but Flink has false for whatever is no BOOLEAN.
+                // No value of any of them, whoever reads it; but Flink has false for whatever is not a valid BOOLEAN.
                 out.append(type.is(LogicalTypeRoot.BOOLEAN) ? "false" : "{}");
                 return;
             }
