@@ -87,7 +87,7 @@ class FeatureApiTest {
             400 | twice                   | {'tables': ['cards', 'cards'], 'keys': []}
             404 | no primary key          | {'tables': ['suspicious_orders'], 'keys': []}
             404 | Did you mean 'spent'    | {'tables': [{'name': 'cards', 'columns': ['spend']}], 'keys': []}
-            400 | no timestamp            | {'tables': [{'name': 'cards', 'timeColumn': 'id'}], 'keys': []}
+            400 | not a timestamp         | {'tables': [{'name': 'cards', 'timeColumn': 'id'}], 'keys': []}
             400 | whole number            | {'tables': [{'name': 'cards', 'maxAgeMillis': '1 h'}], 'keys': []}
             400 | keys[1] has no value    | {'tables': ['cards'], 'keys': [{'id': 7}, {'card': 7}]}
             """)
