@@ -62,7 +62,7 @@ class DoorTest {
                 assertThat(rows(connection, LOOK_UP)).containsExactly("Ann");
             }
             assertThatThrownBy(() -> Shop.connect(far, "sslmode=disable&user=ann&password=" + password))
-                    .hasMessageContaining("must use TLS");
+                    .hasMessageContaining("TLS only");
             for (String user : List.of("ann", "earlier", "nobody")) {
                 assertThatThrownBy(() -> Shop.connect(far, tls + "&password=wrong&user=" + user))
                         .hasMessageContaining("no user with this name and password");
