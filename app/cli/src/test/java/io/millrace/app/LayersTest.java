@@ -141,6 +141,40 @@ class LayersTest {
     }
 
     @Test
+    void aMiniBatchEndsWhenAStatementOrAnotherTableWaitsForIt() throws Exception {
+        write("sources/bank.sql", "CREATE TABLE transfers (payer INT, payee INT, amount BIGINT)" + topic("transfers"));
+        write("credits.sql", """
+                SET 'table.exec.mini-batch.enabled' = 'true';
+                SET 'table.exec.mini-batch.allow-latency' = '1 h';
+                SET 'table.exec.mini-batch.size' = '1000';
+                CREATE TABLE credits AS SELECT payee AS account, SUM(amount) AS amount FROM transfers GROUP BY payee""");
+        write(
+                "debits.sql",
+                "CREATE TABLE debits AS SELECT payer AS account, SUM(amount) AS amount FROM transfers GROUP BY payer");
+        List<Map<String, Integer>> transfer = List.of(Map.of("payer", 1, "payee", 2, "amount", 1));
+        try (RunningFolder up = new RunningFolder(folder, 2)) {
+            up.post("/api/topics/transfers", transfer);
+            assertThat(up.get("/api/tables/credits/2?wait=true").toString()).contains("\"amount\":1");
+            RunningFolder.until(
+                    "it has caught up",
+                    () -> !up.get("/api/pipelines/credits").path("catchingUp").asBoolean(true));
+            up.post("/api/topics/transfers", transfer);
+            assertThat(up.get("/api/tables/debits/1?wait=true").toString()).contains("\"amount\":2");
+            assertThat(up.get("/api/tables/credits/2").toString()).contains("\"amount\":1");
+            assertThat(up.get("/api/tables/credits/2?wait=true").toString()).contains("\"amount\":2");
+
+            write("volume.sql", """
+                    CREATE TABLE volume AS SELECT SUM(amount) AS amount
+                    FROM (SELECT amount FROM credits UNION ALL SELECT amount FROM debits)""");
+            RunningFolder.until(
+                    "there is a volume", () -> up.text("/api/tables/volume").contains("\"amount\":4"));
+            up.post("/api/topics/transfers", transfer);
+            RunningFolder.until(
+                    "the volume follows", () -> up.text("/api/tables/volume").contains("\"amount\":6"));
+        }
+    }
+
+    @Test
     void windowsOfLaterLayersCloseByTheWatermarkOfTheSource() throws Exception {
         write("flights.sql", """
                 CREATE TABLE flights (delay INT, departed TIMESTAMP(3), WATERMARK FOR departed AS departed)

@@ -37,6 +37,10 @@ public final class EventFingerprints {
         return found >= 0 ? found : -found - 1;
     }
 
+    long sizeBytes() {
+        return 2L * Long.BYTES * (end - start);
+    }
+
     public InputDigest digest() {
         long checksum = 0;
         for (int i = start; i < end; i++) {

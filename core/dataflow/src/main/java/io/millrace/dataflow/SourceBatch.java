@@ -71,7 +71,9 @@ public record SourceBatch(
     }
 
     public long sizeBytes() {
-        return rows == null ? 0 : rows.sizeBytes() + (rowPositions == null ? 0 : (long) Long.BYTES * rows.size());
+        long rowBytes =
+                rows == null ? 0 : rows.sizeBytes() + (rowPositions == null ? 0 : (long) Long.BYTES * rows.size());
+        return rowBytes + (fingerprints == null ? 0 : fingerprints.sizeBytes());
     }
 
     /** Whether it has a row or a dead letter. */

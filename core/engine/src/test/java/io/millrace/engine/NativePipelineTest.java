@@ -7,6 +7,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.DeadLetters;
+import io.millrace.engine.run.MiniBatch;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.Changelog;
@@ -60,6 +61,28 @@ class NativePipelineTest {
             assertThat(sink.awaitRows(1, PATIENCE)).hasSize(1);
             assertThat(pipeline.state()).isEqualTo(NativePipeline.State.RUNNING);
         }
+    }
+
+    @Test
+    void aMiniBatchEndsWithItsSizeOrWithTheInput() throws Exception {
+        MemorySource source = new MemorySource(TestGraphs.WORDS, "a").batchRows(1);
+        PipelineSettings settings =
+                PipelineSettings.of(2, deadLetters).withMiniBatch(new MiniBatch(TimeUnit.HOURS.toMillis(1), 50));
+        try (NativePipeline pipeline = NativePipeline.start("test", TestGraphs.wordCount(source, sink), settings)) {
+            source.append("a", TestRow.row("first", 1L));
+            Await.until(
+                    "the first row has not waited",
+                    () -> pipeline.counters().rowsOut() == 1
+                            && !pipeline.counters().isCatchingUp());
+            for (int i = 0; i < 50; i++) {
+                source.append("a", TestRow.row("word-" + i, 1L));
+                Thread.sleep(1); // time enough for an epoch of one row
+            }
+            sink.awaitRows(51, PATIENCE);
+            source.append("a", TestRow.row("last", 1L)).finish();
+            pipeline.await();
+        }
+        assertThat(sink.commits()).extracting(commit -> commit.rows().size()).containsExactly(1, 50, 1);
     }
 
     @Test

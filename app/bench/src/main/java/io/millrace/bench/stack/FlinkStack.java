@@ -29,10 +29,6 @@ final class FlinkStack implements Stack {
             SET 'parallelism.default' = '%1$d';
             SET 'execution.checkpointing.mode' = 'EXACTLY_ONCE';
             SET 'execution.checkpointing.interval' = '%2$d ms';
-            SET 'table.exec.mini-batch.enabled' = 'true';
-            SET 'table.exec.mini-batch.allow-latency' = '%3$d ms';
-            SET 'table.exec.mini-batch.size' = '1000000';
-            SET 'table.optimizer.agg-phase-strategy' = 'ONE_PHASE';
             CREATE TABLE totals (account BIGINT, payments BIGINT, total BIGINT, PRIMARY KEY (account) NOT ENFORCED)
             WITH ('connector' = 'jdbc', 'url' = '%4$s?reWriteBatchedInserts=true', 'table-name' = 'totals',
               'username' = '%5$s', 'password' = '%6$s',
@@ -65,7 +61,8 @@ final class FlinkStack implements Stack {
         }
         broker = FilledBroker.start(0, 1, 1);
         Payments.createTopic(bootstrapServers(), settings.workers());
-        String sql = JOB.formatted(
+        String sql = settings.miniBatchOptions()
+                + JOB.formatted(
                         settings.workers(),
                         NativeJob.SNAPSHOT_MILLIS,
                         settings.flinkBatchMillis(),

@@ -14,17 +14,19 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One {@code millrace up} with its default settings. */
+/** One {@code millrace up} with its default settings, or with the mini-batches that Flink gets. */
 final class MillraceStack implements Stack {
     private final Class<?> program;
     private final StackSettings settings;
     private final Path folder;
+    private final boolean hasMiniBatches;
     private int brokerPort;
     private int sqlPort;
     private @Nullable Process server;
 
     /** @param program the main class of the command line */
-    MillraceStack(Class<?> program, StackSettings settings, Path folder) {
+    MillraceStack(Class<?> program, StackSettings settings, Path folder, boolean hasMiniBatches) {
+        this.hasMiniBatches = hasMiniBatches;
         this.program = program;
         this.settings = settings;
         this.folder = folder;
@@ -32,7 +34,7 @@ final class MillraceStack implements Stack {
 
     @Override
     public String name() {
-        return "Millrace";
+        return hasMiniBatches ? "Millrace, mini-batches" : "Millrace";
     }
 
     @Override
@@ -40,7 +42,7 @@ final class MillraceStack implements Stack {
         int[] ports = Servers.freePorts(2);
         brokerPort = ports[0];
         sqlPort = ports[1];
-        Path project = Files.createDirectories(folder.resolve("project"));
+        Path project = Files.createDirectories(folder.resolve(hasMiniBatches ? "batched" : "project"));
         List<String> options = new ArrayList<>(BenchEngine.NATIVE.jvmOptions());
         options.add("-Xmx" + settings.heap());
         options.addAll(settings.jvmOptions());
@@ -59,7 +61,8 @@ final class MillraceStack implements Stack {
         Payments.createTopic(bootstrapServers(), settings.workers());
         Files.writeString(
                 project.resolve("totals.sql"),
-                Payments.source("${BROKER}") + "CREATE TABLE totals AS " + Payments.QUERY + ";\n");
+                (hasMiniBatches ? settings.miniBatchOptions() : "") + Payments.source("${BROKER}")
+                        + "CREATE TABLE totals AS " + Payments.QUERY + ";\n");
     }
 
     @Override

@@ -23,7 +23,7 @@ public final class StackBench {
     }
 
     /**
-     * The results of Millrace and of the other stack.
+     * The results of Millrace, of the other stack, and of Millrace with the other stack's mini-batches.
      *
      * @param program the main class of the command line
      * @param postgres the folder with PostgreSQL's programs; null: look for it
@@ -33,8 +33,9 @@ public final class StackBench {
         Path folder = Files.createTempDirectory("millrace-bench");
         try {
             return List.of(
-                    measure(new MillraceStack(program, settings, folder)),
-                    measure(new FlinkStack(settings, programs, folder)));
+                    measure(new MillraceStack(program, settings, folder, false)),
+                    measure(new FlinkStack(settings, programs, folder)),
+                    measure(new MillraceStack(program, settings, folder, true)));
         } finally {
             FileTrees.delete(folder);
         }

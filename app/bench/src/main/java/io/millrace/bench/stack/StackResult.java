@@ -78,7 +78,7 @@ public record StackResult(
     }
 
     private static String line(String name, String first, String second, String third) {
-        return String.format(Locale.ROOT, "%-30s %15s %27s %10s%n", name, first, second, third);
+        return String.format(Locale.ROOT, "%-30s %22s %27s %10s%n", name, first, second, third);
     }
 
     static long sum(Map<String, Long> byProcess) {

@@ -21,4 +21,13 @@ public record StackSettings(
         int workers,
         String heap,
         List<String> jvmOptions,
-        int flinkBatchMillis) {}
+        int flinkBatchMillis) {
+    String miniBatchOptions() {
+        return """
+                SET 'table.exec.mini-batch.enabled' = 'true';
+                SET 'table.exec.mini-batch.allow-latency' = '%d ms';
+                SET 'table.exec.mini-batch.size' = '1000000';
+                SET 'table.optimizer.agg-phase-strategy' = 'ONE_PHASE';
+                """.formatted(flinkBatchMillis);
+    }
+}

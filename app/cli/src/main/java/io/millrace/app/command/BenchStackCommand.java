@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
             "Run a whole job on Millrace and on Kafka + Flink + PostgreSQL: a topic of payments, a count and a sum for each account,"
                     + " and a table that a client reads.",
             "CPU and memory of all servers are counted, and both tables are checked. Flink has heap state, object reuse, mini-batches,"
-                    + " a checkpoint every 10 s and batched JDBC upserts. PostgreSQL must be installed; it runs in a temporary folder,"
-                    + " without fsync."
+                    + " a checkpoint every 10 s and batched JDBC upserts. Millrace runs twice: with its defaults, and with the same mini-batches."
+                    + " PostgreSQL must be installed; it runs in a temporary folder, without fsync."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -90,6 +90,8 @@ final class BenchStackCommand implements Callable<Integer> {
                 flinkBatchMillis);
         List<StackResult> results = new StackBench(settings, new Terminal()::say).run(Cli.class, postgres);
         System.out.print(StackResult.compare(results.get(0), results.get(1)));
+        System.out.println();
+        System.out.print(StackResult.compare(results.get(2), results.get(1)));
         options.write(results);
         for (StackResult result : results) {
             if (result.wrongRows() > 0) {

@@ -339,6 +339,13 @@ public final class Member {
         }
     }
 
+    /** Whether a statement or another pipeline waits for this one, so that it must not delay its epochs. */
+    public boolean isAwaited() {
+        synchronized (timeline) {
+            return timeline.isAwaited(this);
+        }
+    }
+
     /** @param hasEnded whether all its input has ended and is committed */
     public void close(boolean hasEnded) {
         synchronized (timeline) {

@@ -91,7 +91,12 @@ public final class Read {
             ends.put(member.pipeline(), member.latestOffsets(known));
         }
         synchronized (timeline) {
-            return await(() -> topics.stream().allMatch(topic -> includes(topic, ends, writes)), deadline);
+            timeline.beginFresh(this);
+            try {
+                return await(() -> topics.stream().allMatch(topic -> includes(topic, ends, writes)), deadline);
+            } finally {
+                timeline.endFresh(this);
+            }
         }
     }
 
@@ -159,6 +164,10 @@ public final class Read {
 
     long tick() {
         return tick;
+    }
+
+    boolean dependsOn(Member member) {
+        return pipelines().contains(member.pipeline());
     }
 
     boolean holds(Member member) {

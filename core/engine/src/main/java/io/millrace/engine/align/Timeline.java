@@ -36,6 +36,10 @@ public final class Timeline {
     private final Map<String, History> histories = new HashMap<>();
     private final List<Member> members = new ArrayList<>();
     private final List<Read> pendingReads = new ArrayList<>();
+
+    /** Those that wait for acknowledged events to reach their tables. */
+    private final List<Read> freshReads = new ArrayList<>();
+
     private Set<String> sharedKeys = Set.of();
     private long lastId;
 
@@ -218,6 +222,27 @@ public final class Timeline {
         if (pendingReads.remove(read)) {
             members.stream().filter(read::holds).forEach(Member::wake);
         }
+    }
+
+    void beginFresh(Read read) {
+        freshReads.add(read);
+        members.stream().filter(read::dependsOn).forEach(Member::wake);
+    }
+
+    void endFresh(Read read) {
+        freshReads.remove(read);
+    }
+
+    boolean isAwaited(Member member) {
+        for (Member other : members) {
+            if (other.isWaiting()
+                    && other.tableSources().values().stream()
+                            .anyMatch(topic -> pipelinesBehind(topic).contains(member.pipeline()))) {
+                return true;
+            }
+        }
+        return (!pendingReads.isEmpty() && pendingReads.stream().anyMatch(read -> read.holds(member)))
+                || (!freshReads.isEmpty() && freshReads.stream().anyMatch(read -> read.dependsOn(member)));
     }
 
     /** To be called when a member has committed an epoch. */

@@ -84,7 +84,11 @@ final class AlignedCuts {
                         bySource(alignment.boundedSources()),
                         alignment.schema(),
                         alignment.check(),
-                        settings.maxEpochRows(),
+                        settings.miniBatch().latencyMillis() > 0
+                                ? Math.max(
+                                        settings.maxEpochRows(),
+                                        settings.miniBatch().rows())
+                                : settings.maxEpochRows(),
                         feeds::signal,
                         this::latestOffsets));
         tracked.forEach(alignment.timeline()::track);
@@ -214,6 +218,11 @@ final class AlignedCuts {
     /** Whether {@link #next} has to be called again soon although nothing wakes the loop. */
     boolean isWaiting() {
         return goal != null || incomplete != null || member.isWaiting();
+    }
+
+    /** Whether the next epoch is under way, or a statement or another pipeline waits for it. */
+    boolean isUrgent() {
+        return isWaiting() || member.isAwaited();
     }
 
     /** What the pipeline has been waiting for, for people; null if nothing. From any thread. */

@@ -95,7 +95,11 @@ public final class EpochLoop implements AutoCloseable {
     private volatile List<NodeCounters> nodeCounters;
     private volatile List<SplitCounters> splitCounters = List.of();
     private long nextCountersMillis = Long.MIN_VALUE;
-    private int epochRows;
+    private final EpochPace pace;
+
+    /** How much longer the next epoch waits for more input, as of the last step. */
+    private long pauseMillis;
+
     private boolean countersAreStale;
     private volatile boolean readersAreStopped;
     private boolean closed;
@@ -111,7 +115,7 @@ public final class EpochLoop implements AutoCloseable {
                 : StateCalls.call(state.folder(), () -> new SinkHolds(linked, state.folder(), state.outputs()));
         this.graph = holds == null ? linked : holds.runnable();
         this.settings = settings;
-        this.epochRows = settings.maxEpochRows();
+        this.pace = new EpochPace(settings, HEAP_BYTES);
         Follower.Handed handed =
                 settings.state() == null ? null : settings.state().takeFollowed(graph);
         this.dataflow = handed == null ? new Dataflow(name, graph, settings.workers()) : handed.dataflow();
@@ -268,6 +272,8 @@ public final class EpochLoop implements AutoCloseable {
             feeds.await(again.ranges().isEmpty() ? 0 : millis);
         } else if (isSwitchoverDue()) {
             committer.awaitIdle(AlignedCuts.LOOK_MILLIS);
+        } else if (pauseMillis > 0) {
+            feeds.awaitChange(Math.min(Math.min(millis, pauseMillis), AlignedCuts.LOOK_MILLIS));
         } else if (isBounded()) {
             feeds.awaitChange(Math.min(millis, AlignedCuts.LOOK_MILLIS));
         } else if (cuts == null) {
@@ -348,7 +354,11 @@ public final class EpochLoop implements AutoCloseable {
     private void runNext() {
         loading.look(now());
         AlignedCuts cuts = aligned;
-        SourceFeeds.Taken taken = isBounded() ? runNextBounded() : cuts == null ? runNextAlone() : runNextAligned(cuts);
+        pauseMillis = pauseMillis(cuts);
+        SourceFeeds.Taken taken = SourceFeeds.Taken.NOTHING;
+        if (pauseMillis == 0) {
+            taken = isBounded() ? runNextBounded() : cuts == null ? runNextAlone() : runNextAligned(cuts);
+        }
         long now = now();
         if (lasting != null) {
             lasting.betweenEpochs(now);
@@ -367,6 +377,15 @@ public final class EpochLoop implements AutoCloseable {
         hasEnded = taken.allFinished() && (switchover == null || !switchover.isPending());
     }
 
+    private long pauseMillis(@Nullable AlignedCuts cuts) {
+        if (!pace.mayWait() || isBounded() || hasInputEnded || isHeldUp || isTimerDue(now())) {
+            return 0;
+        }
+        long nowNanos = System.nanoTime();
+        EpochPace.Backlog backlog = feeds.backlog(nowNanos); // first, so that a later wake-up is not lost
+        return cuts != null && cuts.isUrgent() ? 0 : pace.waitMillis(backlog, nowNanos, catchUp.isInSight());
+    }
+
     private SourceFeeds.Taken runNextBounded() {
         long now = now();
         AlignedCuts.Step step = switchover().nextBounded(now);
@@ -377,7 +396,7 @@ public final class EpochLoop implements AutoCloseable {
     }
 
     private SourceFeeds.Taken runNextAlone() {
-        SourceFeeds.Taken taken = feeds.take(epochRows);
+        SourceFeeds.Taken taken = feeds.take(pace.rows());
         long now = now();
         if (!taken.isEmpty() || taken.allFinished() || isTimerDue(now)) {
             runEpoch(new AlignedCuts.Step(taken, List.of(), null), now);
@@ -387,7 +406,7 @@ public final class EpochLoop implements AutoCloseable {
 
     private SourceFeeds.Taken runNextAligned(AlignedCuts cuts) {
         boolean isTimerDue = isHeldUp || hasInputEnded || isTimerDue(now());
-        AlignedCuts.Step step = cuts.next(isTimerDue, epochRows);
+        AlignedCuts.Step step = cuts.next(isTimerDue, pace.rows());
         isHeldUp = isTimerDue && step == null;
         if (step == null) {
             return SourceFeeds.Taken.NOTHING;
@@ -472,6 +491,7 @@ public final class EpochLoop implements AutoCloseable {
             List<SourceFeeds.TakenBatch> batches,
             @Nullable Cut cut,
             List<Dataflow.Staged> corrections) {
+        long startNanos = System.nanoTime();
         Runnable onDelivery = undelivered.add(batches);
         List<Dataflow.Input> inputs = dataflow.prepare(record, batches);
         long rows = 0;
@@ -503,10 +523,14 @@ public final class EpochLoop implements AutoCloseable {
             publish.run();
         };
         OutputSize output = OutputSize.of(staged);
-        epochRows = rows == 0 ? epochRows : output.nextEpochRows(rows, settings.maxEpochRows(), HEAP_BYTES);
         committer.deliver(
                 new Committer.Delivery(ran, staged, times, batches, dataflow.takeRejected(), onArrival),
                 output.permits(HEAP_BYTES));
+        int before = pace.rows();
+        pace.ran(startNanos, rows, output, !committer.hasRoom());
+        if (pace.rows() != before) {
+            feeds.readAhead(pace.rows());
+        }
         countersAreStale = true;
     }
 

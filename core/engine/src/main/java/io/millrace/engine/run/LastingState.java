@@ -32,6 +32,9 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     /** Epochs wait for so long at most while parts of a snapshot are taken, unless a single part takes longer. */
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(3);
 
+    /** How often a snapshot that waits for the disk or for the sinks is looked at while no epoch runs. */
+    private static final long LOOK_MILLIS = 10;
+
     /** Parts that wait for the disk hold the next ones up. */
     private static final long MAX_QUEUED_BYTES = 64L << 20;
 
@@ -352,6 +355,8 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         }
         if (snapshot != null) {
             takeSome();
+            boolean canContinue = capture != null && keeper.queuedBytes() < MAX_QUEUED_BYTES;
+            nextSnapshotMillis = canContinue ? nowMillis : nowMillis + LOOK_MILLIS;
             snapshot.paused(settings.nanoTime().getAsLong() - beganNanos);
             if (capture == null && snapshot.canCount(lastCapturedEpoch)) {
                 snapshot.finish(lastCapturedEpoch);

@@ -14,6 +14,8 @@ record OutputSize(long rows, long bytes) {
 
     private static final int EPOCH_DIVISOR = 64;
 
+    private static final int ESTIMATED_ROW_BYTES = 100;
+
     static OutputSize of(List<Dataflow.Staged> staged) {
         long rows = 0;
         long bytes = 0;
@@ -30,6 +32,10 @@ record OutputSize(long rows, long bytes) {
     long permits(long heapBytes) {
         long bytesPerPermit = heapBytes / IN_FLIGHT_DIVISOR / Limits.COMMITS_IN_FLIGHT;
         return 1 + Math.max(rows / ROWS_PER_PERMIT, bytes / bytesPerPermit);
+    }
+
+    OutputSize withEstimatedBytes() {
+        return bytes > 0 ? this : new OutputSize(rows, rows * ESTIMATED_ROW_BYTES);
     }
 
     /** How many input rows the next epoch may take, given those that led to this output. */

@@ -11,6 +11,9 @@ import java.util.TreeMap;
 
 /** What one source has read ahead. Guarded by the lock of {@link SourceFeeds}. */
 final class SourceFeed {
+    /** What the queues of a source may take of the heap to hold more rows than usual. */
+    private static final long MAX_ENLARGED_BYTES = Runtime.getRuntime().maxMemory() / 32;
+
     final SortedMap<String, SplitQueue> queues = new TreeMap<>();
 
     /** With the positions from which they are read. */
@@ -32,6 +35,9 @@ final class SourceFeed {
 
     /** What one of these splits may hold. */
     long maxWantedBytes;
+
+    /** The rows that the next epoch may take. The queues grow to hold them. */
+    int epochRows;
 
     Map<String, Long> queuedRows() {
         Map<String, Long> rows = new HashMap<>();
@@ -80,6 +86,10 @@ final class SourceFeed {
         } else if (split.isHeldBack()) {
             return isFull(split);
         }
+        return isFull();
+    }
+
+    boolean isFull() {
         long rows = 0;
         long bytes = 0;
         for (SplitQueue queue : queues.values()) {
@@ -88,7 +98,8 @@ final class SourceFeed {
                 bytes += queue.bytes();
             }
         }
-        return isFull(rows, bytes);
+        return isFull(rows, bytes)
+                && (rows >= epochRows || bytes >= Math.min(MAX_ENLARGED_BYTES, Limits.SOURCE_QUEUE_BYTES));
     }
 
     static boolean isFull(SplitQueue queue) {
@@ -97,5 +108,14 @@ final class SourceFeed {
 
     private static boolean isFull(long rows, long bytes) {
         return rows >= Limits.SOURCE_QUEUE_ROWS || bytes >= Limits.SOURCE_QUEUE_BYTES;
+    }
+
+    /** Whether waiting for more input would hold up its readers, its dead letters, or the start or end of a split. */
+    boolean isUrgent() {
+        return !opened.isEmpty()
+                || !finished.isEmpty()
+                || (readersRunning == 0 && !isEndTaken)
+                || isFull()
+                || queues.values().stream().anyMatch(SplitQueue::hasDeadLetters);
     }
 }

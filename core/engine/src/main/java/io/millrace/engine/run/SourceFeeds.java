@@ -161,7 +161,7 @@ final class SourceFeeds {
             List<SplitQueue.Queued> read = new ArrayList<>();
             for (SourceBatch batch : batches) {
                 for (SourceBatch part : SkippedEvents.without(skips, batch)) {
-                    read.add(SplitQueue.Queued.of(part));
+                    read.add(SplitQueue.Queued.of(part, System.nanoTime()));
                 }
             }
             lock.lockInterruptibly();
@@ -394,6 +394,35 @@ final class SourceFeeds {
             allDone &= feed.readersRunning == 0;
         }
         return allDone;
+    }
+
+    /** What waits for an epoch. It counts as a look for {@link #awaitChange}. */
+    EpochPace.Backlog backlog(long nowNanos) {
+        return locked(() -> {
+            hasChanged = false;
+            long rows = 0;
+            long ageNanos = 0;
+            boolean isUrgent = false;
+            for (SourceFeed feed : feeds.values()) {
+                isUrgent |= feed.isUrgent();
+                for (SplitQueue queue : feed.queues.values()) {
+                    rows += queue.rows();
+                    ageNanos = Math.max(ageNanos, queue.ageNanos(nowNanos));
+                }
+            }
+            return new EpochPace.Backlog(rows, ageNanos, isUrgent);
+        });
+    }
+
+    /** Lets readers read ahead far enough to fill an epoch of so many rows. */
+    void readAhead(int epochRows) {
+        lock.lock();
+        try {
+            feeds.values().forEach(feed -> feed.epochRows = epochRows);
+            room.signalAll();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Takes what an epoch gets. */

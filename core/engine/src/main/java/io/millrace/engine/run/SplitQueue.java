@@ -11,12 +11,13 @@ final class SplitQueue {
     private long position;
     private long rows;
     private long bytes;
+    private long letters;
     private boolean isHeldBack;
 
-    /** A batch, and the bytes that it was counted with. */
-    record Queued(SourceBatch batch, long bytes) {
-        static Queued of(SourceBatch batch) {
-            return new Queued(batch, batch.sizeBytes());
+    /** A batch, the bytes that it was counted with, and when it was read. */
+    record Queued(SourceBatch batch, long bytes, long readNanos) {
+        static Queued of(SourceBatch batch, long readNanos) {
+            return new Queued(batch, batch.sizeBytes(), readNanos);
         }
     }
 
@@ -39,6 +40,15 @@ final class SplitQueue {
 
     long bytes() {
         return bytes;
+    }
+
+    boolean hasDeadLetters() {
+        return letters > 0;
+    }
+
+    /** How long its first batch has waited; 0 if it is empty. */
+    long ageNanos(long nowNanos) {
+        return batches.isEmpty() ? 0 : nowNanos - batches.element().readNanos();
     }
 
     boolean isHeldBack() {
@@ -87,12 +97,14 @@ final class SplitQueue {
         batches.add(queued);
         rows += queued.batch().rowCount();
         bytes += queued.bytes();
+        letters += queued.batch().deadLetters().size();
     }
 
     SourceBatch remove() {
         Queued next = batches.remove();
         rows -= next.batch().rowCount();
         bytes -= next.bytes();
+        letters -= next.batch().deadLetters().size();
         position = next.batch().to();
         return next.batch();
     }
@@ -116,9 +128,10 @@ final class SplitQueue {
                 batches.clear();
                 rows = 0;
                 bytes = 0;
+                letters = 0;
                 all.subList(0, i).forEach(this::add);
-                add(Queued.of(batch.slice(batch.from(), limit)));
-                add(Queued.of(rest));
+                add(Queued.of(batch.slice(batch.from(), limit), all.get(i).readNanos()));
+                add(Queued.of(rest, all.get(i).readNanos()));
                 all.subList(i + 1, all.size()).forEach(this::add);
             }
             return i + 1;

@@ -14,6 +14,7 @@ import io.millrace.engine.graph.GraphCompiler;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.run.Alignment;
 import io.millrace.engine.run.Follower;
+import io.millrace.engine.run.MiniBatch;
 import io.millrace.engine.run.Outputs;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.StateSettings;
@@ -146,6 +147,7 @@ public final class PipelineStarter {
                 Graph graph = compiler.link();
                 // Last: the folder with the state is taken, and given back by the pipeline.
                 PipelineSettings settings = PipelineSettings.of(workers, placed)
+                        .withMiniBatch(MiniBatch.of(plan, Configuration.fromMap(script.configuration())))
                         .withAlignment(place.alignment())
                         .withState(states == null ? null : openState(name, script, graph, states, place));
                 GraphView view = new GraphView(
