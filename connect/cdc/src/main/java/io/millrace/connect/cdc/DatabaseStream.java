@@ -26,6 +26,8 @@ final class DatabaseStream implements AutoCloseable {
     private static final long WRITERS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long CLOCK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private static final long PING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** A connection that delivers no heartbeat for this long is dead. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -46,6 +48,7 @@ final class DatabaseStream implements AutoCloseable {
     private long heardNanos;
     private long writersDueNanos = System.nanoTime();
     private long clockDueNanos = System.nanoTime();
+    private long pingDueNanos = System.nanoTime();
     private @Nullable Clock clock;
 
     /** One run of Debezium. */
@@ -78,6 +81,7 @@ final class DatabaseStream implements AutoCloseable {
                     catalog.releaseLog();
                 }
             }
+            ping();
             if (log == null || hasConnected) {
                 startLog();
             }
@@ -94,6 +98,17 @@ final class DatabaseStream implements AutoCloseable {
             } else if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
+        }
+    }
+
+    /**
+     * Fails when the database has ended its ordinary sessions. PostgreSQL does that first when it shuts down, and then waits until the
+     * reader of its log has left.
+     */
+    private void ping() throws SQLException {
+        if (log != null && System.nanoTime() - pingDueNanos >= 0) {
+            var unused = catalog.clockMillis();
+            pingDueNanos = System.nanoTime() + PING_INTERVAL_NANOS;
         }
     }
 

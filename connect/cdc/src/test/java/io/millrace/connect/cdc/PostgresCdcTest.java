@@ -157,6 +157,8 @@ class PostgresCdcTest {
             postgres.restart();
             postgres.execute("DELETE FROM moves WHERE id <= 100");
             moves.await("{\"id\":100}", row -> row == null);
+            postgres.execute("CREATE TABLE unfollowed AS SELECT 1"); // the slot's position is not the end of the log
+            postgres.restartCleanly(); // it waits for the readers of its log
         }
         postgres.execute(
                 "UPDATE moves SET n = 2 WHERE id > 400; DELETE FROM moves WHERE id = 101; INSERT INTO moves VALUES (0, 9)");
