@@ -349,7 +349,6 @@ public final class StateKeeper implements AutoCloseable {
             }
             queuedBytes.addAndGet(bytes);
             steps.add(() -> {
-                queuedBytes.addAndGet(-bytes);
                 try {
                     if (!hasFailed) {
                         step.run();
@@ -369,6 +368,7 @@ public final class StateKeeper implements AutoCloseable {
                     abandon();
                 } finally {
                     release.run();
+                    queuedBytes.addAndGet(-bytes); // only now, so that the next large part can reuse these chunks
                 }
             });
             LockSupport.unpark(thread);
