@@ -11,6 +11,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
+import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TransactionAbortableException;
 
@@ -73,6 +74,7 @@ final class TopicWriter implements AutoCloseable {
             if (cause instanceof ProducerFencedException
                     || cause instanceof InvalidProducerEpochException
                     || cause instanceof InvalidPidMappingException // the broker has forgotten an idle transactional id
+                    || cause instanceof InvalidTxnStateException // the other's start has aborted this transaction
                     || cause instanceof TransactionAbortableException) {
                 throw new OvertakenException(failure);
             }
