@@ -67,6 +67,8 @@ metadata:
   labels:
     app.kubernetes.io/name: millrace
     app.kubernetes.io/instance: "millrace"
+  annotations:
+    millrace/immutable-values: storage.size=20Gi,storage.className=,podManagementPolicy=OrderedReady
 spec:
   replicas: 1 # a pipeline runs in one process
   serviceName: millrace

@@ -19,7 +19,7 @@ broker:
   address: "" # Kafka brokers of your own; default: one in the pod
   loginSecret: "" # a Secret with client.properties, if they ask for a login
 
-storage:
+storage: # can only be set at installation
   size: 20Gi # for state, and for the log of a broker in the pod
   className: ""
 
@@ -29,6 +29,10 @@ resources:
 nodeSelector: {}
 tolerations: []
 serviceAccountName: "" # an existing one, such as one that is bound to a cloud role
+createServiceAccount: false # creates it instead; its default name is that of the release
+serviceAccountAnnotations: {} # of the created one, such as eks.amazonaws.com/role-arn
+commonLabels: {} # on every object and pod
+commonAnnotations: {} # on every object, but not on pods
 podLabels: {}
 podAnnotations: {}
 podManagementPolicy: "" # Parallel lets a rollback replace a pod that never got ready; it can only be set at installation

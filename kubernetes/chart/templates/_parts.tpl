@@ -3,6 +3,49 @@ app.kubernetes.io/name: millrace
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
+{{/* Selectors cannot change, so they have the labels above only. Takes the chart's context and further labels. */}}
+{{- define "millrace.labelsWith" -}}
+{{- include "millrace.labels" (first .) }}
+{{- range $name, $value := last . }}
+{{- if has $name (list "app.kubernetes.io/name" "app.kubernetes.io/instance" "app.kubernetes.io/component") }}
+{{- fail (printf "The chart selects its pods by the label %s. Remove it from commonLabels and podLabels." $name) }}
+{{- end }}
+{{ quote $name }}: {{ quote $value }}
+{{- end }}
+{{- end }}
+
+{{- define "millrace.podLabels" -}}
+{{- include "millrace.labelsWith" (list . (merge dict (.Values.podLabels | default dict) (.Values.commonLabels | default dict))) }}
+{{- end }}
+
+{{/* The labels and annotations of an object. Takes the chart's context and the object's own annotations. */}}
+{{- define "millrace.metadata" -}}
+{{- $ := first . -}}
+labels: {{- include "millrace.labelsWith" (list $ $.Values.commonLabels) | nindent 2 }}
+{{- with merge dict (last . | default dict) ($.Values.commonAnnotations | default dict) }}
+annotations: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/*
+The values that Kubernetes does not let a StatefulSet change. It would refuse such an upgrade only after Helm has applied the new SQL.
+They are compared as they were written, because Kubernetes stores a size such as 1024Gi as 1Ti.
+*/}}
+{{- define "millrace.immutableValues" -}}
+{{- $policy := .Values.podManagementPolicy | default "OrderedReady" }}
+{{- $wanted := printf "storage.size=%s,storage.className=%s,podManagementPolicy=%s" .Values.storage.size .Values.storage.className $policy }}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name | dig "metadata" "annotations" "millrace/immutable-values" $wanted }}
+{{- if ne $installed $wanted }}
+{{- $delete := printf "kubectl -n %s delete statefulset %s --cascade=orphan" .Release.Namespace .Release.Name }}
+{{- fail (printf "A StatefulSet cannot change from %s to %s. Keep these values, or first run '%s', which keeps the pod and its volume as they are." $installed $wanted $delete) }}
+{{- end }}
+{{- $wanted }}
+{{- end }}
+
+{{- define "millrace.serviceAccountName" -}}
+{{- .Values.serviceAccountName | default (ternary .Release.Name "" (not (empty .Values.createServiceAccount))) }}
+{{- end }}
+
 {{/* Where other pods find the brokers. */}}
 {{- define "millrace.brokers" -}}
 {{ .Values.broker.address | default (printf "%s.%s.svc:9093" .Release.Name .Release.Namespace) }}
@@ -25,7 +68,7 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end }}
 
 {{- define "millrace.pod" -}}
-{{- with .Values.serviceAccountName -}}
+{{- with include "millrace.serviceAccountName" . -}}
 serviceAccountName: {{ . | quote }}
 {{ end -}}
 automountServiceAccountToken: false

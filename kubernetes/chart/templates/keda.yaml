@@ -7,7 +7,7 @@ apiVersion: keda.sh/v1alpha1
 kind: TriggerAuthentication
 metadata:
   name: {{ .Release.Name }}
-  labels: {{- include "millrace.labels" . | nindent 4 }}
+  {{- include "millrace.metadata" (list . dict) | nindent 2 }}
 spec:
   secretTargetRef:
     {{- range list "username" "password" "ca" }}
@@ -20,7 +20,7 @@ apiVersion: keda.sh/v1alpha1
 kind: ScaledObject
 metadata:
   name: {{ .deployment }}
-  labels: {{- include "millrace.labels" $ | nindent 4 }}
+  {{- include "millrace.metadata" (list $ dict) | nindent 2 }}
 spec:
   scaleTargetRef: {name: {{ .deployment }}}
   minReplicaCount: {{ dig "min" 1 . }}

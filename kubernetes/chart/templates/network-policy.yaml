@@ -3,7 +3,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: {{ .Release.Name }}
-  labels: {{- include "millrace.labels" . | nindent 4 }}
+  {{- include "millrace.metadata" (list . dict) | nindent 2 }}
 spec:
   podSelector:
     matchLabels: {{- include "millrace.labels" . | nindent 6 }}

@@ -3,7 +3,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ .Release.Name }}
-  labels: {{- include "millrace.labels" . | nindent 4 }}
+  {{- include "millrace.metadata" (list . dict) | nindent 2 }}
 data:
   millrace.yaml: {{ toYaml .Values.settings | quote }}
   {{- range $name, $sql := .Values.pipelines }}
@@ -14,7 +14,7 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ .Release.Name }}
-  labels: {{- include "millrace.labels" . | nindent 4 }}
+  {{- include "millrace.metadata" (list . (dict "millrace/immutable-values" (include "millrace.immutableValues" .))) | nindent 2 }}
 spec:
   replicas: 1 # a pipeline runs in one process
   serviceName: {{ .Release.Name }}
@@ -26,9 +26,8 @@ spec:
       app.kubernetes.io/component: pipelines
   template:
     metadata:
-      labels: {{- include "millrace.labels" . | nindent 8 }}
+      labels: {{- include "millrace.podLabels" . | nindent 8 }}
         app.kubernetes.io/component: pipelines
-        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       annotations:
         {{- with .Values.podAnnotations }}{{ toYaml . | nindent 8 }}{{ end }}
         checksum/settings: {{ toYaml .Values.settings | sha256sum | quote }} # they are read at the start only
@@ -73,7 +72,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ .Release.Name }}
-  labels: {{- include "millrace.labels" . | nindent 4 }}
+  {{- include "millrace.metadata" (list . dict) | nindent 2 }}
 spec:
   selector: {{- include "millrace.labels" . | nindent 4 }}
     app.kubernetes.io/component: pipelines

@@ -8,7 +8,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: {{ $name }}
-  labels: {{- include "millrace.labels" . | nindent 4 }}
+  {{- include "millrace.metadata" (list . dict) | nindent 2 }}
 spec:
   replicas: {{ .Values.serve.replicas }}
   strategy:
@@ -18,9 +18,8 @@ spec:
       app.kubernetes.io/component: serve
   template:
     metadata:
-      labels: {{- include "millrace.labels" . | nindent 8 }}
+      labels: {{- include "millrace.podLabels" . | nindent 8 }}
         app.kubernetes.io/component: serve
-        {{- with .Values.podLabels }}{{ toYaml . | nindent 8 }}{{ end }}
       {{- with .Values.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -47,7 +46,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
-  labels: {{- include "millrace.labels" . | nindent 4 }}
+  {{- include "millrace.metadata" (list . dict) | nindent 2 }}
 spec:
   sessionAffinity: ClientIP # a browser's login is known to one pod
   selector: {{- include "millrace.labels" . | nindent 4 }}
@@ -60,7 +59,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ $name }}
-  labels: {{- include "millrace.labels" . | nindent 4 }}
+  {{- include "millrace.metadata" (list . dict) | nindent 2 }}
 spec:
   maxUnavailable: 1
   selector:

@@ -32,6 +32,7 @@ class HelmChartTest {
             "--set=serve.replicas=2,serve.loginSecret=reader,keda.loginSecret=keda,settings.sync=true,"
                     + "keda.consumers[0].deployment=mailer,keda.consumers[0].group=g,keda.consumers[0].topic=t,keda.consumers[0].min=0,"
                     + "serviceAccountName=shop,podLabels.team=sales,podAnnotations.owner=ops,podManagementPolicy=Parallel,"
+                    + "createServiceAccount=true,commonLabels.tier=data,commonAnnotations.contact=ops,"
                     + "env[0].name=A,env[0].value=b,storage.className=fast,security.hosts[0]=shop.example.com";
 
     /** Prints the kind of each object, and what is wrong with it. */
@@ -56,6 +57,7 @@ class HelmChartTest {
                 NodePackage.install("kubernetes", "kubernetes-models@5.1.0", "@kubernetes-models/keda@2.0.0");
         assertThat(schemas.run(VALIDATE, objects.toString()).lines())
                 .containsExactlyInAnyOrder(
+                        "ServiceAccount",
                         "ConfigMap",
                         "StatefulSet",
                         "Service",
@@ -100,6 +102,10 @@ class HelmChartTest {
             assertThat(pod.at("/metadata/labels/team").asText()).isEqualTo("sales");
             assertThat(pod.at("/metadata/annotations/owner").asText()).isEqualTo("ops");
         });
+        assertThat(objects).allSatisfy(object -> {
+            assertThat(object.at("/metadata/labels/tier").asText()).isEqualTo("data");
+            assertThat(object.at("/metadata/annotations/contact").asText()).isEqualTo("ops");
+        });
         assertThat(objects.findValuesAsText("podManagementPolicy")).containsExactly("Parallel");
     }
 
@@ -116,6 +122,10 @@ class HelmChartTest {
                 .contains("in serve.loginSecret");
         assertThat(helm("template", "chart", "--set=security.secret=s,serve.replica=1"))
                 .contains("Error", "replica", "not allowed");
+        assertThat(helm("template", "chart", "--set=security.secret=s,podLabels.app\\.kubernetes\\.io/name=x"))
+                .contains("selects its pods by the label app.kubernetes.io/name");
+        assertThat(helm("template", "chart", "--set=security.secret=s,serviceAccountAnnotations.role=x"))
+                .contains("needs createServiceAccount=true");
     }
 
     private static ArrayNode render(String values) throws Exception {
