@@ -83,6 +83,7 @@
     <debezium.version>3.7.1.Final</debezium.version>
     <bouncycastle.version>1.84</bouncycastle.version>
     <duckdb.version>2.0.0.1</duckdb.version>
+    <mcp.version>2.2.0</mcp.version>
     <tribuo.version>4.3.2</tribuo.version>
     <junit.version>5.14.1</junit.version>
     <!-- ./quick and ./millrace give something harmless instead: a new compiler may have new warnings. -->
@@ -634,6 +635,22 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>4.7.7</version>
+      </dependency>
+      <dependency>
+        <groupId>io.modelcontextprotocol.sdk</groupId>
+        <artifactId>mcp-core</artifactId>
+        <version>${mcp.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.modelcontextprotocol.sdk</groupId>
+        <artifactId>mcp-json-jackson2</artifactId>
+        <version>${mcp.version}</version>
+      </dependency>
+      <!-- The MCP SDK names a release candidate of this version. -->
+      <dependency>
+        <groupId>io.projectreactor</groupId>
+        <artifactId>reactor-core</artifactId>
+        <version>3.9.0</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

@@ -61,6 +61,18 @@ public final class CommandProcess implements AutoCloseable {
             List<String> options,
             String... arguments)
             throws IOException {
+        Path err = folder.resolve("stderr.txt");
+        Process process = new ProcessBuilder(command(folder, main, options, arguments))
+                .directory(folder.toFile())
+                .redirectInput(input)
+                .redirectOutput(output)
+                .redirectError(err.toFile())
+                .start();
+        return new CommandProcess(process, folder.resolve("stdout.txt"), err);
+    }
+
+    /** The command of such a process, for a test in which another program starts it. */
+    static List<String> command(Path folder, Class<?> main, List<String> options, String... arguments) {
         List<String> command = new ArrayList<>(HEEDING_INTERRUPTS);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ShortLivedJvm.OPTIONS);
@@ -78,14 +90,7 @@ public final class CommandProcess implements AutoCloseable {
         command.addAll(options);
         command.add(main.getName());
         command.addAll(List.of(arguments));
-        Path err = folder.resolve("stderr.txt");
-        Process process = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectInput(input)
-                .redirectOutput(output)
-                .redirectError(err.toFile())
-                .start();
-        return new CommandProcess(process, folder.resolve("stdout.txt"), err);
+        return command;
     }
 
     private static List<String> heedingInterrupts() {

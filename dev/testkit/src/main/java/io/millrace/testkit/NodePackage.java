@@ -39,6 +39,14 @@ public final class NodePackage {
         return run(RUN_SECONDS, command).strip();
     }
 
+    /** Starts a script that the test talks to on its standard input and output. */
+    public Process start(String script) throws IOException {
+        return new ProcessBuilder("node", "-e", script)
+                .directory(folder.toFile())
+                .redirectError(Files.createTempFile(folder, "errors", ".txt").toFile())
+                .start();
+    }
+
     private String run(long seconds, List<String> command) throws IOException, InterruptedException {
         Files.createDirectories(folder);
         Path output = Files.createTempFile(folder, "output", ".txt");

@@ -80,7 +80,7 @@ final class ExplainCommand implements Callable<Integer> {
         return plans;
     }
 
-    private static void explain(PlannedScript planned, PipelineRuntime runtime) {
+    static void explain(PlannedScript planned, PipelineRuntime runtime) {
         Map<Integer, NodeCoverage> byNode = new HashMap<>();
         List<NodeCoverage> coverage = runtime.coverage(planned);
         coverage.forEach(node -> byNode.put(node.node().id(), node));

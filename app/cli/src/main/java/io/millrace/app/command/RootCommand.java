@@ -60,6 +60,7 @@ public final class RootCommand implements Callable<Integer> {
             DeployCommand.class,
             SqlCommand.class,
             ExplainCommand.class,
+            McpCommand.class,
             SecureCommand.class,
             InstallCommand.class,
             BenchCommand.class,

@@ -20,7 +20,7 @@ final class Version implements IVersionProvider {
     }
 
     /** Such as {@code 0.1.0 (89ed8bc3)}, with the commit that the jar was built from. */
-    private static String own() throws IOException {
+    static String own() throws IOException {
         URL source = Version.class.getProtectionDomain().getCodeSource().getLocation();
         if (!source.getPath().endsWith(".jar")) {
             return "from classes";
