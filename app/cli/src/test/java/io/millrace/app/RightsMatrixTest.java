@@ -233,6 +233,10 @@ class RightsMatrixTest {
         assertThat(get("/api/tables").read("rita")).contains("bonuses").doesNotContain("wages");
         assertThat(get("/api/memory").read("rita")).contains("\"bonuses\"").doesNotContain("\"wages\"");
         assertThat(sql("SELECT 1 AS wages").read("rita")).isEqualTo("1");
+        Route catalog = sql("SELECT has_table_privilege('wages', 'select') || ' ' || (n_live_tup IS NOT NULL)"
+                + " FROM pg_stat_user_tables WHERE relname = 'wages'");
+        assertThat(catalog.read("ann")).isEqualTo("true true");
+        assertThat(catalog.read("rita")).isEqualTo("false false");
         assertThat(sql("GRANT SELECT ON wages TO walt").read("walt")).contains("needs the role operate");
         assertThat(sql("GRANT SELECT ON wages TO nobody").read("olga")).contains("there is no user");
     }

@@ -138,6 +138,44 @@ class ClientsTest {
     }
 
     @Test
+    void asyncpgWithAPoolAndArrays() throws Exception {
+        assertThat(python("asyncpg", """
+                import asyncio, datetime as dt, decimal, json, uuid
+                values = dict(bool=True, int2=-1, int4=2, int8=2 ** 62, float4=1.5, float8=1e-7, numeric=decimal.Decimal('-1.50'),
+                    text='a,"b', bytea=b'\\0\\xff', date=dt.date(1500, 1, 1), time=dt.time(1, 2, 3, 4), interval=dt.timedelta(-2, 3),
+                    timestamp=dt.datetime(2024, 3, 31, 2, 30), timestamptz=dt.datetime(2024, 3, 31, tzinfo=dt.timezone.utc),
+                    uuid=uuid.UUID(int=5), oid=2 ** 32 - 1)
+                async def init(db):
+                    for name in 'json', 'jsonb':
+                        await db.set_type_codec(name, encoder=json.dumps, decoder=json.loads, schema='pg_catalog')
+                async def main():
+                    async with asyncpg.create_pool(url, min_size=1, max_size=1, init=init) as pool:
+                        await pool.execute("SET application_name = 'forgotten by the pool'")
+                        print(repr(await pool.fetchval('SHOW application_name')))
+                        arrays = [[value, None] for value in values.values()]
+                        echo = ', '.join(f'${i + 1}::{name}[]' for i, name in enumerate(values))
+                        row = list(await pool.fetchrow('SELECT ' + echo, *arrays))
+                        print(row == arrays or row)
+                        for ids in [3, 1], []:
+                            print(await pool.fetchval('SELECT array_agg(id ORDER BY id) FROM shop_orders WHERE id = ANY($1)', ids))
+                        print(*await pool.fetchrow('SELECT tags, homeAddress FROM kinds WHERE tags && $1', ['a,b']))
+                        print(*await pool.fetchrow('SELECT $1, extract(year FROM $2::date), $3::jsonb', 'a', values['date'], {'b': 1}))
+                        async with pool.acquire() as db, db.transaction(isolation='repeatable_read', readonly=True):
+                            cursor = await db.cursor('SELECT id FROM shop_orders WHERE id > $1 ORDER BY id', 4)
+                            print(await cursor.forward(10), [id for id, in await cursor.fetch(2)])
+                asyncio.run(main())
+                """).lines())
+                .containsExactly(
+                        "''",
+                        "True",
+                        "[1, 3]",
+                        "None",
+                        "['a,b', None, 'NULL', '\"'] {'zipCode': 7}",
+                        "a 1500 {'b': 1}",
+                        "10 [15, 16]");
+    }
+
+    @Test
     void sqlAlchemyReflects() throws Exception {
         assertThat(python("sqlalchemy", """
                 engine = sqlalchemy.create_engine(url)

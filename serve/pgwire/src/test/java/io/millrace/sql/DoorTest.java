@@ -147,6 +147,9 @@ class DoorTest {
                     "SELECT current_setting('secret_directory')",
                     "SELECT \"current_setting\"('threads')",
                     "SELECT ('threads').current_setting()",
+                    "SELECT millrace_format('[\"%9s\", 1]', 100)",
+                    "SELECT set_config('enable_external_access', 'true', false)",
+                    "SELECT * FROM pg_stat_user_tables_rows",
                     "SELECT * FROM enable_logging()",
                     "SELECT (SELECT * FROM query('SELECT 1'))")) {
                 assertThat(error(db, sql)).as(sql).matches("(?s)(42501|42P01|42704|0A000).*");

@@ -119,6 +119,14 @@ class JdbcTest {
     }
 
     @Test
+    void formatStillTakesDuckDbsTemplates() throws Exception {
+        assertThat(rows(db, "SELECT format('{:,.2f}%', 1234.5), format(?, 7)", "{:03d}"))
+                .containsExactly("1,234.50%|007");
+        assertThat(rows(db, "SELECT format('{:,}', sum(id)), sum(id) / count(*) FROM shop_orders"))
+                .containsExactly("1,249,975,000|24999.5");
+    }
+
+    @Test
     void timesAtTheEdges() throws Exception {
         assertThat(
                         rows(
@@ -221,7 +229,7 @@ class JdbcTest {
         assertThat(rows(meta.getSchemas(), "TABLE_SCHEM")).contains("public");
         assertThat(rows(meta.getCatalogs())).containsExactly("millrace");
         assertThat(rows(meta.getImportedKeys(null, null, "shop_orders"))).isEmpty();
-        assertThat(rows(meta.getFunctions(null, null, "%"))).isEmpty();
+        assertThat(rows(meta.getFunctions(null, "public", "%"))).isEmpty();
         assertThat(rows(meta.getProcedures(null, null, "%"))).isEmpty();
         assertThat(rows(meta.getTypeInfo(), "TYPE_NAME")).contains("int4", "timestamptz");
         assertThat(meta.getSQLKeywords()).contains("limit");
@@ -280,6 +288,7 @@ class JdbcTest {
                 assertThat(huge.next()).isTrue();
             }
         }
+        assertThat(error(db, "MOVE BACKWARD ALL IN c")).startsWith("0A000"); // the table may have changed
         db.commit();
         assertThat(error(db, "FETCH c")).startsWith("34000");
         assertThat(error(db, "SELECT 1")).startsWith("25P02");
@@ -323,6 +332,10 @@ class JdbcTest {
                 .startsWith("22012");
         assertThat(error(db, "SELECT list(range) FROM range(100000000)")).startsWith("53200");
         assertThat(error(db, "SELECT " + "(".repeat(200) + "1" + ")".repeat(200)))
+                .startsWith("54000");
+        assertThat(error(db, "SELECT id" + "::float8::text".repeat(12) + " FROM shop_orders"))
+                .startsWith("54000");
+        assertThat(error(db, "SELECT " + "substr(".repeat(30) + "name" + ", 1, 2)".repeat(30) + " FROM shop_customers"))
                 .startsWith("54000");
         for (String write : List.of(
                 "DELETE FROM shop_orders",

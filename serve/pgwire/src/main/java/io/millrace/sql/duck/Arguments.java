@@ -29,6 +29,16 @@ public final class Arguments {
                 .toList();
     }
 
+    /** The value of a token that {@link #bind} has made of a text; null for any other. */
+    static @Nullable String boundText(Token token) {
+        String before = "CAST('";
+        String after = "' AS VARCHAR)";
+        String sql = token.text();
+        return token.kind() == Token.Kind.SQL && sql.startsWith(before) && sql.endsWith(after)
+                ? sql.substring(before.length(), sql.length() - after.length()).replace("''", "'")
+                : null;
+    }
+
     static String literal(@Nullable Object value, SqlType type) {
         if (value == null) {
             return "CAST(NULL AS " + type.duckName() + ")";

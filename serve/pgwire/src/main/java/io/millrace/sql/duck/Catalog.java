@@ -8,10 +8,6 @@ import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.SqlType;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -20,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,26 +27,28 @@ final class Catalog {
     /** Columns that are an {@code int2vector} in PostgreSQL: an array that counts from 0, and is written with spaces. */
     static final Set<String> VECTORS = Set.of("indkey", "indoption");
 
-    private static final String SCRIPT =
-            resource("catalog.sql") + resource("functions.sql") + resource("information.sql") + resource("limits.sql");
-    private static final Set<String> RELATIONS = Pattern.compile("CREATE (?:TABLE|VIEW) (pg_\\w+)")
-            .matcher(SCRIPT)
-            .results()
-            .map(found -> found.group(1))
-            .collect(Collectors.toUnmodifiableSet());
-
     /** A table takes three object ids: for itself, the index of its key, and the constraint. */
     private static final int IDS_PER_TABLE = 3;
 
     private static final int FIRST_ID = 16_384;
 
     private final Connection connection;
+    private final CatalogRelations relations;
     private final Map<String, Integer> ids = new HashMap<>();
     private List<TableDescriptor> shown = List.of();
 
     Catalog(Connection connection) throws SQLException {
         this.connection = connection;
-        StringBuilder sql = new StringBuilder(SCRIPT);
+        this.relations = new CatalogRelations(connection);
+        StringBuilder sql = new StringBuilder(Scripts.ALL);
+        sql.append("INSERT INTO reserved_words SELECT unnest(string_split("
+                + Token.string(String.join(" ", FormatTemplate.KEYWORDS)) + ", ' '));");
+        insert(
+                sql,
+                "known_relations",
+                CatalogRelations.withIds()
+                        .map(relation -> row(relation.id(), relation.name(), "pg_catalog"))
+                        .toList());
         insert(
                 sql,
                 "known_types",
@@ -66,17 +63,9 @@ final class Catalog {
         execute(sql.toString());
     }
 
-    private static String resource(String name) {
-        try (InputStream in = Catalog.class.getResourceAsStream(name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** Whether it is a table of {@code pg_catalog}. */
-    static boolean has(String name) {
-        return RELATIONS.contains(name);
+    /** Creates the relations of PostgreSQL's catalog that a query names. */
+    synchronized void provide(List<Token> query) throws SQLException {
+        relations.provide(query);
     }
 
     /** Takes up tables that have come, gone or changed. */
@@ -90,6 +79,9 @@ final class Catalog {
         StringBuilder sql = new StringBuilder("DELETE FROM served_tables; DELETE FROM served_columns;");
         shown.forEach(table -> sql.append("DROP VIEW IF EXISTS public." + Token.name(table.name()) + ";"));
         now.forEach(table -> add(table, sql));
+        sql.append("""
+                DELETE FROM known_relations WHERE relation_schema = 'public';
+                INSERT INTO known_relations SELECT oid, relname, 'public' FROM pg_class_rows;""");
         Map<String, TableMoment> bySignature = new HashMap<>();
         tables.moment(all).values().forEach(table -> bySignature.put(TableScan.signature(table.descriptor()), table));
         execute("BEGIN");

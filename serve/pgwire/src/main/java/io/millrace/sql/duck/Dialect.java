@@ -1,74 +1,68 @@
 package io.millrace.sql.duck;
 
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
-import io.millrace.sql.type.ArrayText;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites what PostgreSQL's clients send and DuckDB does not know, or would understand differently. It works on tokens, one pair of
- * brackets at a time, so nothing inside a string or a quoted name is ever touched.
+ * brackets at a time, so nothing inside a string or a quoted name is ever touched. It reads operands and operators in turn, and leaves
+ * calls to {@link Calls} and casts to {@link Casts}.
  */
 final class Dialect {
+    private static final int MAX_CASTS = 100;
     private static final Set<String> CLAUSES = Set.of("select", "from", "where", "group", "having", "order");
-    private static final Set<String> BEFORE_OPERAND =
-            Set.of("select", "where", "and", "or", "not", "on", "when", "then", "else", "by");
 
-    private static final Set<String> OBJECT_TYPES = Set.of("regclass", "regtype", "regnamespace");
-    private static final Map<String, String> TYPES = Map.of(
-            "numeric",
-            "DECIMAL(38,10)",
-            "decimal",
-            "DECIMAL(38,10)",
-            "float",
-            "DOUBLE",
-            "jsonb",
-            "JSON",
-            "name",
-            "VARCHAR",
-            "regproc",
-            "VARCHAR",
-            "regclass",
-            "VARCHAR",
-            "regtype",
-            "VARCHAR");
+    /** Words that are not an operand, nor the name of a function if a bracket follows. */
+    private static final Set<String> KEYWORDS =
+            Set.of(("select from where group having order by and or not on when then"
+                            + " else case as in is between symmetric like ilike similar to distinct all any some limit offset"
+                            + " join using union except intersect for placing both leading trailing qualify lateral variadic"
+                            + " collate")
+                    .split(" "));
 
-    private static final Map<String, String> FUNCTIONS = Map.of(
-            "json_build_object",
-            "json_object",
-            "jsonb_build_object",
-            "json_object",
-            "json_build_array",
-            "json_array",
-            "json_agg",
-            "json_group_array",
-            "btrim",
-            "trim");
+    /** The same before a parenthesis or a string. Elsewhere they may be names. */
+    private static final Set<String> UNRESERVED_KEYWORDS = Set.of("values", "zone", "escape");
+
+    /** Types whose name can stand before a string. */
+    private static final Set<String> LITERAL_TYPES =
+            Set.of("date", "time", "timestamp", "timestamptz", "interval", "bytea", "json", "jsonb", "numeric", "uuid");
+
+    private static final Map<String, String> LIKES = Map.of(
+            "like", "LIKE", "ilike", "ILIKE", "~~", "LIKE", "~~*", "ILIKE", "!~~", "NOT LIKE", "!~~*", "NOT ILIKE");
 
     private final SessionValues values;
+    private final boolean divides;
     private final Tokens in;
-    private final boolean isInCast;
     private final List<Token> out = new ArrayList<>();
-    private String clause;
 
-    /** Where in {@link #out} the operand begins that was read last. */
-    private int operand;
+    /** Where in {@link #out} each open CASE begins. */
+    private final Deque<Integer> cases = new ArrayDeque<>();
 
-    private Dialect(List<Token> tokens, SessionValues values, boolean isInCast) {
+    private String clause = "";
+
+    private Dialect(List<Token> tokens, SessionValues values, boolean divides) {
         this.in = new Tokens(ColumnNames.added(tokens));
         this.values = values;
-        this.isInCast = isInCast;
-        this.clause = "";
+        this.divides = divides;
     }
 
     static DuckText translate(List<Token> query, QueryContext context) {
-        return new DuckText(new Dialect(withoutSchemas(query), new SessionValues(context, query), false).rewritten());
+        SessionValues values = new SessionValues(context, query);
+        List<Token> typed = UntypedLiterals.withCasts(withoutSchemas(query), values.tables());
+        return new DuckText(new Dialect(typed, values, divides(query)).rewritten());
+    }
+
+    private static boolean divides(List<Token> tokens) {
+        return tokens.stream().anyMatch(token -> token.is("/"));
     }
 
     /** Our catalog is first on DuckDB's search path, under another name than its own. */
@@ -80,6 +74,8 @@ final class Dialect {
             if (schema.equals("pg_catalog")
                     || (schema.equals("millrace") && tokens.peek(2).is("."))) {
                 tokens.next();
+            } else if (token.is("operator") && tokens.peek().is("(")) {
+                plain.addAll(withoutSchemas(tokens.inBrackets()));
             } else {
                 plain.add(
                         schema.equals("information_schema")
@@ -90,27 +86,67 @@ final class Dialect {
         return plain;
     }
 
+    /** Tokens between two pieces of our own SQL, whose errors point at another token. */
+    static List<Token> between(Token at, String before, List<Token> tokens, String after) {
+        List<Token> all = new ArrayList<>(tokens.size() + 2);
+        all.add(at.as(before));
+        all.addAll(tokens);
+        all.add(at.as(after));
+        return all;
+    }
+
+    /** The value of a string, which may be cast to text, or of a text parameter; null for any other expression. */
+    static @Nullable String constantText(List<Token> expression) {
+        boolean isCast = expression.size() == 3
+                && expression.get(1).is("::")
+                && expression.get(2).is("text");
+        if (expression.size() != 1 && !isCast) {
+            return null;
+        }
+        Token first = expression.get(0);
+        return first.kind() == Token.Kind.STRING ? first.text() : Arguments.boundText(first);
+    }
+
+    private List<Token> inner(List<Token> tokens) {
+        return tokens.isEmpty() ? tokens : new Dialect(tokens, values, divides).rewritten();
+    }
+
     private List<Token> rewritten() {
         while (!in.isAtEnd()) {
-            Token before = in.peek(-1);
             Token token = in.peek();
-            boolean isCall = before.isName() && !before.isOneOf(BEFORE_OPERAND) && token.is("(");
-            if (!(isCall || token.is("[") || token.is(".") || token.is("::") || before.is(".") || before.is("::"))) {
-                operand = out.size();
-            }
-            if (in.isAtBracket()) {
-                brackets();
-            } else if (token.kind() == Token.Kind.STRING) {
-                string(in.next());
-            } else if (before.is("::") || (isInCast && before.is("as"))) {
-                type(in.next());
-            } else if (before.is(".") || before.is("as")) {
+            if (token.is("as") && in.peek(1).isName()) {
                 out.add(in.next());
+                out.add(in.next());
+            } else if (token.is("end") && !cases.isEmpty()) {
+                out.add(in.next());
+                postfixes(cases.pop());
+            } else if (isAtOperand()) {
+                operand();
             } else {
-                word(in.next());
+                operator(in.next());
             }
         }
         return out;
+    }
+
+    private boolean isAtOperand() {
+        Token token = in.peek();
+        boolean isKeyword = token.isOneOf(KEYWORDS)
+                || (token.isOneOf(UNRESERVED_KEYWORDS)
+                        && (in.peek(1).is("(") || in.peek(1).kind() == Token.Kind.STRING));
+        return !in.isAtEnd() && (in.isAtBracket() || (token.kind() != Token.Kind.SYMBOL && !isKeyword));
+    }
+
+    private void operand() {
+        int start = out.size();
+        if (in.isAtBracket()) {
+            brackets();
+        } else if (in.peek().isName()) {
+            name(in.next());
+        } else {
+            out.add(in.next());
+        }
+        postfixes(start);
     }
 
     private void brackets() {
@@ -119,111 +155,220 @@ final class Dialect {
         if (in.peek().is("[") && before.isOneOf(Catalog.VECTORS)) {
             out.add(before.as("1 +"));
         }
-        out.addAll(new Dialect(in.inBrackets(), values, before.is("cast")).rewritten());
+        out.addAll(inner(in.inBrackets()));
         out.add(in.peek(-1));
     }
 
-    private void string(Token string) {
-        boolean isCast = in.peek().is("::");
-        if (isCast && in.peek(2).is("[") && string.text().startsWith("{")) {
-            out.add(string.as("[" + elements(string) + "]"));
-        } else if (isCast && in.peek(1).is("bytea") && string.text().startsWith("\\x")) {
-            out.add(string.as("unhex(" + Token.string(string.text().substring(2)) + ")"));
-        } else {
-            out.add(string);
-        }
-    }
-
-    private static String elements(Token array) {
-        return ArrayText.read(array.text()).stream()
-                .map(element -> element == null ? "NULL" : Token.string(element))
-                .collect(Collectors.joining(", "));
-    }
-
-    private void type(Token type) {
-        String name = type.text().toLowerCase(Locale.ROOT);
-        if (type.isOneOf(OBJECT_TYPES) && in.peek(-2).is("::") && !in.isAtBracket()) {
-            out.set(out.size() - 1, type.as(")"));
-            out.add(operand, type.as("as_" + name + "("));
-        } else {
-            out.add(TYPES.containsKey(name) && !in.peek().is("(") ? type.as(TYPES.get(name)) : type);
-        }
-    }
-
-    private void word(Token word) {
-        clause = word.isOneOf(CLAUSES) ? word.text() : clause;
-        String value = values.ofWord(word);
+    private void name(Token name) {
+        String value = values.ofWord(name);
         if (value != null) {
             in.take("(", ")");
-            out.add(word.as(value));
-        } else if (word.is("collate") && in.peek().text().equals("default")) {
-            in.next();
-        } else if (word.is("like") || word.is("ilike")) {
-            like(word);
-        } else if (word.is("=")
-                && in.peek().is("any")
-                && in.peek(2).kind() == Token.Kind.STRING
-                && in.peek(3).is(")")) {
-            in.next();
-            String elements = elements(in.inBrackets().get(0));
-            out.add(word.as(elements.isEmpty() ? "= ANY([])" : "IN (" + elements + ")"));
-        } else if (in.peek().is("(")) {
-            call(word);
+            out.add(name.as(value));
+        } else if (name.isOneOf(LITERAL_TYPES) && in.peek().kind() == Token.Kind.STRING) {
+            Token string = in.next();
+            out.addAll(
+                    name.isOneOf(Set.of("bytea", "jsonb", "numeric"))
+                            ? Casts.of(List.of(string), TypeName.read(new Tokens(List.of(name))), null)
+                            : List.of(name, string));
+        } else if (name.isOneOf(LITERAL_TYPES)
+                && in.peek(2).is("zone")
+                && in.peek().isOneOf(Set.of("with", "without"))
+                && in.peek(3).kind() == Token.Kind.STRING) {
+            out.addAll(List.of(name, in.next(), in.next(), in.next(), in.next()));
+        } else if (!in.peek().is("(")) {
+            out.add(name);
+        } else if (name.isOneOf(SessionValues.FUNCTIONS)) {
+            out.add(name.as(values.ofCall(name, in.inBrackets())));
+        } else if (in.peek(-2).is("tablesample")
+                && !name.is("reservoir")
+                && in.peek(2).is(")")) {
+            out.addAll(between(name, name.sql() + "(", in.inBrackets(), "PERCENT)")); // DuckDB would count rows
+        } else if (name.is("cast")) {
+            cast(name, new Tokens(in.inBrackets()));
         } else {
-            out.add(word);
-        }
-    }
-
-    /** A backslash is PostgreSQL's escape unless another one is named. */
-    private void like(Token like) {
-        out.add(like);
-        int length = 1;
-        while (in.peek(length).is("||") || in.peek(length).is("::")) {
-            length += 2;
-        }
-        boolean hasBackslash =
-                IntStream.range(0, length).anyMatch(i -> in.peek(i).text().contains("\\"));
-        boolean goesOn = in.peek(length).isOneOf(Set.of("escape", "(", "[", "."))
-                || in.peek(length - 1).is("(");
-        if (hasBackslash && !goesOn) {
-            IntStream.range(0, length).forEach(i -> out.add(in.next()));
-            out.add(like.as("ESCAPE '\\'"));
+            call(name);
         }
     }
 
     private void call(Token function) {
-        if (function.isOneOf(SessionValues.FUNCTIONS)) {
-            out.add(function.as(values.ofCall(function, in.inBrackets())));
-        } else if (function.isOneOf(FUNCTIONS.keySet())) {
-            out.add(function.as(FUNCTIONS.get(function.text().toLowerCase(Locale.ROOT))));
-        } else if (function.is("to_char")) {
-            toChar(function);
-        } else if (function.is("operator")) {
-            out.addAll(in.inBrackets());
-        } else if (function.is("generate_series") && clause.equals("select")) {
-            wrap("unnest(", function, ")");
-        } else if (function.is("string_to_array")
-                && clause.equals("from")
-                && (in.peek(-2).is(",") || in.peek(-2).is("from"))) {
-            wrap("unnest([", function, "])");
+        boolean isTable = clause.equals("from") && in.peek(-2).isOneOf(Set.of(",", "from"));
+        List<Token> inside = in.inBrackets();
+        // DuckDB's templates take a whole number for %d, and would write a decimal with a point.
+        boolean dividesHere = function.is("format") || function.is("printf") ? divides(inside) : divides;
+        List<Token> call = new Calls(
+                        function, inside, callSuffix(), part -> new Dialect(part, values, dividesHere).rewritten())
+                .rewritten(divides);
+        if (function.is("generate_series") && clause.equals("select")) {
+            out.addAll(between(function, "unnest(", call, ")"));
+        } else if (function.is("string_to_array") && isTable) {
+            out.addAll(between(function, "unnest([", call, "])"));
         } else {
-            out.add(function);
+            out.addAll(call);
         }
     }
 
-    private void toChar(Token function) {
-        Tokens arguments = new Tokens(in.inBrackets());
-        out.add(function.as("strftime("));
-        out.addAll(new Dialect(arguments.until(Set.of(",")), values, false).rewritten());
-        arguments.expect(",");
-        out.add(function.as(", " + Token.string(TimeTemplate.format(arguments.next())) + ")"));
-        arguments.take("::", "text");
-        arguments.expectEnd();
+    private List<Token> callSuffix() {
+        List<Token> rest = in.rest();
+        if (in.peek(2).is("(") && in.take("within", "group")) {
+            in.inBrackets();
+        }
+        if (in.peek(1).is("(") && in.take("filter")) {
+            in.inBrackets();
+        }
+        if (in.peek(1).is("(") && in.take("over")) {
+            in.inBrackets();
+        } else if (in.peek(1).isName() && in.take("over")) {
+            in.next();
+        }
+        return rest.subList(0, rest.size() - in.rest().size());
     }
 
-    private void wrap(String before, Token function, String after) {
-        out.add(function.as(before + function.text()));
-        brackets();
-        out.add(function.as(after));
+    private void cast(Token cast, Tokens inside) {
+        List<Token> operand = inner(inside.until(Set.of("as")));
+        if (operand.isEmpty()) {
+            throw inside.unexpected();
+        }
+        inside.expect("as");
+        List<Token> written = inside.rest();
+        TypeName type = TypeName.read(inside);
+        if (inside.isAtEnd()) {
+            List<Token> whole = operand.size() == 1 ? operand : between(cast, "(", operand, ")");
+            out.addAll(between(cast, "(", Casts.of(whole, type, nextCast()), ")"));
+        } else {
+            out.addAll(between(cast, "CAST(", operand, "AS"));
+            out.addAll(written);
+            out.add(cast.as(")"));
+        }
+    }
+
+    /** Reads the fields, subscripts and casts of the operand that begins at this place of {@link #out}. */
+    private void postfixes(int start) {
+        int casts = 0;
+        while (true) {
+            if (in.peek().is(".") && in.peek(1).kind() != Token.Kind.END) {
+                out.add(in.next());
+                out.add(in.next());
+                if (in.peek().is("(")) {
+                    brackets();
+                }
+            } else if (in.peek().is("[")) {
+                brackets();
+            } else if (in.take("::")) {
+                if (++casts > MAX_CASTS) {
+                    throw new SqlFailure(
+                            SqlState.LIMIT_EXCEEDED, "more than " + MAX_CASTS + " casts follow each other");
+                }
+                castOperand(start, TypeName.read(in));
+            } else {
+                return;
+            }
+        }
+    }
+
+    private void castOperand(int start, TypeName type) {
+        List<Token> operand = out.subList(start, out.size());
+        List<Token> cast = Casts.of(List.copyOf(operand), type, nextCast());
+        operand.clear();
+        boolean isJsonb = type.name().equals("jsonb") && !in.peek().is("::");
+        if (isJsonb && in.peek().is("||")) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "the operator || is not supported for jsonb",
+                    "json_merge_patch merges objects.",
+                    in.peek().offset());
+        }
+        out.addAll(cast);
+        if (isJsonb && in.peek().isOneOf(Set.of("=", "<>", "!=")) && in.peek(1).kind() == Token.Kind.STRING) {
+            out.add(in.next());
+            int other = out.size();
+            out.addAll(Casts.of(List.of(in.next()), type, null));
+            postfixes(other);
+        }
+    }
+
+    private @Nullable TypeName nextCast() {
+        return in.peek().is("::")
+                ? TypeName.read(new Tokens(in.rest().subList(1, in.rest().size())))
+                : null;
+    }
+
+    private void operator(Token token) {
+        clause = token.isOneOf(CLAUSES) ? token.text() : clause;
+        if (token.is("case")) {
+            cases.push(out.size());
+            out.add(token);
+        } else if (token.is("collate")
+                && Set.of("default", "C", "POSIX").contains(in.peek().text())) {
+            in.next();
+        } else if (token.isOneOf(LIKES.keySet()) && isAtOperand()) {
+            like(token);
+        } else if (token.is("similar") && in.take("to")) {
+            similarTo(token);
+        } else if ((token.is("#>") || token.is("#>>")) && isAtOperand()) {
+            jsonPath(token);
+        } else if (token.is("zone") && in.peek().text().matches("(?i)(UTC|GMT)[+-]\\d+")) {
+            // PostgreSQL counts such an offset to the west, as the names in Etc do.
+            out.add(token);
+            out.add(token.as(Token.string("Etc/GMT" + in.next().text().substring(3))));
+        } else if (isBeforeArrayText(token, "=", "any") || isBeforeArrayText(token, "<>", "all")) {
+            in.next();
+            String elements = Casts.elements(in.inBrackets().get(0), "");
+            String empty = token.is("=") ? "= ANY([])" : "<> ALL([])";
+            out.add(token.as(elements.isEmpty() ? empty : (token.is("=") ? "IN (" : "NOT IN (") + elements + ")"));
+        } else {
+            out.add(token);
+        }
+    }
+
+    private boolean isBeforeArrayText(Token token, String operator, String quantifier) {
+        return token.is(operator)
+                && in.peek().is(quantifier)
+                && in.peek(2).kind() == Token.Kind.STRING
+                && in.peek(3).is(")");
+    }
+
+    /** A backslash is PostgreSQL's escape unless another one is named. */
+    private void like(Token like) {
+        out.add(like.as(LIKES.getOrDefault(like.text(), like.text())));
+        List<Token> rest = in.rest();
+        operand();
+        while (in.peek().is("||") && !in.peek(1).isOneOf(KEYWORDS)) {
+            out.add(in.next());
+            operand();
+        }
+        List<Token> pattern = rest.subList(0, rest.size() - in.rest().size());
+        if (Patterns.mayHaveBackslash(pattern)
+                && !in.peek().is("escape")
+                && !in.peek().is("||")) {
+            out.add(like.as("ESCAPE '\\'"));
+        }
+    }
+
+    private void similarTo(Token similar) {
+        boolean isOpen = in.peek().kind() == Token.Kind.PARAMETER;
+        Token given = in.next();
+        String pattern = constantText(List.of(given));
+        in.take("::", "text");
+        // A statement is described with NULL for its parameters.
+        if ((pattern == null && !isOpen && given.kind() != Token.Kind.SQL)
+                || in.peek().isOneOf(Set.of("||", "escape"))) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "SIMILAR TO takes a string or a parameter, without ESCAPE",
+                    "The operator ~ takes any regular expression.",
+                    similar.offset());
+        }
+        out.add(similar.as("SIMILAR TO"));
+        out.add(pattern == null ? given : given.as(Token.string(Patterns.regularExpression(pattern))));
+    }
+
+    private void jsonPath(Token operator) {
+        out.add(operator.as(operator.text().replace('#', '-') + " json_pointer("));
+        if (in.peek().kind() == Token.Kind.STRING && !in.peek(1).is("::")) {
+            out.add(operator.as("[" + Casts.elements(in.next(), "") + "]"));
+        } else {
+            operand();
+        }
+        out.add(operator.as(")"));
     }
 }

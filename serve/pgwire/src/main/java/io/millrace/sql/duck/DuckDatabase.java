@@ -27,6 +27,7 @@ public final class DuckDatabase implements AutoCloseable {
     private static final long WATCH_MILLIS = 20;
     private static final String LOCK = """
             SET GLOBAL integer_division = true; SET GLOBAL default_null_order = 'postgres'; SET GLOBAL TimeZone = 'UTC';
+            SET GLOBAL ieee_floating_point_ops = false;
             SET GLOBAL errors_as_json = true; SET GLOBAL disabled_filesystems = 'LocalFileSystem';
             SET allowed_configs = ['TimeZone', 'search_path', 'jdbc_stream_results', 'max_streaming_buffer_size'];
             SET lock_configuration = true
@@ -67,6 +68,15 @@ public final class DuckDatabase implements AutoCloseable {
     /** @param declared null for each parameter whose type is to be found */
     public List<SqlType> parameterTypes(List<Token> query, List<@Nullable SqlType> declared, QueryContext context) {
         ParameterTypes types = new ParameterTypes(query, declared);
+        List<SqlType> found = ask(types, context);
+        List<Token> casts = types.castsOfUnknown();
+        // One parameter that DuckDB cannot place keeps it from looking at later ones, even if they are cast.
+        return casts.isEmpty()
+                ? found
+                : ask(new ParameterTypes(query, types.declaredWith(describe(casts, context))), context);
+    }
+
+    private List<SqlType> ask(ParameterTypes types, QueryContext context) {
         try (DuckQuery described = query(types.question(), context)) {
             return described.prepare(statement -> types.from(statement.getParameterMetaData()));
         }
@@ -82,7 +92,7 @@ public final class DuckDatabase implements AutoCloseable {
         return new DuckQuery(this, query, context, pace.ofQuery(context.cancellation()));
     }
 
-    synchronized DuckConnection borrow() {
+    synchronized DuckConnection borrow(List<Token> query) {
         if (watcher.isShutdown()) {
             throw new SqlFailure(SqlState.SQL_UNAVAILABLE, "the server is stopping");
         }
@@ -91,6 +101,7 @@ public final class DuckDatabase implements AutoCloseable {
                 opened = open();
             }
             opened.catalog().update(tables);
+            opened.catalog().provide(query);
             return idle.isEmpty() ? new DuckConnection(opened.database()) : idle.pop();
         } catch (SQLException e) {
             throw new IllegalStateException("DuckDB cannot be prepared for a query: " + e.getMessage(), e);
@@ -120,6 +131,7 @@ public final class DuckDatabase implements AutoCloseable {
         Connection database = new DuckDBDriver().connect("jdbc:duckdb:", settings);
         try {
             TableScan.register(database);
+            JavaFunctions.register(database);
             Catalog catalog = new Catalog(database);
             DuckConnection.execute(database, LOCK);
             return new Opened(database, catalog);

@@ -10,7 +10,6 @@ import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.BaseType;
-import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.type.ResultColumn;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -66,7 +65,7 @@ final class DuckQuery implements Rows {
         this.query = Dialect.translate(tokens.rest(), context);
         this.text = isExplained ? query.between(explain, "") : query;
         this.memory = new NativeMemory(database.memoryBytes());
-        this.connection = database.borrow();
+        this.connection = database.borrow(statement);
         this.watch = database.watch(this::interruptIfDue);
     }
 
@@ -90,18 +89,13 @@ final class DuckQuery implements Rows {
         isWorking = true;
         try (reading) {
             JsonNode tree = new QueryGuard(query, context.tables().keySet()).check(connection.jdbc());
+            Scripts.requireSmallExpansion(tree);
             limits = ValueSizes.limits(tree, this::rowsOf, database.memoryBytes());
-            connection.setValueLimit(
-                    limits.generatorBytes() > 0
-                            ? limits.generatorBytes()
-                            : ValueSizes.maxValueBytes(database.memoryBytes()));
+            connection.setValueLimit(valueLimitBytes());
             connection.setZone(context.zone());
-            if (text.sql().contains("pg_settings")) {
+            if (SessionValues.needsVariable(text.sql())) {
                 DuckConnection.execute(
-                        connection.jdbc(),
-                        "SET VARIABLE settings = "
-                                + Token.string(
-                                        JsonValues.write(context.settings()).toString()));
+                        connection.jdbc(), "SET VARIABLE session = " + Token.string(SessionValues.variable(context)));
             }
             statement = connection.jdbc().prepareStatement(text.sql());
             return use.of(statement);
@@ -113,6 +107,10 @@ final class DuckQuery implements Rows {
         } finally {
             isWorking = false;
         }
+    }
+
+    private long valueLimitBytes() {
+        return limits.generatorBytes() > 0 ? limits.generatorBytes() : ValueSizes.maxValueBytes(database.memoryBytes());
     }
 
     private long rowsOf(String table) {
@@ -227,7 +225,7 @@ final class DuckQuery implements Rows {
             return ValueSizes.tooLarge("the process grew far beyond the limit of queries while it ran");
         } else if (message.contains("millrace: value too large")) {
             return ValueSizes.tooLarge(String.format(
-                    Locale.ROOT, "a generated string or list may have %,d bytes here", limits.generatorBytes()));
+                    Locale.ROOT, "a generated string or list may have %,d bytes here", valueLimitBytes()));
         } else if (message.contains("millrace: result too large")) {
             return ValueSizes.tooLarge(String.format(
                     Locale.ROOT,
@@ -250,7 +248,7 @@ final class DuckQuery implements Rows {
                 statement.close();
             }
             // Only the next statement makes DuckDB let go of a result that was not read to its end.
-            DuckConnection.execute(connection.jdbc(), "RESET VARIABLE settings");
+            DuckConnection.execute(connection.jdbc(), "RESET VARIABLE session");
             database.giveBack(connection);
         } catch (SQLException e) {
             connection.close();

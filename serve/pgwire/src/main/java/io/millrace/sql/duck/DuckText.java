@@ -13,10 +13,16 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A query as DuckDB gets it, and the way back from DuckDB's errors to the client's text. */
 final class DuckText {
+
+    /** An error of our own macros and functions, with the name of its state. */
+    private static final Pattern RAISED =
+            Pattern.compile("(?:java\\S+: |Could not convert string ')?millrace ([A-Z_]+): (.*?)(?:' to BOOL.*)?");
 
     private final List<Token> tokens;
 
@@ -47,12 +53,26 @@ final class DuckText {
         return -1;
     }
 
+    /** The message with which a function gets a failure through DuckDB. */
+    static String raised(SqlFailure failure) {
+        return "millrace " + failure.state() + ": " + failure.getMessage();
+    }
+
     /** @param tables the names that there are */
     SqlFailure failure(SQLException cause, Collection<String> tables) {
         String text = String.valueOf(cause.getMessage());
         JsonNode error = details(text);
         String[] lines = error.path("exception_message").asText(text).strip().split("\n", 2);
         int offset = offsetOf(error.path("position").asLong(-1));
+        if (lines[0].contains("millrace_sum_type")) {
+            return new SqlFailure(SqlState.UNKNOWN_FUNCTION, "sum takes numbers", null, offset);
+        }
+        Matcher raised = RAISED.matcher(lines[0]);
+        for (SqlState named : SqlState.values()) {
+            if (raised.matches() && named.name().equals(raised.group(1))) {
+                return new SqlFailure(named, raised.group(2), null, offset);
+            }
+        }
         SqlState state = state(
                 error.path("exception_type").asText(text.split(" Error", 2)[0]), lines[0].toLowerCase(Locale.ROOT));
         return switch (state) {

@@ -107,7 +107,7 @@ final class DuckValues {
 
     private static Object ofText(String text, SqlType type) {
         return type.base() == BaseType.INTERVAL
-                ? text.replace("month", "mon")
+                ? TextForms.interval(text)
                 : TextValues.read(text, type, ZoneOffset.UTC);
     }
 

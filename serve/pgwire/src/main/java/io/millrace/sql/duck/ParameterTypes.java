@@ -1,8 +1,10 @@
 package io.millrace.sql.duck;
 
+import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.BaseType;
+import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import java.sql.ParameterMetaData;
 import java.sql.SQLException;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the types of parameters that a client has left open, from where they stand in the query. */
@@ -24,6 +27,9 @@ final class ParameterTypes {
 
     /** Their numbers in {@link #question}, where DuckDB allows no gaps. */
     private final Map<Integer, Integer> numbers = new HashMap<>();
+
+    /** The type that each is cast to, for those that DuckDB has not placed. */
+    private final Map<Integer, TypeName> casts = new TreeMap<>();
 
     private final BitSet arrays = new BitSet();
     private final BitSet computedWith = new BitSet();
@@ -41,6 +47,13 @@ final class ParameterTypes {
             } else if (isOpen(token)) {
                 numbers.putIfAbsent(token.parameter(), numbers.size() + 1);
                 question.add(token.as("$" + numbers.get(token.parameter())));
+                if (tokens.peek().is("::")
+                        || (tokens.peek().is("as") && tokens.peek(-3).is("cast"))) {
+                    casts.putIfAbsent(
+                            token.parameter(),
+                            TypeName.read(new Tokens(
+                                    tokens.rest().subList(1, tokens.rest().size()))));
+                }
                 if (tokens.peek().isOneOf(ARITHMETIC) || tokens.peek(-2).isOneOf(ARITHMETIC)) {
                     computedWith.set(token.parameter());
                 }
@@ -70,10 +83,36 @@ final class ParameterTypes {
                     ? "INVALID"
                     : answer.getParameterTypeName(number);
             boolean isUnknown = name.equals("INVALID") || name.equals("UNKNOWN");
+            if (!isUnknown) {
+                casts.remove(i);
+            }
             SqlType found = isUnknown && computedWith.get(i) ? BaseType.NUMERIC.single() : SqlType.ofDuck(name);
             types.add(Objects.requireNonNullElse(
                     declared.get(i), new SqlType(found.base(), found.isArray() || arrays.get(i), 0, 0)));
         }
         return types;
+    }
+
+    /** After {@link #from}: a query with a column for each parameter that is cast and still unknown; empty if there is none. */
+    List<Token> castsOfUnknown() {
+        casts.values().removeIf(type -> type.name().startsWith("reg")); // these take a name or a number
+        List<Token> query = new ArrayList<>();
+        for (TypeName type : casts.values()) {
+            query.addAll(Lexer.statements(query.isEmpty() ? "SELECT NULL::" : ", NULL::")
+                    .get(0));
+            query.addAll(type.written());
+        }
+        return query;
+    }
+
+    /** @param columns those of {@link #castsOfUnknown} */
+    List<@Nullable SqlType> declaredWith(List<ResultColumn> columns) {
+        List<@Nullable SqlType> known = new ArrayList<>(declared);
+        int column = 0;
+        for (int parameter : casts.keySet()) {
+            SqlType type = columns.get(column++).type();
+            known.set(parameter, new SqlType(type.base(), type.isArray(), 0, 0));
+        }
+        return known;
     }
 }

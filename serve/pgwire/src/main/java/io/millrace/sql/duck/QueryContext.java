@@ -5,16 +5,19 @@ import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.TableRights;
 import java.time.ZoneId;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * What a query sees of its session.
  *
  * @param tables all served tables by name, at the moment that the query reads
+ * @param isWritable whether the session may write the table of a name, if it may read it
  * @param settings by name, whatever its case
  */
 public record QueryContext(
         Map<String, TableMoment> tables,
         TableRights rights,
+        Predicate<String> isWritable,
         Map<String, String> settings,
         ZoneId zone,
         int processId,

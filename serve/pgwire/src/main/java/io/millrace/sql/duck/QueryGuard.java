@@ -31,7 +31,7 @@ final class QueryGuard {
             "pg_get_keywords",
             "pg_partition_ancestors");
     private static final Pattern INTERNAL_FUNCTION = Pattern.compile(
-            "current_setting|getvariable|write_log|setseed|(next|set|curr)val|json_(de)?serialize_.*|get_block_size|duckdb_.*");
+            "millrace_(format|text|sum_type)|current_setting|getvariable|write_log|setseed|(next|set|curr)val|json_(de)?serialize_.*|get_block_size|duckdb_.*");
     private static final Pattern INTERNAL_TABLE = Pattern.compile("(duckdb|pragma|sqlite|pg)_.*");
     private static final Set<String> SCHEMAS = Set.of("", "public", Catalog.INFORMATION);
 
@@ -101,7 +101,7 @@ final class QueryGuard {
     private void checkTable(JsonNode node) {
         String name = name(node, "table_name");
         String schema = name(node, "schema_name");
-        boolean isOurs = Catalog.has(name) || tables.stream().anyMatch(name::equalsIgnoreCase);
+        boolean isOurs = CatalogRelations.has(name) || tables.stream().anyMatch(name::equalsIgnoreCase);
         if (!SCHEMAS.contains(schema)
                 || node.has("catalog_name")
                 || (INTERNAL_TABLE.matcher(name).matches() && !isOurs)) {

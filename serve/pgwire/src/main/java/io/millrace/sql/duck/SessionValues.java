@@ -7,17 +7,23 @@ import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.BaseType;
+import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.type.TextValues;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The functions whose values the session knows and DuckDB does not. They become literals. */
 final class SessionValues {
     static final Set<String> USERS = Set.of("current_user", "session_user", "current_role");
     static final Set<String> FUNCTIONS = Set.of("millrace_epoch", "current_setting", "pg_backend_pid");
+
+    private static final Pattern READING_VARIABLE = Pattern.compile("(?i)pg_settings|pg_stat_|_privilege");
 
     private final QueryContext context;
     private final List<TableMoment> named;
@@ -27,6 +33,31 @@ final class SessionValues {
         this.named = context.tables().values().stream()
                 .filter(table -> SqlTables.isNamed(table.descriptor().name(), query))
                 .toList();
+    }
+
+    /** Whether a query may use a view or macro that reads {@link #variable}. */
+    static boolean needsVariable(String sql) {
+        return READING_VARIABLE.matcher(sql).find();
+    }
+
+    /** The settings, and the rights and sizes of the tables that the session may read, as JSON. */
+    static String variable(QueryContext context) {
+        Map<String, Object> tables = new LinkedHashMap<>();
+        context.tables().forEach((name, table) -> {
+            if (context.rights().mayRead(table.descriptor())) {
+                List<String> rights = context.isWritable().test(name)
+                        ? List.of("select", "insert", "update", "delete")
+                        : List.of("select");
+                tables.put(name, Map.of("rows", table.size(), "rights", rights));
+            }
+        });
+        return JsonValues.write(Map.of("settings", context.settings(), "tables", tables))
+                .toString();
+    }
+
+    /** The tables that the query names. */
+    List<TableMoment> tables() {
+        return named;
     }
 
     /** What stands for a word; null if it is an ordinary one. */
@@ -54,6 +85,7 @@ final class SessionValues {
                     function.offset());
         }
         Token name = tokens.next();
+        tokens.take("::", "text");
         boolean mayBeMissing = tokens.take(",") && TextValues.bool(tokens.next().text());
         tokens.expectEnd();
         if (function.is("millrace_epoch")) {

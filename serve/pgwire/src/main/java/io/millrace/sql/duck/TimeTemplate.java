@@ -41,18 +41,19 @@ final class TimeTemplate {
         return pairs;
     }
 
-    static String format(Token template) {
+    static String format(String function, Token template) {
         if (template.kind() != Token.Kind.STRING || template.text().matches("(?i)(FM)?[ $SL]*[09.].*")) {
             throw new SqlFailure(
                     SqlState.NOT_SUPPORTED,
-                    "to_char takes a date or timestamp, and a template in single quotes",
+                    function + " takes a template for dates and timestamps, in single quotes",
                     "For numbers, write format('{:,.2f}', amount).",
                     template.offset());
         }
-        return PART.matcher(template.text()).replaceAll(part -> Matcher.quoteReplacement(translated(part, template)));
+        return PART.matcher(template.text())
+                .replaceAll(part -> Matcher.quoteReplacement(translated(part, function, template)));
     }
 
-    private static String translated(MatchResult part, Token template) {
+    private static String translated(MatchResult part, String function, Token template) {
         String quoted = part.group(1);
         String field = part.group(2);
         if (field == null) {
@@ -64,7 +65,7 @@ final class TimeTemplate {
         if (format == null) {
             throw new SqlFailure(
                     SqlState.NOT_SUPPORTED,
-                    "to_char does not support \"" + field + "\"",
+                    function + " does not support \"" + field + "\"",
                     "It has " + String.join(", ", NUMBERS.keySet()) + ", " + String.join(", ", WORDS.keySet())
                             + ". Plain text goes in double quotes.",
                     template.offset());

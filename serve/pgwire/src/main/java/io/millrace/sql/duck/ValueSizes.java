@@ -21,14 +21,22 @@ import java.util.regex.Pattern;
  */
 final class ValueSizes {
     /** Functions whose result is as large as an argument says. */
-    static final Set<String> GENERATORS =
-            Set.of("repeat", "lpad", "rpad", "bitstring", "list_resize", "array_resize", "range", "generate_series");
+    static final Set<String> GENERATORS = Set.of(
+            "repeat",
+            "lpad",
+            "rpad",
+            "bitstring",
+            "list_resize",
+            "array_resize",
+            "range",
+            "generate_series",
+            "format_template");
 
     private static final Pattern CONCATENATING = Pattern.compile(
             "\\|\\||concat(_ws)?|format|printf|overlay|row|map|struct_(pack|insert|concat)|json_(array|object|merge_patch)"
                     + "|(list|array)_(value|pack|cat|concat|append|prepend|push_back|push_front|zip)");
-    private static final Pattern WIDENING =
-            Pattern.compile("(to_)?(hex|base64|json)|bin|to_binary|json_quote|url_encode|regexp_escape");
+    private static final Pattern WIDENING = Pattern.compile(
+            "(to_)?(hex|base64|json)|bin|to_binary|json_quote|quote_(literal|nullable)|encode|url_encode|regexp_escape");
     private static final Pattern SMALL = Pattern.compile(
             "(\\w+_)?(length|contains|position|has|has_any|has_all)|len|strlen|count|hash|md5|sha1|sha256|typeof|!?~~\\*?");
     private static final Pattern COLLECTING = Pattern.compile(
@@ -297,7 +305,7 @@ final class ValueSizes {
     }
 
     private Value function(JsonNode node, Relation scope) {
-        String name = lower(node.path("function_name"));
+        String name = lower(node.path("function_name")).replace(Calls.REPLACING, "");
         boolean isGenerator = GENERATORS.contains(name);
         int depth = macroDepth;
         if ((isGenerator || name.equals("quote_ident")) && ++macroDepth > MAX_NESTED_MACROS) {

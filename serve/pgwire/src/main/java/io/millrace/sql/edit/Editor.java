@@ -37,6 +37,20 @@ public record Editor(
         }
     }
 
+    /** Whether the table is editable, and the client has the role to write it. */
+    public boolean mayWrite(String table) {
+        User known = user.get();
+        if (known != null && !known.role().includes(Role.WRITE)) {
+            return false;
+        }
+        try {
+            project.table(table);
+            return true;
+        } catch (SqlFailure notEditable) {
+            return false;
+        }
+    }
+
     public void requireDdl(String action) {
         require(Role.OPERATE, action, "project");
         if (user.get() == null && !project.allowsAnonymousDdl()) {

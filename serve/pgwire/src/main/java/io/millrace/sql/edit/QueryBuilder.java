@@ -58,6 +58,8 @@ final class QueryBuilder {
                 .sql(
                         switch (type.base()) {
                             case NUMERIC -> "decimal ( " + type.precision() + " , " + type.scale() + " )";
+                            // DuckDB's own name: the dialect's cast to text is slow to plan for thousands of values.
+                            case TEXT -> "string";
                             default -> type.base().name().toLowerCase(Locale.ROOT);
                         });
         return type.isArray() ? sql("[ ]") : this;

@@ -6,6 +6,7 @@ import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -47,11 +48,27 @@ final class Commands {
             case "set" -> Prepared.doing("SET", set());
             case "reset" -> reset();
             case "show" -> show();
-            default -> {
-                tokens.expect("all");
-                yield Prepared.doing("DISCARD ALL", session::discard);
-            }
+            case "unlisten" -> unlisten();
+            default -> discard();
         };
+    }
+
+    /** There is no LISTEN, so there is never anything to end. */
+    private Prepared unlisten() {
+        if (!tokens.take("*")) {
+            tokens.name();
+        }
+        return Prepared.doing("UNLISTEN", () -> {});
+    }
+
+    /** A session has no temporary tables, sequences or cached plans. */
+    private Prepared discard() {
+        if (tokens.takeAny("temp", "temporary", "sequences", "plans")) {
+            String what = tokens.peek(-1).text().toUpperCase(Locale.ROOT);
+            return Prepared.doing("DISCARD " + what.replace("TEMPORARY", "TEMP"), () -> {});
+        }
+        tokens.expect("all");
+        return Prepared.doing("DISCARD ALL", session::discard);
     }
 
     private Prepared begin() {
@@ -107,7 +124,10 @@ final class Commands {
         if (tokens.take("session", "characteristics", "as", "transaction")) {
             return modes(Settings.DEFAULT_ISOLATION, false);
         }
-        boolean isLocal = !tokens.take("session") && tokens.take("local");
+        boolean isLocal = tokens.take("local");
+        if (!tokens.peek(1).is("authorization")) {
+            tokens.take("session");
+        }
         if (tokens.take("transaction")) {
             return modes(Settings.ISOLATION, true);
         }
@@ -127,6 +147,10 @@ final class Commands {
             return "TimeZone";
         } else if (tokens.take("transaction", "isolation", "level")) {
             return Settings.ISOLATION;
+        } else if (tokens.take("session", "authorization")) {
+            return "session_authorization";
+        } else if (tokens.take("schema")) {
+            return "search_path";
         }
         String name = tokens.take("names") ? "client_encoding" : tokens.name();
         return tokens.take(".") ? name + "." + tokens.name() : name;

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,11 +21,32 @@ public final class Cursors {
     private final Session session;
     private final Map<String, Cursor> open = new HashMap<>();
 
-    /** @param isHeld whether it outlives its transaction */
-    private record Cursor(Rows rows, boolean isHeld) {}
+    private Function<String, @Nullable Rows> portals = name -> null;
+
+    private static final class Cursor {
+        /** Whether it outlives its transaction. */
+        final boolean isHeld;
+
+        /** Runs its query again; null if that could give other rows. */
+        final @Nullable Supplier<Rows> again;
+
+        Rows rows;
+        long fetched;
+
+        Cursor(Rows rows, boolean isHeld, @Nullable Supplier<Rows> again) {
+            this.rows = rows;
+            this.isHeld = isHeld;
+            this.again = again;
+        }
+    }
 
     Cursors(Session session) {
         this.session = session;
+    }
+
+    /** Lets {@code MOVE} skip the rows of a portal of the protocol, as asyncpg's cursors do. */
+    public void includePortals(Function<String, @Nullable Rows> byName) {
+        portals = byName;
     }
 
     Prepared declare(Tokens tokens, List<@Nullable SqlType> declared) {
@@ -52,7 +75,12 @@ public final class Cursors {
                     throw new SqlFailure(SqlState.DUPLICATE_CURSOR, "cursor \"" + name + "\" already exists");
                 }
                 Session.requireRoom(open.size(), Session.MAX_OPEN, "cursors");
-                open.put(name, new Cursor(query.run(arguments), isHeld));
+                boolean isRepeatable = !isHeld
+                        && query instanceof PreparedQuery
+                        && session.transaction().keepsMoment();
+                open.put(
+                        name,
+                        new Cursor(query.run(arguments), isHeld, isRepeatable ? () -> query.run(arguments) : null));
                 return Rows.done("DECLARE CURSOR");
             }
         };
@@ -60,6 +88,11 @@ public final class Cursors {
 
     Prepared fetch(Tokens tokens) {
         boolean skips = tokens.next().is("move");
+        if (skips && tokens.take("backward", "all")) {
+            tokens.takeAny("from", "in");
+            String name = tokens.name();
+            return arguments -> Rows.done("MOVE " + rewind(find(name)));
+        }
         tokens.takeAny("next", "forward");
         if (tokens.takeAny("prior", "first", "last", "absolute", "relative", "backward", "-")) {
             throw forwardOnly();
@@ -72,28 +105,49 @@ public final class Cursors {
         tokens.takeAny("from", "in");
         String name = tokens.name();
         if (skips) {
-            return arguments -> Rows.done("MOVE "
-                    + Stream.generate(new Fetch(name, count)::next)
-                            .takeWhile(Objects::nonNull)
-                            .count());
+            return arguments -> {
+                Rows portal = open.containsKey(name) ? null : portals.apply(name);
+                Rows rows = portal == null ? new Fetch(name, count) : portal;
+                return Rows.done("MOVE "
+                        + Stream.generate(rows::next)
+                                .limit(count)
+                                .takeWhile(Objects::nonNull)
+                                .count());
+            };
         }
         return Prepared.giving(() -> columns(name), () -> new Fetch(name, count));
     }
 
+    /** postgres_fdw does this to scan a table again. Returns how many rows it went back. */
+    private static long rewind(Cursor cursor) {
+        if (cursor.again == null) {
+            throw forwardOnly();
+        }
+        Rows rows = cursor.again.get();
+        long moved = cursor.fetched;
+        cursor.rows.close();
+        cursor.rows = rows;
+        cursor.fetched = 0;
+        return moved;
+    }
+
     private static SqlFailure forwardOnly() {
-        return new SqlFailure(SqlState.NOT_SUPPORTED, "cursors go forward only");
+        return new SqlFailure(
+                SqlState.NOT_SUPPORTED,
+                "cursors go forward only",
+                "In a REPEATABLE READ transaction, MOVE BACKWARD ALL starts the cursor of a query again.");
     }
 
     public List<ResultColumn> columns(String name) {
-        return find(name).columns();
+        return find(name).rows.columns();
     }
 
-    private Rows find(String name) {
+    private Cursor find(String name) {
         Cursor cursor = open.get(name);
         if (cursor == null) {
             throw new SqlFailure(SqlState.UNKNOWN_CURSOR, "cursor \"" + name + "\" does not exist");
         }
-        return cursor.rows();
+        return cursor;
     }
 
     Prepared close(Tokens tokens) {
@@ -106,12 +160,12 @@ public final class Cursors {
     }
 
     private void remove(String name) {
-        find(name).close();
+        find(name).rows.close();
         open.remove(name);
     }
 
     void endTransaction() {
-        open.keySet().stream().filter(name -> !open.get(name).isHeld()).toList().forEach(this::remove);
+        open.keySet().stream().filter(name -> !open.get(name).isHeld).toList().forEach(this::remove);
     }
 
     void closeAll() {
@@ -131,18 +185,20 @@ public final class Cursors {
 
         @Override
         public List<ResultColumn> columns() {
-            return find(name).columns();
+            return find(name).rows.columns();
         }
 
         @Override
         public @Nullable Object @Nullable [] next() {
-            Rows rows = find(name);
-            if (given == wanted || (given > 0 && rows.wouldWait())) {
+            Cursor cursor = find(name);
+            if (given == wanted || (given > 0 && cursor.rows.wouldWait())) {
                 return null;
             }
             given++;
             try {
-                return rows.next();
+                Object[] row = cursor.rows.next();
+                cursor.fetched += row == null ? 0 : 1;
+                return row;
             } catch (SqlFailure e) {
                 remove(name); // the next fetch must not look like its end
                 throw e;

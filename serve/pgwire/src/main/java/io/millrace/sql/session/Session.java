@@ -181,6 +181,7 @@ public final class Session implements AutoCloseable {
                             "set",
                             "reset",
                             "show",
+                            "unlisten",
                             "discard" -> new Commands(this, tokens).read();
                     case "declare" -> cursors.declare(tokens, declared);
                     case "fetch", "move" -> cursors.fetch(tokens);
@@ -197,7 +198,9 @@ public final class Session implements AutoCloseable {
         Tokens tokens = new Tokens(statement);
         String verb = tokens.peek().text().toUpperCase(Locale.ROOT);
         if (tokens.takeAny("select", "with", "values", "table", "from", "(", "explain")) {
-            return new PreparedQuery(this, statement, declared);
+            return ConfigCalls.isIn(statement)
+                    ? new ConfigCalls(this, statement, declared)
+                    : new PreparedQuery(this, statement, declared);
         } else if (tokens.take("subscribe")) {
             Supplier<Subscription.Request> request = () -> Subscription.Request.of(statement, tables);
             return Prepared.giving(
@@ -283,7 +286,12 @@ public final class Session implements AutoCloseable {
     }
 
     private QueryContext context(Map<String, TableMoment> moments) {
-        return new QueryContext(moments, rights, settings().all(), settings().zone(), processId, cancellation);
+        return new QueryContext(
+                moments, rights, this::mayWrite, settings().all(), settings().zone(), processId, cancellation);
+    }
+
+    private boolean mayWrite(String table) {
+        return editor != null && editor.mayWrite(table);
     }
 
     /** The warnings of the queries that have run since the last call. */

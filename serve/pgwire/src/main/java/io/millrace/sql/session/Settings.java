@@ -47,7 +47,10 @@ public final class Settings {
         know(READ_ONLY, "on", Settings::onOrOff);
         know(DEFAULT_READ_ONLY, "on", Settings::onOrOff);
         // Drivers set these. Every value that is accepted means the same here.
-        know("search_path", "\"$user\", public", matching(".*public.*"));
+        know("search_path", "\"$user\", public", matching(".*public.*|(\"?(pg_catalog|pg_temp|\\$user)\"?|[, \"])*"));
+        know("role", "none", matching("none"));
+        know("row_security", "on", Settings::onOrOff);
+        know("check_function_bodies", "on", Settings::onOrOff);
         know("extra_float_digits", "1", matching("[123]"));
         know("client_min_messages", "notice", matching("\\w+"));
         know("lock_timeout", "0", matching(TIME.pattern()));
@@ -56,6 +59,8 @@ public final class Settings {
         fixed("IntervalStyle", "postgres", "postgres");
         fixed("bytea_output", "hex", "hex");
         fixed("standard_conforming_strings", "on", "on|true");
+        fixed("lc_ctype", "C.UTF-8", "C.UTF-8");
+        fixed("in_hot_standby", "off", "off");
         fixed("jit", "off", "off|false");
         Map.of(
                         "server_version",

@@ -15,13 +15,20 @@ import java.util.function.Supplier;
 public record TableRights(Supplier<UserRights> current) {
     public static final TableRights ALL = new TableRights(() -> UserRights.ALL);
 
-    public void require(TableDescriptor table) {
-        UserRights rights;
+    public boolean mayRead(TableDescriptor table) {
+        return now().mayRead(table);
+    }
+
+    private UserRights now() {
         try {
-            rights = current.get();
+            return current.get();
         } catch (LogUnavailableException e) {
             throw new SqlFailure(SqlState.SQL_UNAVAILABLE, String.valueOf(e.getMessage()), "Try again in a moment.");
         }
+    }
+
+    public void require(TableDescriptor table) {
+        UserRights rights = now();
         if (!rights.mayRead(table)) {
             throw new SqlFailure(
                     SqlState.NOT_ALLOWED,

@@ -16,17 +16,17 @@ public final class ArrayText {
 
     public static String write(List<@Nullable String> elements) {
         StringJoiner text = new StringJoiner(",", "{", "}");
-        for (String element : elements) {
-            if (element == null) {
-                text.add("NULL");
-            } else {
-                text.add(
-                        BARE.matcher(element).matches()
-                                ? element
-                                : '"' + element.replace("\\", "\\\\").replace("\"", "\\\"") + '"');
-            }
-        }
+        elements.forEach(element -> text.add(writeElement(element)));
         return text.toString();
+    }
+
+    public static String writeElement(@Nullable String element) {
+        if (element == null) {
+            return "NULL";
+        }
+        return BARE.matcher(element).matches()
+                ? element
+                : '"' + element.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
     public static List<@Nullable String> read(String array) {

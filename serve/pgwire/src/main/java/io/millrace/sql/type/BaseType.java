@@ -23,11 +23,14 @@ public enum BaseType {
     UUID(2950, 2951, 16, "uuid", "UUID"),
     /** Only the catalog has it: numbers with spaces between them. */
     INT2VECTOR(22, 1006, -1, "int2vector", "VARCHAR"),
+    /** Only the catalog has it: at most one ASCII character. */
+    CHAR(18, 1002, 1, "\"char\"", "VARCHAR"),
+    OID(26, 1028, 4, "oid", "UINTEGER"),
     // Only parameters have these.
     VARCHAR(1043, 1015, -1, "character varying", "VARCHAR"),
     BPCHAR(1042, 1014, -1, "character", "VARCHAR"),
     NAME(19, 1003, 64, "name", "VARCHAR"),
-    OID(26, 1028, 4, "oid", "BIGINT");
+    JSONB(3802, 3807, -1, "jsonb", "JSON");
 
     final int oid;
     final int arrayOid;

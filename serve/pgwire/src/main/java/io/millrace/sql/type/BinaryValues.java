@@ -40,6 +40,7 @@ public final class BinaryValues {
     /** A decimal is a row of digits to this base. */
     private static final BigInteger BASE = BigInteger.valueOf(10_000);
 
+    private static final int JSONB_VERSION = 1;
     private static final int NEGATIVE = 0x4000;
     private static final int MAX_DECIMAL_DIGITS = 250;
 
@@ -64,6 +65,9 @@ public final class BinaryValues {
                 array(Stream.of(value.toString().split(" ")).map(Short::valueOf).toList(), BaseType.INT2.single());
             case INTERVAL -> interval(value.toString());
             case UUID -> HexFormat.of().parseHex(value.toString().replace("-", ""));
+            case CHAR ->
+                value.toString().isEmpty() ? new byte[1] : value.toString().getBytes(StandardCharsets.UTF_8);
+            case JSONB -> ((char) JSONB_VERSION + value.toString()).getBytes(StandardCharsets.UTF_8);
             case TEXT, JSON, VARCHAR, BPCHAR, NAME -> value.toString().getBytes(StandardCharsets.UTF_8);
         };
     }
@@ -165,7 +169,8 @@ public final class BinaryValues {
         return switch (type.base()) {
             case BOOL -> in.get() != 0;
             case INT2 -> in.getShort();
-            case INT4, OID -> in.getInt();
+            case INT4 -> in.getInt();
+            case OID -> Integer.toUnsignedLong(in.getInt());
             case INT8 -> in.getLong();
             case FLOAT4 -> in.getFloat();
             case FLOAT8 -> in.getDouble();
@@ -182,6 +187,13 @@ public final class BinaryValues {
             case INTERVAL -> in.getLong() + " microseconds " + in.getInt() + " days " + in.getInt() + " months";
             case INT2VECTOR -> throw invalid(type);
             case UUID -> new UUID(in.getLong(), in.getLong()).toString();
+            case CHAR -> utf8(in).replace("\0", "");
+            case JSONB -> {
+                if (in.get() != JSONB_VERSION) {
+                    throw invalid(type);
+                }
+                yield utf8(in);
+            }
             case TEXT, JSON, VARCHAR, BPCHAR, NAME -> utf8(in);
         };
     }

@@ -50,7 +50,7 @@ public record SqlType(BaseType base, boolean isArray, int precision, int scale) 
                 switch (name) {
                     case "TINYINT", "UTINYINT" -> BaseType.INT2;
                     case "USMALLINT" -> BaseType.INT4;
-                    case "UINTEGER" -> BaseType.INT8;
+                    case "ENUM" -> BaseType.CHAR;
                     case "UBIGINT", "HUGEINT", "UHUGEINT" -> BaseType.NUMERIC;
                     case "TIMESTAMP_S", "TIMESTAMP_MS", "TIMESTAMP_NS" -> BaseType.TIMESTAMP;
                     case "STRUCT", "TUPLE", "MAP" -> BaseType.JSON;

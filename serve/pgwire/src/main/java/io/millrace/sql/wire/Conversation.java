@@ -53,6 +53,9 @@ final class Conversation implements AutoCloseable {
     Conversation(Wire wire, Session session) {
         this.wire = wire;
         this.session = session;
+        session.cursors()
+                .includePortals(
+                        name -> portals.containsKey(name) ? portals.get(name).result() : null);
     }
 
     /** Whether the client has been told that the server is ready for something new. */

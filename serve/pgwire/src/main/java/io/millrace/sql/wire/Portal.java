@@ -43,6 +43,12 @@ final class Portal implements AutoCloseable {
         return started;
     }
 
+    /** Null if its statement gives no rows. */
+    @Nullable
+    Rows result() {
+        return named.statement().givesRows() ? rows() : null;
+    }
+
     void describe() throws IOException {
         describe(wire, named.statement().givesRows() ? rows().columns() : List.of(), formats);
     }

@@ -1,95 +1,97 @@
--- The tables of pg_catalog that clients ask, with the columns that they ask for. All rows come from the first three, which Catalog fills.
+-- The rows of pg_catalog. NAME_rows has those of the relation NAME, whose columns and types are in relations.txt. Catalog fills the tables.
 CREATE SCHEMA public;
 CREATE SCHEMA millrace_catalog;
 CREATE SCHEMA millrace_information;
 SET search_path = 'millrace_catalog';
 
+-- Fails with the SQLSTATE of that name, by a cast that DuckText recognizes. DuckDB's own error() is volatile, so two equal calls of a macro
+-- that had it would not count as the same expression.
+CREATE MACRO raise_error(state, message) AS ('millrace ' || state || ': ' || message)::BOOL::TEXT;
+
+-- PostgreSQL's "char". Drivers that read results in binary format depend on that type.
+CREATE TYPE one_byte AS ENUM (SELECT CASE WHEN code < 32 THEN '' ELSE chr(code::INT) END FROM range(31, 127) AS codes(code));
+
 CREATE TABLE known_types (type_id INT, array_id INT, short_name TEXT, sql_name TEXT, type_bytes SMALLINT);
+CREATE TABLE known_relations (relation_id INT, relation_name TEXT, relation_schema TEXT);
+CREATE TABLE reserved_words (keyword_name TEXT);
 CREATE TABLE served_tables (table_id INT, served_name TEXT, column_count SMALLINT, key_numbers SMALLINT[]);
 CREATE TABLE served_columns (table_id INT, column_number SMALLINT, column_name TEXT, type_id INT, modifier INT, column_bytes SMALLINT,
   is_required BOOL, key_position SMALLINT);
 
-CREATE VIEW pg_namespace AS
-SELECT *, 10 AS nspowner, NULL::TEXT[] AS nspacl
-FROM (VALUES (11, 'pg_catalog'), (2200, 'public'), (13000, 'information_schema')) AS n(oid, nspname);
+-- What the session may do with each served table, and the size of those that it may read. SessionValues provides the variable.
+CREATE VIEW session_tables AS
+SELECT key AS session_table, (value ->> 'rows')::BIGINT AS session_rows, (value -> 'rights')::TEXT[] AS session_rights
+FROM json_each(getvariable('session')::JSON, '$.tables');
 
-CREATE VIEW pg_database AS
-SELECT 1 AS oid, 'millrace' AS datname, 10 AS datdba, 6 AS encoding, 'C' AS datcollate, 'C' AS datctype, false AS datistemplate,
-  true AS datallowconn, -1 AS datconnlimit, 1663 AS dattablespace, NULL::TEXT[] AS datacl;
+CREATE VIEW pg_settings_rows AS
+SELECT key AS name, value ->> '$' AS setting, setting AS reset_val, 'user' AS context, 'string' AS vartype
+FROM json_each(getvariable('session')::JSON, '$.settings');
 
-CREATE VIEW pg_roles AS
-SELECT 10 AS oid, 'millrace' AS rolname, false AS rolsuper, true AS rolinherit, false AS rolcreaterole, false AS rolcreatedb,
-  false AS rolcanlogin, false AS rolreplication, false AS rolbypassrls, -1 AS rolconnlimit, NULL::TIMESTAMPTZ AS rolvaliduntil;
-CREATE VIEW pg_user AS SELECT rolname AS usename, oid AS usesysid, rolsuper AS usesuper FROM pg_roles;
-CREATE VIEW pg_am AS SELECT * FROM (VALUES (2, 'heap', 't'), (405, 'hash', 'i')) AS a(oid, amname, amtype);
-CREATE VIEW pg_tablespace AS SELECT 1663 AS oid, 'pg_default' AS spcname, 10 AS spcowner;
+CREATE VIEW pg_namespace_rows AS
+SELECT *, 10 AS nspowner FROM (VALUES (11, 'pg_catalog'), (2200, 'public'), (13000, 'information_schema')) AS n(oid, nspname);
 
-CREATE VIEW pg_settings AS
-SELECT key AS name, value ->> '$' AS setting, 'user' AS context, 'string' AS vartype, NULL::TEXT[] AS enumvals
-FROM json_each(getvariable('settings')::JSON);
+CREATE VIEW pg_database_rows AS
+SELECT 1 AS oid, 'millrace' AS datname, 10 AS datdba, 6 AS encoding, 'c' AS datlocprovider, 'C' AS datcollate, 'C' AS datctype,
+  true AS datallowconn, -1 AS datconnlimit, 1663 AS dattablespace;
 
-CREATE VIEW pg_type AS
-SELECT *, 11 AS typnamespace, 10 AS typowner, 'b' AS typtype, ',' AS typdelim, 0 AS typrelid, false AS typnotnull, 0 AS typbasetype,
-  -1 AS typtypmod, 0 AS typndims, 0 AS typcollation, NULL::TEXT AS typdefault, true AS typisdefined
+CREATE VIEW pg_roles_rows AS SELECT 10 AS oid, 'millrace' AS rolname, true AS rolinherit, -1 AS rolconnlimit;
+CREATE VIEW pg_user_rows AS SELECT 'millrace' AS usename, 10 AS usesysid;
+CREATE VIEW pg_am_rows AS SELECT * FROM (VALUES (2, 'heap', 't'), (405, 'hash', 'i')) AS a(oid, amname, amtype);
+CREATE VIEW pg_tablespace_rows AS SELECT 1663 AS oid, 'pg_default' AS spcname, 10 AS spcowner;
+
+-- Text sorts by code point. postgres_fdw imports this collation with the columns, and so agrees on the order of what it pushes down.
+CREATE VIEW pg_collation_rows AS
+SELECT 950 AS oid, 'C' AS collname, 11 AS collnamespace, 10 AS collowner, 'c' AS collprovider, true AS collisdeterministic,
+  -1 AS collencoding, 'C' AS collcollate, 'C' AS collctype;
+
+-- Drivers recognize the types of arrays by this function.
+CREATE VIEW pg_proc_rows AS
+SELECT 2400 AS oid, 'array_recv' AS proname, 11 AS pronamespace, 10 AS proowner, 'f' AS prokind, 's' AS provolatile, 's' AS proparallel;
+
+CREATE VIEW pg_type_rows AS
+SELECT *, 11 AS typnamespace, 10 AS typowner, 'b' AS typtype, ',' AS typdelim, -1 AS typtypmod, true AS typisdefined,
+  typlen BETWEEN 1 AND 8 AS typbyval, if(typlen < 0, 'x', 'p') AS typstorage,
+  if(ltrim(typname, '_') IN ('text', 'varchar', 'bpchar', 'name'), 950, 0) AS typcollation
 FROM (
-  SELECT type_id AS oid, short_name AS typname, type_bytes AS typlen, 0 AS typelem, array_id AS typarray, short_name || 'in' AS typinput,
-    CASE WHEN short_name ~ '^(int\d|float|numeric|oid)' THEN 'N' WHEN short_name ~ 'date|time' THEN 'D'
-      WHEN short_name ~ 'text|char|name' THEN 'S' WHEN short_name = 'bool' THEN 'B' ELSE 'U' END AS typcategory
+  SELECT type_id AS oid, short_name AS typname, type_bytes AS typlen, 0 AS typelem, array_id AS typarray,
+    short_name || if(short_name ~ 'date|time|interval|numeric|uuid|json', '_in', 'in') AS typinput, 0 AS typreceive,
+    CASE WHEN short_name ~ '^(int\d$|float|numeric|oid)' THEN 'N' WHEN short_name ~ 'date|time' THEN 'D' WHEN short_name = 'interval' THEN 'T'
+      WHEN short_name ~ 'text|.char|name' THEN 'S' WHEN short_name = 'bool' THEN 'B' ELSE 'U' END AS typcategory
   FROM known_types
-  UNION ALL SELECT array_id, '_' || short_name, -1::SMALLINT, type_id, 0, 'pg_catalog.array_in', 'A' FROM known_types);
+  UNION ALL SELECT array_id, '_' || short_name, -1, type_id, 0, 'array_in', 2400, 'A' FROM known_types);
 
-CREATE VIEW pg_class AS
-SELECT *, 2200 AS relnamespace, 0 AS reltype, 0 AS reloftype, 10 AS relowner, 0 AS reltablespace, 0 AS relpages, -1::REAL AS reltuples,
-  0 AS reltoastrelid, 'p' AS relpersistence, 0 AS relchecks, false AS relhasrules, false AS relhastriggers, false AS relhassubclass,
-  false AS relrowsecurity, false AS relforcerowsecurity, false AS relispartition, 'd' AS relreplident, NULL::TEXT[] AS relacl,
-  NULL::TEXT[] AS reloptions, NULL::TEXT AS relpartbound
+CREATE VIEW pg_class_rows AS
+SELECT *, 2200 AS relnamespace, 10 AS relowner, -1 AS reltuples, 'p' AS relpersistence, true AS relispopulated,
+  if(relkind = 'r', 'd', 'n') AS relreplident
 FROM (
   SELECT table_id AS oid, served_name AS relname, 'r' AS relkind, 2 AS relam, column_count AS relnatts, key_numbers <> [] AS relhasindex
   FROM served_tables
   UNION ALL SELECT table_id + 1, served_name || '_pkey', 'i', 405, len(key_numbers), false FROM served_tables WHERE key_numbers <> []);
 
-CREATE VIEW pg_attribute AS
+CREATE VIEW pg_attribute_rows AS
 SELECT attrelid, attnum, column_name AS attname, type_id AS atttypid, modifier AS atttypmod, column_bytes AS attlen,
-  is_required AS attnotnull, false AS atthasdef, false AS attisdropped, true AS attislocal, '' AS attidentity, '' AS attgenerated,
-  0 AS attcollation, 0 AS attndims, 'p' AS attstorage, '' AS attcompression, -1 AS attstattarget, NULL::TEXT[] AS attacl,
-  NULL::TEXT[] AS attoptions
+  is_required AS attnotnull, true AS attislocal, if(type_id IN (25, 1009), 950, 0) AS attcollation, 'p' AS attstorage,
+  (type_id IN (SELECT array_id FROM known_types))::INT AS attndims, -1 AS attstattarget, -1 AS attcacheoff
 FROM (
   SELECT table_id AS attrelid, column_number AS attnum, * FROM served_columns
   UNION ALL SELECT table_id + 1, key_position, * FROM served_columns WHERE key_position > 0);
 
-CREATE VIEW pg_index AS
+CREATE VIEW pg_index_rows AS
 SELECT table_id + 1 AS indexrelid, table_id AS indrelid, len(key_numbers) AS indnatts, len(key_numbers) AS indnkeyatts,
   key_numbers AS indkey, [0 FOR k IN key_numbers] AS indoption, true AS indisunique, true AS indisprimary, true AS indisvalid,
-  true AS indimmediate, false AS indisexclusion, false AS indisclustered, false AS indisreplident, NULL::TEXT AS indexprs, NULL::TEXT AS indpred
+  true AS indimmediate, true AS indisready, true AS indislive
 FROM served_tables WHERE key_numbers <> [];
 
-CREATE VIEW pg_constraint AS
+CREATE VIEW pg_constraint_rows AS
 SELECT table_id + 2 AS oid, served_name || '_pkey' AS conname, 2200 AS connamespace, 'p' AS contype, table_id AS conrelid,
-  table_id + 1 AS conindid, key_numbers AS conkey, false AS condeferrable, false AS condeferred, true AS convalidated, 0 AS contypid,
-  0 AS conparentid, 0 AS confrelid, ' ' AS confupdtype, ' ' AS confdeltype, NULL::SMALLINT[] AS confkey, NULL::TEXT AS conbin
+  table_id + 1 AS conindid, key_numbers AS conkey, true AS convalidated, ' ' AS confupdtype, ' ' AS confdeltype, ' ' AS confmatchtype,
+  true AS conislocal, true AS connoinherit
 FROM served_tables WHERE key_numbers <> [];
 
-CREATE VIEW pg_tables AS
-SELECT 'public' AS schemaname, served_name AS tablename, 'millrace' AS tableowner, NULL::TEXT AS tablespace, key_numbers <> [] AS hasindexes
-FROM served_tables;
+CREATE VIEW pg_tables_rows AS
+SELECT 'public' AS schemaname, served_name AS tablename, 'millrace' AS tableowner, key_numbers <> [] AS hasindexes FROM served_tables;
 
--- What there is none of.
-CREATE TABLE pg_attrdef (oid INT, adrelid INT, adnum SMALLINT, adbin TEXT);
-CREATE TABLE pg_auth_members (roleid INT, member INT, grantor INT, admin_option BOOL);
-CREATE TABLE pg_collation (oid INT, collname TEXT, collnamespace INT);
-CREATE TABLE pg_depend (classid INT, objid INT, objsubid INT, refclassid INT, refobjid INT, refobjsubid INT, deptype TEXT);
-CREATE TABLE pg_description (objoid INT, classoid INT, objsubid INT, description TEXT);
-CREATE TABLE pg_enum (oid INT, enumtypid INT, enumsortorder REAL, enumlabel TEXT);
-CREATE TABLE pg_extension (oid INT, extname TEXT, extnamespace INT, extversion TEXT);
-CREATE TABLE pg_inherits (inhrelid INT, inhparent INT, inhseqno INT, inhdetachpending BOOL);
-CREATE TABLE pg_matviews (schemaname TEXT, matviewname TEXT, matviewowner TEXT, definition TEXT);
-CREATE TABLE pg_policy (oid INT, polname TEXT, polrelid INT, polcmd TEXT, polpermissive BOOL, polroles INT[], polqual TEXT, polwithcheck TEXT);
-CREATE TABLE pg_proc (oid INT, proname TEXT, pronamespace INT, proowner INT, prokind TEXT, prorettype INT, proretset BOOL,
-  proargtypes INT[], proallargtypes INT[], proargmodes TEXT[], proargnames TEXT[]);
-CREATE TABLE pg_publication (oid INT, pubname TEXT, puballtables BOOL);
-CREATE TABLE pg_publication_rel (oid INT, prpubid INT, prrelid INT);
-CREATE TABLE pg_range (rngtypid INT, rngsubtype INT, rngmultitypid INT);
-CREATE TABLE pg_sequence (seqrelid INT, seqstart BIGINT, seqincrement BIGINT, seqmax BIGINT, seqmin BIGINT, seqcache BIGINT, seqcycle BOOL);
-CREATE TABLE pg_statistic_ext (oid INT, stxrelid INT, stxname TEXT, stxnamespace INT, stxstattarget INT, stxkind TEXT[]);
-CREATE TABLE pg_trigger (oid INT, tgrelid INT, tgname TEXT, tgenabled TEXT, tgisinternal BOOL);
-CREATE TABLE pg_views (schemaname TEXT, viewname TEXT, viewowner TEXT, definition TEXT);
+CREATE VIEW pg_stat_user_tables_rows AS
+SELECT table_id AS relid, 'public' AS schemaname, served_name AS relname, session_rows AS n_live_tup
+FROM served_tables LEFT JOIN session_tables ON session_table = served_name;
+CREATE VIEW pg_stat_all_tables_rows AS FROM pg_stat_user_tables_rows;

@@ -1,5 +1,5 @@
--- PostgreSQL's functions that DuckDB lacks, or answers from its own catalog. An argument is put into a macro as it is written, so the
--- subqueries here read only tables whose columns have names that no client uses.
+-- PostgreSQL's functions about its catalog and session. An argument is put into a macro as it is written, so the subqueries here read only
+-- tables whose columns have names that no client uses.
 CREATE MACRO version() AS 'PostgreSQL 14.0 (Millrace)';
 CREATE MACRO current_database() AS 'millrace';
 CREATE MACRO current_schemas(implicit) AS CASE WHEN implicit THEN ['pg_catalog', 'public'] ELSE ['public'] END;
@@ -9,15 +9,14 @@ CREATE MACRO pg_client_encoding() AS 'UTF8';
 CREATE MACRO pg_is_in_recovery() AS false;
 CREATE MACRO pg_get_keywords() AS TABLE SELECT keyword_name AS word FROM duckdb_keywords();
 
-CREATE TABLE reserved_words AS SELECT keyword_name FROM duckdb_keywords() WHERE keyword_category = 'reserved';
+-- ConfigCalls applies it, and gives the client the new value.
+CREATE MACRO requested_config(setting, wanted, is_local) AS to_json([setting::TEXT, wanted::TEXT, is_local::BOOL::TEXT])::TEXT;
+
 CREATE MACRO quote_ident(given) AS
-  CASE WHEN given ~ '^[a-z_][a-z0-9_]*$' AND NOT list_contains((SELECT list(keyword_name) FROM millrace_catalog.reserved_words), given)
-    THEN given ELSE '"' || replace(given, '"', '""') || '"' END;
-CREATE MACRO quote_literal(given) AS '''' || replace(given::TEXT, '''', '''''') || '''';
+  CASE WHEN given ~ '^[a-z_][a-z0-9_]*$' AND NOT list_contains((SELECT list(keyword_name) FROM millrace_catalog.reserved_words), given::TEXT)
+    THEN given::TEXT ELSE '"' || replace(given, '"', '""') || '"' END;
 CREATE MACRO parse_ident(given) AS
   [CASE WHEN part[1] = '"' THEN replace(part[2:-2], '""', '"') ELSE lower(part) END FOR part IN regexp_extract_all(given, '("[^"]*")+|[^. ]+')];
-CREATE MACRO array_lower(items, dimension) AS CASE WHEN len(items) > 0 THEN 1 END;
-CREATE MACRO array_upper(items, dimension) AS nullif(len(items), 0);
 CREATE MACRO millrace_information._pg_expandarray(items) AS unnest(list_transform(items, lambda item, place: {x: item, n: place}));
 
 CREATE MACRO format_type(id, digits) AS (
@@ -25,16 +24,32 @@ CREATE MACRO format_type(id, digits) AS (
     || CASE WHEN id = array_id THEN '[]' ELSE '' END
   FROM millrace_catalog.known_types WHERE id IN (type_id, array_id));
 
--- A cast to regclass and its like is both a name and a number in PostgreSQL. Here it turns one into the other.
-CREATE MACRO to_regclass(given) AS (SELECT table_id FROM millrace_catalog.served_tables WHERE served_name = parse_ident(given)[-1]);
-CREATE MACRO to_regtype(given) AS (SELECT type_id FROM millrace_catalog.known_types WHERE given IN (short_name, sql_name));
-CREATE MACRO as_regclass
-  (given TEXT) AS coalesce(TRY_CAST(given AS INT), to_regclass(given)),
-  (id BIGINT) AS (SELECT served_name FROM millrace_catalog.served_tables WHERE table_id = id);
-CREATE MACRO as_regtype(given TEXT) AS to_regtype(given), (id BIGINT) AS format_type(id, -1);
-CREATE MACRO as_regnamespace
-  (given TEXT) AS (SELECT map(list(nspname), list(oid)) FROM millrace_catalog.pg_namespace)[given],
-  (id BIGINT) AS (SELECT map(list(oid), list(nspname)) FROM millrace_catalog.pg_namespace)[id];
+-- A value of regclass and its like is both a name and a number in PostgreSQL. Here a cast turns one into the other, unless a second cast
+-- says which is wanted.
+CREATE MACRO to_regclass(given) AS (
+  SELECT min(relation_id)::UINTEGER FROM millrace_catalog.known_relations
+  WHERE lower(array_to_string(parse_ident(given)[-2:], '.')) IN (lower(relation_name), relation_schema || '.' || lower(relation_name)));
+CREATE MACRO to_regtype(given) AS (
+  SELECT min(if(given LIKE '%[]' OR given = '_' || short_name, array_id, type_id))::UINTEGER FROM millrace_catalog.known_types
+  WHERE regexp_replace(lower(given), '^pg_catalog\.|^_|\(.*\)|\[]$', '', 'g') 
+    IN (short_name, sql_name, map {'int4': 'int', 'numeric': 'decimal', 'float8': 'float'}[short_name]));
+CREATE MACRO to_regnamespace(given) AS (SELECT map(list(nspname), list(oid::UINTEGER)) FROM millrace_catalog.pg_namespace_rows)[given];
+CREATE MACRO regclass_id(given) AS coalesce(TRY_CAST(given AS UINTEGER), to_regclass(given::TEXT),
+  CASE WHEN given IS NOT NULL THEN error('millrace UNKNOWN_TABLE: relation "' || given || '" does not exist') END);
+CREATE MACRO regtype_id(given) AS coalesce(TRY_CAST(given AS UINTEGER), to_regtype(given::TEXT),
+  CASE WHEN given IS NOT NULL THEN error('millrace UNKNOWN_SETTING: type "' || given || '" does not exist') END);
+CREATE MACRO regnamespace_id(given) AS coalesce(TRY_CAST(given AS UINTEGER), to_regnamespace(given::TEXT),
+  CASE WHEN given IS NOT NULL THEN error('millrace UNKNOWN_SETTING: schema "' || given || '" does not exist') END);
+CREATE MACRO regclass_name(given) AS
+  (SELECT map(list(relation_id::UINTEGER), list(quote_ident(relation_name))) FROM millrace_catalog.known_relations)[regclass_id(given)];
+CREATE MACRO regtype_name(given) AS
+  (SELECT map(list(type_id::UINTEGER) || list(array_id::UINTEGER) || [0::UINTEGER], list(sql_name) || list(sql_name || '[]') || ['-'])
+    FROM millrace_catalog.known_types)[regtype_id(given)];
+CREATE MACRO regnamespace_name(given) AS
+  (SELECT map(list(oid::UINTEGER), list(nspname)) FROM millrace_catalog.pg_namespace_rows)[regnamespace_id(given)];
+CREATE MACRO as_regclass(given TEXT) AS regclass_id(given), (id BIGINT) AS regclass_name(id);
+CREATE MACRO as_regtype(given TEXT) AS regtype_id(given), (id BIGINT) AS regtype_name(id);
+CREATE MACRO as_regnamespace(given TEXT) AS regnamespace_id(given), (id BIGINT) AS regnamespace_name(id);
 
 CREATE VIEW served_keys AS
 SELECT table_id, served_name, list(quote_ident(column_name) ORDER BY key_position) AS key_names
@@ -45,18 +60,56 @@ CREATE MACRO pg_get_indexdef(id, place := 0, pretty := false) AS (
   SELECT CASE WHEN place > 0 THEN key_names[place] ELSE format('CREATE UNIQUE INDEX {} ON public.{} USING hash ({})',
     quote_ident(served_name || '_pkey'), quote_ident(served_name), array_to_string(key_names, ', ')) END
   FROM millrace_catalog.served_keys WHERE table_id + 1 = id);
+CREATE VIEW pg_indexes_rows AS
+SELECT 'public' AS schemaname, tablename, tablename || '_pkey' AS indexname, pg_get_indexdef(index_id) AS indexdef
+FROM (SELECT served_name AS tablename, table_id + 1 AS index_id FROM served_keys);
 
--- About what there is none of: defaults, comments, views, sequences, statistics, stored functions, partitions, files.
+-- A session knows only its own rights.
+CREATE MACRO has_rights(who, held, wanted) AS
+  CASE WHEN who::TEXT <> (getvariable('session')::JSON ->> '$.settings.session_authorization')
+    THEN error('millrace NOT_SUPPORTED: only the privileges of the current user can be checked')
+    ELSE list_has_any(held, string_split_regex(lower(trim(wanted)), '\s*,\s*')) END;
+CREATE MACRO rights_on(relation) AS (
+  SELECT map(list(relation_id::UINTEGER), list(if(relation_schema = 'public', coalesce(session_rights, []), ['select'])))
+  FROM millrace_catalog.known_relations LEFT JOIN millrace_catalog.session_tables ON session_table = relation_name)[regclass_id(relation)];
+CREATE MACRO has_table_privilege
+  (relation, wanted) AS has_rights(NULL, rights_on(relation), wanted),
+  (who, relation, wanted) AS has_rights(who, rights_on(relation), wanted);
+CREATE MACRO has_any_column_privilege
+  (relation, wanted) AS has_rights(NULL, rights_on(relation), wanted),
+  (who, relation, wanted) AS has_rights(who, rights_on(relation), wanted);
+CREATE MACRO has_column_privilege
+  (relation, place, wanted) AS has_rights(NULL, rights_on(relation), wanted),
+  (who, relation, place, wanted) AS has_rights(who, rights_on(relation), wanted);
+CREATE MACRO has_schema_privilege(id, wanted) AS has_rights(NULL, ['usage'], wanted), (who, id, wanted) AS has_rights(who, ['usage'], wanted);
+CREATE MACRO has_database_privilege
+  (id, wanted) AS has_rights(NULL, ['connect'], wanted),
+  (who, id, wanted) AS has_rights(who, ['connect'], wanted);
+
+-- About what there is none of: locks, defaults, comments, views, sequences, statistics, stored functions, triggers, partitions, files.
+CREATE MACRO pg_advisory_unlock_all() AS '';
 CREATE MACRO pg_get_expr(tree, id, pretty := false) AS NULL::TEXT;
 CREATE MACRO obj_description(id, kind := '') AS NULL::TEXT;
+CREATE MACRO shobj_description(id, kind) AS NULL::TEXT;
 CREATE MACRO col_description(id, place) AS NULL::TEXT;
 CREATE MACRO pg_get_viewdef(id, pretty := false) AS NULL::TEXT;
+CREATE MACRO pg_get_ruledef(id, pretty := false) AS NULL::TEXT;
+CREATE MACRO pg_get_triggerdef(id, pretty := false) AS NULL::TEXT;
+CREATE MACRO pg_get_partkeydef(id) AS NULL::TEXT;
+CREATE MACRO pg_get_partition_constraintdef(id) AS NULL::TEXT;
 CREATE MACRO pg_get_serial_sequence(of_table, of_column) AS NULL::TEXT;
 CREATE MACRO pg_get_statisticsobjdef_columns(id) AS NULL::TEXT;
+CREATE MACRO pg_get_functiondef(id) AS NULL::TEXT;
 CREATE MACRO pg_get_function_result(id) AS NULL::TEXT;
 CREATE MACRO pg_get_function_arguments(id) AS NULL::TEXT;
+CREATE MACRO pg_get_function_identity_arguments(id) AS NULL::TEXT;
 CREATE MACRO pg_relation_is_publishable(id) AS false;
 CREATE MACRO pg_partition_ancestors(id) AS TABLE SELECT 0 AS relid WHERE false;
+CREATE MACRO pg_tablespace_location(id) AS '';
+CREATE MACRO pg_stat_get_numscans(id) AS 0::BIGINT;
 CREATE MACRO pg_table_size(id) AS NULL::BIGINT;
-CREATE MACRO pg_relation_size(id) AS NULL::BIGINT;
+CREATE MACRO pg_indexes_size(id) AS NULL::BIGINT;
+CREATE MACRO pg_relation_size(id, fork := '') AS NULL::BIGINT;
 CREATE MACRO pg_total_relation_size(id) AS NULL::BIGINT;
+CREATE MACRO pg_database_size(id) AS NULL::BIGINT;
+CREATE MACRO pg_tablespace_size(id) AS NULL::BIGINT;

@@ -1,28 +1,31 @@
--- The standard's information_schema.
-CREATE VIEW millrace_information.schemata AS
-SELECT 'millrace' AS catalog_name, nspname AS schema_name, 'millrace' AS schema_owner FROM millrace_catalog.pg_namespace;
+-- The rows of the standard's information_schema, named as in catalog.sql.
+CREATE VIEW schemata_rows AS
+SELECT 'millrace' AS catalog_name, nspname AS schema_name, 'millrace' AS schema_owner FROM pg_namespace_rows;
 
-CREATE VIEW millrace_information.tables AS
-SELECT 'millrace' AS table_catalog, 'public' AS table_schema, served_name AS table_name, 'BASE TABLE' AS table_type, 'NO' AS is_insertable_into
-FROM millrace_catalog.served_tables;
+CREATE VIEW tables_rows AS
+SELECT 'millrace' AS table_catalog, 'public' AS table_schema, served_name AS table_name, 'BASE TABLE' AS table_type,
+  'NO' AS is_insertable_into, 'NO' AS is_typed
+FROM served_tables;
 
-CREATE VIEW millrace_information.columns AS
-SELECT 'millrace' AS table_catalog, 'public' AS table_schema, served_name AS table_name, column_name, column_number::INT AS ordinal_position,
-  NULL::TEXT AS column_default, if(is_required, 'NO', 'YES') AS is_nullable, coalesce(sql_name, 'ARRAY') AS data_type,
-  NULL::INT AS character_maximum_length, (nullif(modifier, -1) - 4) >> 16 AS numeric_precision, (nullif(modifier, -1) - 4) & 65535 AS numeric_scale,
-  if(typname LIKE 'time%', 6, NULL) AS datetime_precision, 'pg_catalog' AS udt_schema, typname AS udt_name, 'NO' AS is_identity,
-  'NEVER' AS is_generated, 'NO' AS is_updatable
-FROM millrace_catalog.served_tables JOIN millrace_catalog.served_columns USING (table_id)
-  JOIN millrace_catalog.pg_type ON oid = type_id LEFT JOIN millrace_catalog.known_types USING (type_id)
+CREATE VIEW columns_rows AS
+SELECT 'millrace' AS table_catalog, 'public' AS table_schema, served_name AS table_name, column_name, column_number AS ordinal_position,
+  if(is_required, 'NO', 'YES') AS is_nullable, coalesce(sql_name, 'ARRAY') AS data_type,
+  CASE WHEN typname ~ '^int' THEN 8 * typlen WHEN typname = 'float4' THEN 24 WHEN typname = 'float8' THEN 53
+    WHEN typname = 'numeric' THEN (modifier - 4) >> 16 END AS numeric_precision,
+  CASE WHEN typname = 'numeric' THEN 10 WHEN typcategory = 'N' THEN 2 END AS numeric_precision_radix,
+  CASE WHEN typname ~ '^int' THEN 0 WHEN typname = 'numeric' THEN (modifier - 4) & 65535 END AS numeric_scale,
+  CASE WHEN typname ~ '^time' THEN 6 WHEN typname = 'date' THEN 0 END AS datetime_precision,
+  'millrace' AS udt_catalog, 'pg_catalog' AS udt_schema, typname AS udt_name, column_number AS dtd_identifier, 'NO' AS is_self_referencing,
+  'NO' AS is_identity, 'NO' AS identity_cycle, 'NEVER' AS is_generated, 'NO' AS is_updatable
+FROM served_tables JOIN served_columns USING (table_id) JOIN pg_type_rows ON oid = type_id LEFT JOIN known_types USING (type_id)
 ORDER BY table_name, ordinal_position;
 
-CREATE VIEW millrace_information.key_column_usage AS
+CREATE VIEW key_column_usage_rows AS
 SELECT 'millrace' AS constraint_catalog, 'public' AS constraint_schema, served_name || '_pkey' AS constraint_name,
-  'millrace' AS table_catalog, 'public' AS table_schema, served_name AS table_name, column_name, key_position::INT AS ordinal_position
-FROM millrace_catalog.served_tables JOIN millrace_catalog.served_columns USING (table_id) WHERE key_position > 0;
+  'millrace' AS table_catalog, 'public' AS table_schema, served_name AS table_name, column_name, key_position AS ordinal_position
+FROM served_tables JOIN served_columns USING (table_id) WHERE key_position > 0;
+CREATE VIEW constraint_column_usage_rows AS FROM key_column_usage_rows;
 
-CREATE VIEW millrace_information.table_constraints AS
-SELECT * EXCLUDE (column_name, ordinal_position), 'PRIMARY KEY' AS constraint_type
-FROM millrace_information.key_column_usage WHERE ordinal_position = 1;
-
-CREATE TABLE millrace_information.views (table_catalog TEXT, table_schema TEXT, table_name TEXT, view_definition TEXT);
+CREATE VIEW table_constraints_rows AS
+SELECT *, 'PRIMARY KEY' AS constraint_type, 'NO' AS is_deferrable, 'NO' AS initially_deferred, 'YES' AS enforced
+FROM key_column_usage_rows WHERE ordinal_position = 1;

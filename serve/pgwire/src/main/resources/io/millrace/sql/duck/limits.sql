@@ -6,8 +6,12 @@ CREATE MACRO bytes_of(given) AS strlen(given::TEXT) * CASE WHEN typeof(given) LI
 CREATE MACRO fits_result(given, most) AS CASE WHEN bytes_of(given) > most THEN error('millrace: result too large') ELSE true END;
 
 CREATE MACRO repeat(given, times) AS system.main.repeat(given, within_value_limit(times::BIGINT, bytes_of(given)));
-CREATE MACRO lpad(given, size, fill) AS system.main.lpad(given, within_value_limit(size::INT, 1), fill);
-CREATE MACRO rpad(given, size, fill) AS system.main.rpad(given, within_value_limit(size::INT, 1), fill);
+CREATE MACRO lpad(given, size, fill := ' ') AS system.main.lpad(given, within_value_limit(size::INT, 1), fill);
+CREATE MACRO rpad(given, size, fill := ' ') AS system.main.rpad(given, within_value_limit(size::INT, 1), fill);
+CREATE MACRO format_template(template, items) AS
+  millrace_format([
+    CASE WHEN strlen(request) > getvariable('value_bytes') THEN raise_error('OUT_OF_MEMORY', 'millrace: value too large') ELSE request END
+    FOR request IN [to_json(list_prepend(template::TEXT, items::TEXT[]))::TEXT]][1], getvariable('value_bytes')::BIGINT);
 CREATE MACRO bitstring(given, size) AS system.main.bitstring(given, within_value_limit(size::INT, 0.125));
 CREATE MACRO list_resize
   (items, size) AS system.main.list_resize(items, within_value_limit(size, 16)),

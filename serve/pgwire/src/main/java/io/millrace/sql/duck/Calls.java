@@ -1,0 +1,253 @@
+package io.millrace.sql.duck;
+
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Token;
+import io.millrace.sql.text.Tokens;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Rewrites one call of a function that has another name, syntax or meaning in DuckDB. Most go to {@code expressions.sql}. */
+final class Calls {
+    /** The prefix of a macro that takes the place of a function of DuckDB. */
+    static final String REPLACING = "postgres_";
+
+    private static final Map<String, String> NAMES = Map.of(
+            "json_build_object", "json_object",
+            "json_build_array", "json_array",
+            "json_object_agg", "json_group_object",
+            "to_jsonb", "to_json",
+            "btrim", "trim",
+            "every", "bool_and");
+
+    private static final Set<String> RETURNING_ROWS = Set.of(
+            "unnest",
+            "generate_subscripts",
+            "regexp_split_to_table",
+            "_pg_expandarray",
+            "json_array_elements",
+            "json_array_elements_text",
+            "json_object_keys");
+
+    private final Token function;
+    private final String name;
+    private final List<Token> inside;
+    private final List<Token> suffix;
+    private final UnaryOperator<List<Token>> dialect;
+
+    /**
+     * @param inside what is between the call's parentheses
+     * @param suffix its WITHIN GROUP, FILTER and OVER
+     * @param dialect rewrites an expression
+     */
+    Calls(Token function, List<Token> inside, List<Token> suffix, UnaryOperator<List<Token>> dialect) {
+        this.function = function;
+        this.name = function.text().toLowerCase(Locale.ROOT).replaceFirst("^jsonb_", "json_");
+        this.inside = inside;
+        this.suffix = suffix;
+        this.dialect = dialect;
+    }
+
+    /** A function that returns rows cannot stand in the CASE of a macro. */
+    private static boolean allowsMacros(List<Token> expression) {
+        return expression.stream()
+                .noneMatch(token -> token.kind() != Token.Kind.STRING
+                        && RETURNING_ROWS.contains(token.text().replace("(", "")));
+    }
+
+    /** The same for a macro that asks for the type of the expression, which is unknown while it has a parameter. */
+    static boolean allowsMacrosByType(List<Token> expression) {
+        return allowsMacros(expression) && expression.stream().noneMatch(token -> token.kind() == Token.Kind.PARAMETER);
+    }
+
+    /**
+     * @param divides whether the statement has a division anywhere. Only then is it worth making a decimal of a whole number that is
+     *     {@code numeric} in PostgreSQL.
+     */
+    List<Token> rewritten(boolean divides) {
+        List<List<Token>> arguments = split(inside, Set.of(","));
+        if (arguments.stream().anyMatch(List::isEmpty)) {
+            return plain();
+        }
+        List<Token> special =
+                switch (name) {
+                    case "format" -> format(arguments);
+                    case "concat", "concat_ws" ->
+                        inside.stream().anyMatch(token -> token.is("columns"))
+                                ? null
+                                : call(name, joined(arguments, this::output));
+                    case "substring", "substr" -> substring();
+                    case "extract", "date_part" -> field(divides);
+                    case "to_char" -> withTemplate("strftime(", arguments, ")");
+                    case "to_date" -> withTemplate("CAST(strptime(", arguments, ") AS DATE)");
+                    case "to_timestamp" ->
+                        arguments.size() == 2 ? withTemplate("CAST(strptime(", arguments, ") AS TIMESTAMPTZ)") : null;
+                    case "date_trunc" -> dateTrunc(arguments);
+                    case "json_agg" -> Dialect.between(function, "to_json(", call("list", dialect.apply(inside)), ")");
+                    case "cardinality" -> Dialect.between(function, "CAST(", plain(), "AS INTEGER)");
+                    case "json_extract_path", "json_extract_path_text" -> jsonPath(arguments);
+                    case "percentile_cont" -> percentile();
+                    case "sum" -> divides ? sum() : null;
+                    default -> null;
+                };
+        return special == null ? plain() : special;
+    }
+
+    private List<Token> plain() {
+        List<Token> arguments = dialect.apply(inside);
+        if (Scripts.hasMacro(REPLACING + name) && allowsMacros(arguments)) {
+            return call(REPLACING + name, arguments);
+        }
+        boolean isRenamed = NAMES.containsKey(name) || (name.startsWith("json_") && !function.is(name));
+        return call(isRenamed ? NAMES.getOrDefault(name, name) : function.sql(), arguments);
+    }
+
+    private List<Token> call(String target, List<Token> arguments) {
+        List<Token> call = Dialect.between(function, target + "(", arguments, ")");
+        call.addAll(dialect.apply(suffix));
+        return call;
+    }
+
+    private static List<List<Token>> split(List<Token> list, Set<String> separators) {
+        List<List<Token>> parts = new ArrayList<>();
+        Tokens tokens = new Tokens(list);
+        parts.add(tokens.until(separators));
+        while (!tokens.isAtEnd()) {
+            tokens.next();
+            parts.add(tokens.until(separators));
+        }
+        return parts;
+    }
+
+    private List<Token> joined(List<List<Token>> arguments, UnaryOperator<List<Token>> each) {
+        List<Token> all = new ArrayList<>();
+        for (List<Token> argument : arguments) {
+            if (!all.isEmpty()) {
+                all.add(function.as(","));
+            }
+            all.addAll(each.apply(dialect.apply(argument)));
+        }
+        return all;
+    }
+
+    private @Nullable List<Token> format(List<List<Token>> arguments) {
+        String template = Dialect.constantText(arguments.get(0));
+        if (template != null && arguments.size() > 1 && FormatTemplate.isDuckDbs(template)) {
+            return null;
+        }
+        List<List<Token>> values = arguments.subList(1, arguments.size());
+        List<Token> all = new ArrayList<>(dialect.apply(arguments.get(0)));
+        if (values.size() == 1 && values.get(0).get(0).is("variadic")) {
+            all.add(function.as(","));
+            all.addAll(dialect.apply(values.get(0).subList(1, values.get(0).size())));
+        } else {
+            all.addAll(Dialect.between(function, ", [", joined(values, this::output), "]"));
+        }
+        return call("format_template", all);
+    }
+
+    private List<Token> output(List<Token> value) {
+        return Casts.needsTextForm(value)
+                ? Dialect.between(function, "as_output(", value, ")")
+                : Dialect.between(function, "CAST(", value, "AS VARCHAR)");
+    }
+
+    private @Nullable List<Token> substring() {
+        List<List<Token>> parts = new ArrayList<>(split(inside, Set.of(",", "from", "for")));
+        if (parts.size() < 2 || parts.size() > 3 || parts.stream().anyMatch(List::isEmpty)) {
+            return null;
+        }
+        if (inside.get(parts.get(0).size()).is("for")) {
+            parts.add(1, parts.size() == 3 ? parts.remove(2) : List.of(function.as("1")));
+        }
+        boolean isPattern = name.equals("substring") && parts.size() == 2 && Dialect.constantText(parts.get(1)) != null;
+        List<Token> arguments = joined(parts, UnaryOperator.identity());
+        return call(
+                isPattern ? "matching_substring" : allowsMacros(arguments) ? REPLACING + "substr" : "substr",
+                arguments);
+    }
+
+    private @Nullable List<Token> field(boolean divides) {
+        Tokens tokens = new Tokens(inside);
+        List<Token> first = tokens.until(Set.of(",", "from"));
+        boolean isKeyword = tokens.take("from");
+        if (first.isEmpty() || first.get(0).is("[") || !(isKeyword || tokens.take(","))) {
+            return null;
+        }
+        String field = isKeyword && first.size() == 1 ? first.get(0).text() : Dialect.constantText(first);
+        if (field == null) {
+            return call("any_field", joined(List.of(first, tokens.rest()), UnaryOperator.identity()));
+        }
+        String macro;
+        if (field.matches("(?i)s(ec(ond)?s?)?")) {
+            macro = "second_field(";
+        } else if (field.matches("(?i)ms|msec.*|millisec.*")) {
+            macro = "millisecond_field(";
+        } else {
+            boolean isWidened = divides && !field.matches("(?i)epoch|julian");
+            macro = (isWidened ? "whole_field(" : "date_part(") + Token.string(field) + ",";
+        }
+        return Dialect.between(function, macro, dialect.apply(tokens.rest()), ")");
+    }
+
+    private List<Token> withTemplate(String before, List<List<Token>> arguments, String after) {
+        String text = arguments.size() == 2 ? Dialect.constantText(arguments.get(1)) : null;
+        Token last = arguments.get(arguments.size() - 1).get(0);
+        String format = TimeTemplate.format(
+                name, text == null ? last.as("") : new Token(Token.Kind.STRING, text, last.offset()));
+        return Dialect.between(function, before, dialect.apply(arguments.get(0)), ", " + Token.string(format) + after);
+    }
+
+    /** DuckDB begins a century with the year 00, and PostgreSQL with 01. */
+    private @Nullable List<Token> dateTrunc(List<List<Token>> arguments) {
+        String field = Dialect.constantText(arguments.get(0));
+        if (field != null && field.matches("(?i)(cent|millenn).*")) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED, "date_trunc does not support \"" + field + "\"", null, function.offset());
+        }
+        return null;
+    }
+
+    private @Nullable List<Token> jsonPath(List<List<Token>> arguments) {
+        String step = arguments.size() == 2 ? Dialect.constantText(arguments.get(1)) : null;
+        if (step != null && (step.startsWith("$") || step.startsWith("/"))) {
+            return null; // a path in DuckDB's notation
+        }
+        List<Token> all = new ArrayList<>(dialect.apply(arguments.get(0)));
+        List<Token> steps = joined(arguments.subList(1, arguments.size()), UnaryOperator.identity());
+        all.addAll(Dialect.between(function, ", json_pointer([", steps, "])"));
+        return call(name, all);
+    }
+
+    /** DuckDB would round the result to the scale of a decimal. Only numbers and intervals can be multiplied, as in PostgreSQL. */
+    private @Nullable List<Token> percentile() {
+        Tokens after = new Tokens(suffix);
+        if (!after.take("within", "group")) {
+            return null;
+        }
+        Tokens order = new Tokens(after.inBrackets());
+        order.expect("order", "by");
+        List<Token> call = Dialect.between(function, "percentile_cont(", dialect.apply(inside), ")");
+        List<Token> value = dialect.apply(order.until(Set.of("asc", "desc", "nulls")));
+        call.addAll(Dialect.between(function, "WITHIN GROUP (ORDER BY 1::DOUBLE * (", value, ")"));
+        call.addAll(order.rest());
+        call.add(function.as(")"));
+        call.addAll(dialect.apply(after.rest()));
+        return call;
+    }
+
+    private @Nullable List<Token> sum() {
+        Tokens tokens = new Tokens(inside);
+        String target = tokens.take("distinct") ? "DISTINCT as_summand(" : "as_summand(";
+        tokens.take("all");
+        List<Token> value = tokens.until(Set.of("order", ","));
+        return tokens.isAtEnd() && allowsMacrosByType(value)
+                ? call("sum", Dialect.between(function, target, dialect.apply(value), ")"))
+                : null;
+    }
+}

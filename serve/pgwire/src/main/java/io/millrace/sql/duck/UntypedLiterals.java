@@ -1,0 +1,74 @@
+package io.millrace.sql.duck;
+
+import io.millrace.serve.table.TableColumn;
+import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.text.Lexer;
+import io.millrace.sql.text.Token;
+import io.millrace.sql.text.Tokens;
+import io.millrace.sql.type.BaseType;
+import io.millrace.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/**
+ * Adds a cast to a string of bytes or of an array that is compared with a column of that type, as in <code>tags = '{a}'</code>. DuckDB
+ * would read the string in its own notation. postgres_fdw writes its filters like this.
+ */
+final class UntypedLiterals {
+    private static final Set<String> COMPARISONS = Set.of("=", "<>", "!=", "<", "<=", ">", ">=", "@>", "<@", "&&");
+
+    private UntypedLiterals() {}
+
+    /** @param tables those that the query names */
+    static List<Token> withCasts(List<Token> query, List<TableMoment> tables) {
+        List<Token> all = new ArrayList<>(query.size());
+        String columnBeforeIn = "";
+        for (Tokens tokens = new Tokens(query); !tokens.isAtEnd(); ) {
+            Token token = tokens.next();
+            all.add(token);
+            if (token.is("in")) {
+                columnBeforeIn = tokens.peek(tokens.peek(-2).is("not") ? -3 : -2).text();
+            } else if (token.kind() != Token.Kind.STRING) {
+                columnBeforeIn = token.is("(") || token.is(",") ? columnBeforeIn : "";
+            } else if ((token.text().startsWith("\\x") || token.text().startsWith("{"))
+                    && !tokens.peek().is("::")) {
+                all.addAll(cast(token, columnBeforeIn.isEmpty() ? comparedColumn(tokens) : columnBeforeIn, tables));
+            }
+        }
+        return all;
+    }
+
+    /** The name on the other side of the string that was read last; empty if there is none. */
+    private static String comparedColumn(Tokens tokens) {
+        if (tokens.peek(-2).isOneOf(COMPARISONS)) {
+            return tokens.peek(-3).isName() ? tokens.peek(-3).text() : "";
+        }
+        int last = 1;
+        while (tokens.peek(last + 1).is(".")) {
+            last += 2;
+        }
+        boolean isColumn =
+                tokens.peek(last).isName() && !tokens.peek(last + 1).isOneOf(Set.of("(", "[", "::"));
+        return tokens.peek().isOneOf(COMPARISONS) && isColumn ? tokens.peek(last).text() : "";
+    }
+
+    private static List<Token> cast(Token string, String column, List<TableMoment> tables) {
+        List<SqlType> types = tables.stream()
+                .flatMap(table -> table.descriptor().columns().stream())
+                .filter(one -> one.name().equalsIgnoreCase(column))
+                .map(TableColumn::type)
+                .map(SqlType::ofFlink)
+                .distinct()
+                .toList();
+        if (types.size() != 1 || !(types.get(0).isArray() || types.get(0).base() == BaseType.BYTEA)) {
+            return List.of();
+        }
+        SqlType type = types.get(0);
+        String name = type.base().name().toLowerCase(Locale.ROOT) + (type.isArray() ? "[]" : "");
+        return Lexer.statements("::" + (type.precision() > 0 ? type.sqlName() : name)).get(0).stream()
+                .map(token -> new Token(token.kind(), token.text(), string.offset()))
+                .toList();
+    }
+}
