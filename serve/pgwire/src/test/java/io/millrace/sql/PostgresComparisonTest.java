@@ -144,7 +144,7 @@ class PostgresComparisonTest {
                 "SELECT sum(id + 0 * random()) FROM @shop_orders WHERE id < 1000", // several fetches
                 "SELECT i, (SELECT placed FROM @shop_orders WHERE id = i) FROM generate_series(1, 3) i", // a parameter
                 "SELECT (SELECT count(*) FROM @shop_orders WHERE id < 350 AND id > i + 0 * random())" // a cursor that
-                                                                                                      // is rewound
+                        // is rewound
                         + " FROM generate_series(1, 3) i")) {
             assertThat(rows(postgres, query.replace("@shop", "remote.shop").replace("@kinds", "remote.kinds")))
                     .as(query)

@@ -29,7 +29,8 @@ final class UntypedLiterals {
             Token token = tokens.next();
             all.add(token);
             if (token.is("in")) {
-                columnBeforeIn = tokens.peek(tokens.peek(-2).is("not") ? -3 : -2).text();
+                columnBeforeIn =
+                        tokens.peek(tokens.peek(-2).is("not") ? -3 : -2).text();
             } else if (token.kind() != Token.Kind.STRING) {
                 columnBeforeIn = token.is("(") || token.is(",") ? columnBeforeIn : "";
             } else if ((token.text().startsWith("\\x") || token.text().startsWith("{"))
@@ -49,9 +50,10 @@ final class UntypedLiterals {
         while (tokens.peek(last + 1).is(".")) {
             last += 2;
         }
-        boolean isColumn =
-                tokens.peek(last).isName() && !tokens.peek(last + 1).isOneOf(Set.of("(", "[", "::"));
-        return tokens.peek().isOneOf(COMPARISONS) && isColumn ? tokens.peek(last).text() : "";
+        boolean isColumn = tokens.peek(last).isName() && !tokens.peek(last + 1).isOneOf(Set.of("(", "[", "::"));
+        return tokens.peek().isOneOf(COMPARISONS) && isColumn
+                ? tokens.peek(last).text()
+                : "";
     }
 
     private static List<Token> cast(Token string, String column, List<TableMoment> tables) {

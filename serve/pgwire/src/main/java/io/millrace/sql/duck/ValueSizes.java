@@ -36,7 +36,7 @@ final class ValueSizes {
             "\\|\\||concat(_ws)?|format|printf|overlay|row|map|struct_(pack|insert|concat)|json_(array|object|merge_patch)"
                     + "|(list|array)_(value|pack|cat|concat|append|prepend|push_back|push_front|zip)");
     private static final Pattern WIDENING = Pattern.compile(
-            "(to_)?(hex|base64|json)|bin|to_binary|json_quote|quote_(literal|nullable)|encode|url_encode|regexp_escape");
+            "(to_)?(hex|base64|json)|bin|to_binary|json_quote|quote_(literal|nullable)|encode|as_(text|output)|url_encode|regexp_escape");
     private static final Pattern SMALL = Pattern.compile(
             "(\\w+_)?(length|contains|position|has|has_any|has_all)|len|strlen|count|hash|md5|sha1|sha256|typeof|!?~~\\*?");
     private static final Pattern COLLECTING = Pattern.compile(

@@ -47,7 +47,7 @@ public final class Settings {
         know(READ_ONLY, "on", Settings::onOrOff);
         know(DEFAULT_READ_ONLY, "on", Settings::onOrOff);
         // Drivers set these. Every value that is accepted means the same here.
-        know("search_path", "\"$user\", public", matching(".*public.*|(\"?(pg_catalog|pg_temp|\\$user)\"?|[, \"])*"));
+        know("search_path", "\"$user\", public", matching(".*public.*|(\"?(pg_catalog|pg_temp|\\$user)\"?|[, \"])*+"));
         know("role", "none", matching("none"));
         know("row_security", "on", Settings::onOrOff);
         know("check_function_bodies", "on", Settings::onOrOff);
