@@ -194,7 +194,7 @@ final class Dialect {
         boolean isTable = clause.equals("from") && in.peek(-2).isOneOf(Set.of(",", "from"));
         List<Token> inside = in.inBrackets();
         // DuckDB's templates take a whole number for %d, and would write a decimal with a point.
-        boolean dividesHere = function.is("format") || function.is("printf") ? divides(inside) : divides;
+        boolean dividesHere = function.isOneOf(Set.of("format", "printf")) ? divides(inside) : divides;
         List<Token> call = new Calls(
                         function, inside, callSuffix(), part -> new Dialect(part, values, dividesHere).rewritten())
                 .rewritten(divides);
