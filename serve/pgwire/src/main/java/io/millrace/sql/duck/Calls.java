@@ -183,16 +183,15 @@ final class Calls {
         if (field == null) {
             return call("any_field", joined(List.of(first, tokens.rest()), UnaryOperator.identity()));
         }
-        String macro;
+        List<Token> value = dialect.apply(tokens.rest());
         if (field.matches("(?i)s(ec(ond)?s?)?")) {
-            macro = "second_field(";
+            return call("second_field", value);
         } else if (field.matches("(?i)ms|msec.*|millisec.*")) {
-            macro = "millisecond_field(";
-        } else {
-            boolean isWidened = divides && !field.matches("(?i)epoch|julian");
-            macro = (isWidened ? "whole_field(" : "date_part(") + Token.string(field) + ",";
+            return call("millisecond_field", value);
         }
-        return Dialect.between(function, macro, dialect.apply(tokens.rest()), ")");
+        // Without a cast, DuckDB gives another type for NULL, with which a statement that has parameters is described.
+        String type = field.matches("(?i)epoch|julian") ? "DOUBLE" : divides ? "DECIMAL(18,0)" : "BIGINT";
+        return Dialect.between(function, "CAST(date_part(" + Token.string(field) + ",", value, ") AS " + type + ")");
     }
 
     private List<Token> withTemplate(String before, List<List<Token>> arguments, String after) {

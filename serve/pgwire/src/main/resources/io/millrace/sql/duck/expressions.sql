@@ -57,8 +57,7 @@ CREATE MACRO postgres_pg_size_pretty(size) AS [[
 -- The sum of bigints is numeric, and dividing it gives a fraction. The branch that is never taken widens only that type.
 CREATE MACRO as_summand(given) AS CASE WHEN true THEN given ELSE millrace_sum_type(given) END;
 
--- Dates and times. The fields of extract are numeric, so that dividing one gives a fraction.
-CREATE MACRO whole_field(field, given) AS date_part(field, given)::DECIMAL(18, 0);
+-- Dates and times. PostgreSQL's seconds and milliseconds have a fraction.
 CREATE MACRO second_field(given) AS date_part('microseconds', given)::DECIMAL(9, 0) * 0.000001;
 CREATE MACRO millisecond_field(given) AS date_part('microseconds', given)::DECIMAL(9, 0) * 0.001;
 CREATE MACRO any_field(field, given) AS CASE WHEN field::TEXT ~ '(?i)^s(ec(ond)?s?)?$' THEN second_field(given)
