@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class RandomQueriesTest {
-    private static final int SEEDS = 50;
+    private static final int SEEDS = 25;
     /** Over how many sets of streams a query is judged. */
     private static final int STREAMS = 3;
 

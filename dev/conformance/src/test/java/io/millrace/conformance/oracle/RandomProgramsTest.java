@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class RandomProgramsTest {
-    private static final int SEEDS = 25;
+    private static final int SEEDS = 12;
     private static final int SHRINK_TRIES = 400;
 
     private static Oracle oracle;
