@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 @Tag("slow")
 class ProcessTest {
-    private static final Duration START_LIMIT = Duration.ofSeconds(180);
+    private static final Duration START_LIMIT = Duration.ofMinutes(3);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
     private static final Duration SHOW_LIMIT = Duration.ofSeconds(20);
     /** What the shell gives for a process that a signal ended. */
