@@ -76,7 +76,6 @@ class NativePipelineTest {
                             && !pipeline.counters().isCatchingUp());
             for (int i = 0; i < 50; i++) {
                 source.append("a", TestRow.row("word-" + i, 1L));
-                Thread.sleep(1); // time enough for an epoch of one row
             }
             sink.awaitRows(51, PATIENCE);
             source.append("a", TestRow.row("last", 1L)).finish();

@@ -241,8 +241,8 @@ public final class Timeline {
                 return true;
             }
         }
-        return (!pendingReads.isEmpty() && pendingReads.stream().anyMatch(read -> read.holds(member)))
-                || (!freshReads.isEmpty() && freshReads.stream().anyMatch(read -> read.dependsOn(member)));
+        return pendingReads.stream().anyMatch(read -> read.holds(member))
+                || freshReads.stream().anyMatch(read -> read.dependsOn(member));
     }
 
     /** To be called when a member has committed an epoch. */

@@ -68,9 +68,11 @@ final class DuckText {
             return new SqlFailure(SqlState.UNKNOWN_FUNCTION, "sum takes numbers", null, offset);
         }
         Matcher raised = RAISED.matcher(lines[0]);
-        for (SqlState named : SqlState.values()) {
-            if (raised.matches() && named.name().equals(raised.group(1))) {
-                return new SqlFailure(named, raised.group(2), null, offset);
+        if (raised.matches()) {
+            for (SqlState named : SqlState.values()) {
+                if (named.name().equals(raised.group(1))) {
+                    return new SqlFailure(named, raised.group(2), null, offset);
+                }
             }
         }
         SqlState state = state(
