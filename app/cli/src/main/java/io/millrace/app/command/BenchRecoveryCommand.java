@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
         description = {
             "Measure how long a pipeline takes to resume after a crash; native engine only.",
             "The query keeps a count and a sum for each key. 'pause' is the longest time that events waited for a"
-                    + " snapshot, '1% changed' is the size of the next snapshot after one key in a hundred has changed, and"
+                    + " snapshot, '1%% changed' is the size of the next snapshot after one key in a hundred has changed, and"
                     + " 'restart' is the time from killing the process to the first new result."
         },
         mixinStandardHelpOptions = true,

@@ -96,6 +96,22 @@ class ManualTextTest {
                         CommandReference.root().getSubcommands().keySet());
     }
 
+    /** picocli formats these texts, and prints a warning with the help if it cannot. */
+    @Test
+    void helpTextsEscapePercentSigns() {
+        assertThat(helpTexts(CommandReference.root())).isNotEmpty().noneMatch(text -> text.replaceAll("%[%n]", "")
+                .contains("%"));
+    }
+
+    private static Stream<String> helpTexts(CommandLine command) {
+        CommandLine.Model.CommandSpec spec = command.getCommandSpec();
+        return Stream.of(
+                        Stream.of(spec.usageMessage().description()),
+                        spec.args().stream().flatMap(argument -> Stream.of(argument.description())),
+                        command.getSubcommands().values().stream().flatMap(ManualTextTest::helpTexts))
+                .flatMap(texts -> texts);
+    }
+
     @Test
     void commandsAndOptionsInTheTextExist() {
         CommandLine root = CommandReference.root();
