@@ -249,6 +249,8 @@ final class UpCommand implements Callable<Integer> {
                     }
                 }
                 return 0;
+            } catch (InterruptedException e) {
+                return 0; // how a program that runs this command on a thread stops it
             } finally {
                 service.close();
                 guard.close();
