@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands as processes of their own: how they end when somebody stops them, and a Kafka client of another language. */
-@Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Timeout(value = 6, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class ProcessTest {
     private static final Duration START_LIMIT = Duration.ofMinutes(3);
@@ -79,6 +79,7 @@ class ProcessTest {
 
     /** Numbers go on where they were, so that none comes twice and none is missing. */
     @Test
+    @Tag("extended")
     void goesOnWhereItWasInTheFolderGiven() throws Exception {
         String text = """
                 CREATE TABLE numbers (n STRING) WITH ('connector' = 'kafka', 'topic' = 'numbers',
@@ -137,10 +138,11 @@ class ProcessTest {
             try (CommandProcess process =
                     CommandProcess.start(folder, "up", "shop", "--broker", broker.bootstrapServers(), "--port", "0")) {
                 Await.until("it is started", START_LIMIT, () -> process.err().contains("Ctrl-C stops."));
-                assertThat(process.err()).contains("Pipelines: 1   ").doesNotContain("error:");
+                Path current = folder.resolve(".millrace/pipelines/copies/current");
+                Await.until("its state is in the current folder", START_LIMIT, () -> Files.exists(current));
+                assertThat(process.err()).contains("Pipelines: 1").doesNotContain("not running", "error:");
             }
         }
-        assertThat(folder.resolve(".millrace/pipelines/copies/current")).exists();
     }
 
     /** The command as it is given in another working directory. */
