@@ -242,6 +242,8 @@
         <configuration>
           <!-- Nothing else is built beside this module, which is the last and has the longest tests. They wait a lot. -->
           <forkCount>3</forkCount>
+          <!-- This starts the longest tests first, so that no core is idle at the end. -->
+          <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
       <!-- The commit, for `millrace version`; nothing where there is no git. -->

@@ -100,6 +100,7 @@ class HostedLibraryTest {
     private Path folder;
 
     @Test
+    @Tag("extended")
     void isWrittenAndRead() throws Exception {
         assertThat(run("write", WRITE).err())
                 .contains(

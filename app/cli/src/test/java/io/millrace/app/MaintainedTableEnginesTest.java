@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Both engines write maintained tables with NULL keys and hidden columns to a real topic, where a reader finds the query's rows. */
 @Tag("slow")
+@Tag("extended")
 class MaintainedTableEnginesTest {
     /** Norway leads, falls to the third place and returns; two groups end with the same count. */
     private static final String SALES = """

@@ -17,17 +17,19 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 
-/** Sends numbered events without a pause, for a project whose results show every event that is missing or repeated. */
+/** Sends up to 2,000 numbered events a second, for a project whose results show every event that is missing or repeated. */
 final class NumberedEvents implements AutoCloseable {
     static final int PIPELINES = 3;
 
     private static final int SHOPS = 7;
+    private static final Duration PAUSE = Duration.ofMillis(5);
     private static final String KAFKA =
             "'connector' = 'kafka', 'properties.bootstrap.servers' = '${BROKER}', 'format' = 'json'";
 
@@ -43,6 +45,7 @@ final class NumberedEvents implements AutoCloseable {
                 var unused = producer.send(new ProducerRecord<>("events", event.getBytes(StandardCharsets.UTF_8)));
                 if (n % 10 == 0) {
                     producer.flush();
+                    LockSupport.parkNanos(PAUSE.toNanos());
                 }
             }
         });

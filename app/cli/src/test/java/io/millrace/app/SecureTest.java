@@ -268,6 +268,7 @@ class SecureTest {
 
     /** Tables, dead letters and schemas of one process, and a second one that only serves: each logs in by one file. */
     @Test
+    @Tag("extended")
     void otherProcessesWorkOverThisBroker(@TempDir Path computing, @TempDir Path serving) throws Exception {
         Path sql = Files.writeString(computing.resolve("far.sql"), """
                 CREATE TABLE tides (level INT) WITH ('connector' = 'kafka', 'topic' = 'tides', 'format' = 'json',

@@ -93,6 +93,7 @@ class StalledPipelineTest {
     }
 
     @Test
+    @Tag("extended")
     void onFlinkAStallIsShownAndNoRowIsRepeatedSilently() throws Exception {
         String sql = """
                 CREATE TABLE scans (id INT) WITH ('connector' = 'kafka', 'topic' = 'scans', 'format' = 'json',

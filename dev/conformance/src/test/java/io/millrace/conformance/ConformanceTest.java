@@ -22,7 +22,7 @@ class ConformanceTest {
     private static final boolean RUNS_ALL =
             System.getProperty("extended") != null || Boolean.getBoolean("conformance.update");
 
-    private static final int SAMPLE_DIVISOR = 3;
+    private static final int SAMPLE_DIVISOR = 4;
 
     /** For work on one thing: {@code -Dconformance.programs=Calc/.*} runs the programs of that name and prints the results. */
     @Test

@@ -6,6 +6,7 @@ import java.util.List;
 public final class ShortLivedJvm {
     public static final List<String> OPTIONS = List.of(
             "-XX:TieredStopAtLevel=1",
+            "-XX:ReservedCodeCacheSize=256m",
             "-XX:MetaspaceSize=256m",
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:-BytecodeVerificationRemote");

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The demo's SQL file gives equal final tables on the native engine and on Flink, both from and to Kafka. */
 @Tag("slow")
+@Tag("extended")
 class RetailEnginesTest {
     private static final int LINES = 20_000;
     private static final List<String> SERVED =

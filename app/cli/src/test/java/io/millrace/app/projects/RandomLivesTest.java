@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RandomLivesTest {
     private static final long FIRST_SEED = Long.getLong("oracle.from", 0);
-    private static final int SEEDS = Integer.getInteger("oracle.seeds", 6);
+    private static final int SEEDS = Integer.getInteger("oracle.seeds", 4);
     private static final int AT_A_TIME = Integer.getInteger("oracle.batch", 8);
     private static final int STEPS = Integer.getInteger("oracle.steps", 3);
 

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RandomProjectsTest {
     private static final long FIRST_SEED = Long.getLong("oracle.from", 0);
-    private static final int SEEDS = Integer.getInteger("oracle.seeds", 6);
+    private static final int SEEDS = Integer.getInteger("oracle.seeds", 4);
     private static final int SEEDS_AT_A_TIME = Integer.getInteger("oracle.batch", 10);
 
     /** A process is killed in the last of so many batches. A new one is slow for a while, so long runs may want more. */

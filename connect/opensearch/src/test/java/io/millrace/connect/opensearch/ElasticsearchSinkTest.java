@@ -2,8 +2,10 @@ package io.millrace.connect.opensearch;
 
 import io.millrace.testkit.ElasticsearchServer;
 import io.millrace.testkit.SearchEngine;
+import org.junit.jupiter.api.Tag;
 
 /** Tables are written to a real Elasticsearch. */
+@Tag("extended")
 class ElasticsearchSinkTest extends SearchSinkChecks {
 
     ElasticsearchSinkTest() {
