@@ -182,8 +182,9 @@ final class DatabaseSeed implements AutoCloseable {
                 change(table, ColumnTypes.EDGES, HOT_ROWS - 1, table.delete(ColumnTypes.EDGES, HOT_ROWS - 1));
                 execute(table.insertEdges(table.name, ColumnTypes.EDGES));
             }
-            if (hasMegabyteRow()) {
-                execute(tables.get(0).enlarge(ColumnTypes.EDGES, MEGABYTE_ROW));
+            // Together, these versions exceed one table's share of the memory for a step.
+            for (int version = 0; hasMegabyteRow() && version < 6; version++) {
+                execute(tables.get(0).enlarge(ColumnTypes.EDGES, MEGABYTE_ROW + 64 * version));
             }
             commit();
             return;

@@ -103,9 +103,14 @@ final class CutInput {
         for (Map.Entry<Integer, SourceFeed> entry : feeds.entrySet()) {
             SourceFeed feed = entry.getValue();
             feed.maxWantedBytes = Math.max(Math.min(MIN_SPLIT_BYTES, maxStepBytes), maxStepBytes / Math.max(1, wanted));
+            feed.hasSpareBytes = this::hasSpareBytes;
             isReached &= cut.wholeSources().contains(entry.getKey()) ? feed.readersRunning == 0 : !feed.isAnyShort();
         }
         return isReached;
+    }
+
+    private boolean hasSpareBytes() {
+        return feeds.values().stream().mapToLong(SourceFeed::wantedBytes).sum() < maxStepBytes;
     }
 
     void wantNothing() {

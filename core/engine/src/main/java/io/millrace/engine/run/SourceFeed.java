@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 
 /** What one source has read ahead. Guarded by the lock of {@link SourceFeeds}. */
 final class SourceFeed {
@@ -33,8 +34,11 @@ final class SourceFeed {
     /** The positions that the next epoch waits for, by split. Readers may exceed the usual bounds to reach them. */
     final Map<String, Long> wanted = new HashMap<>();
 
-    /** What one of these splits may hold. */
+    /** What one of these splits may hold in any case. */
     long maxWantedBytes;
+
+    /** Whether it may hold more, because the splits of all sources together are below their limit. */
+    BooleanSupplier hasSpareBytes = () -> false;
 
     /** The rows that the next epoch may take. The queues grow to hold them. */
     int epochRows;
@@ -76,7 +80,17 @@ final class SourceFeed {
     /** Whether a split cannot be read up to its wanted position unless epochs take some of it. */
     boolean overflows(String split) {
         SplitQueue queue = queues.get(split);
-        return queue != null && isShort(split) && queue.bytes() >= maxWantedBytes;
+        return queue != null && isShort(split) && queue.bytes() >= maxWantedBytes && !hasSpareBytes.getAsBoolean();
+    }
+
+    /** What the queues hold before their wanted positions. */
+    long wantedBytes() {
+        long bytes = 0;
+        for (Map.Entry<String, Long> limit : wanted.entrySet()) {
+            SplitQueue queue = queues.get(limit.getKey());
+            bytes += queue == null ? 0 : queue.bytesBefore(limit.getValue());
+        }
+        return bytes;
     }
 
     /** Whether a split has to wait; one that is held back only counts itself, and not for others. */

@@ -42,6 +42,16 @@ final class SplitQueue {
         return bytes;
     }
 
+    /** The bytes of the batches that start before a position. */
+    long bytesBefore(long limit) {
+        return end() <= limit
+                ? bytes
+                : batches.stream()
+                        .filter(queued -> queued.batch().from() < limit)
+                        .mapToLong(Queued::bytes)
+                        .sum();
+    }
+
     boolean hasDeadLetters() {
         return letters > 0;
     }

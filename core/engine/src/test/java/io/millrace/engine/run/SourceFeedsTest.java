@@ -8,10 +8,17 @@ import io.millrace.data.Limits;
 import io.millrace.data.LongColumn;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SplitOutput;
+import io.millrace.engine.align.Cut;
+import io.millrace.engine.align.Member;
+import io.millrace.engine.align.Timeline;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SourceFeedsTest {
@@ -32,6 +39,43 @@ class SourceFeedsTest {
         fast.emit(batch("fast", Limits.SOURCE_QUEUE_ROWS));
         assertTimeoutPreemptively(Duration.ofSeconds(10), () -> slow.emit(batch("slow", 1)));
         assertThat(feeds.takeAgain(epoch)).hasSize(1);
+    }
+
+    /** A transaction that changes one of many tables may use the memory that the others do not need. */
+    @Test
+    void aStepIsDividedOnlyWhenAllItsSplitsTogetherAreTooLarge() throws Exception {
+        List<String> splits = IntStream.range(0, 50).mapToObj(i -> "table" + i).toList();
+        SourceFeeds feeds = withStepLimit(20 << 20);
+        feeds.addReader(0);
+        SplitOutput reader = feeds.output(0);
+        reader.open(splits);
+        Cut cut = emptyCut();
+        splits.forEach(split -> cut.limits().put(new SplitName(0, split), split.equals("table0") ? 100L : 0));
+        Batch eightMegabytes = Batch.of(1 << 20, new LongColumn(new long[1 << 20], null, 1 << 20));
+
+        for (int position = 0; position < 3; position++) {
+            assertThat(feeds.takeToward(cut, 10, split -> null)).isNull();
+            reader.emit(SourceBatch.of("table0", position, position + 1, eightMegabytes));
+        }
+
+        SourceFeeds.Toward part = feeds.takeToward(cut, 10, split -> null);
+        assertThat(part.isComplete()).isFalse();
+        assertThat(part.taken().batches()).isNotEmpty();
+    }
+
+    private static SourceFeeds withStepLimit(int bytes) {
+        System.setProperty("millrace.max-step-bytes", Integer.toString(bytes));
+        try {
+            return new SourceFeeds();
+        } finally {
+            System.clearProperty("millrace.max-step-bytes");
+        }
+    }
+
+    private static Cut emptyCut() {
+        return new Timeline(InstantSource.system())
+                .join(new Member.Setup("p", Map.of(), Map.of(), "", (topic, schema) -> true, 10, () -> {}, Map::of))
+                .next(List.of(), Set.of(), true);
     }
 
     private static SourceBatch batch(String split, int rows) {
