@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 class DatabaseStreamTest {
     private static final String GRACE = "millrace.stream-grace-millis";
     private static final String SLOTS = "SELECT slot_name FROM pg_replication_slots";
+    private static final String SESSIONS =
+            "SELECT DISTINCT application_name FROM pg_stat_activity WHERE application_name LIKE 'Millrace %'";
     private static final String PUBLISHED =
             "SELECT string_agg(tablename, ' ' ORDER BY tablename) FROM pg_publication_tables";
 
@@ -137,13 +141,18 @@ class DatabaseStreamTest {
     }
 
     private void cleanupRemovesOnlyWhatIsNotInUse() throws Exception {
+        String session = postgres.execute(SESSIONS);
         CommandRun inUse = cleanup(folder.toString());
         assertThat(inUse.exitCode()).isEqualTo(1);
         assertThat(inUse.out()).contains("millrace_postgres", "it is in use");
         assertThat(CommandRun.of("stop", "orders", "-C", folder.toString()).exitCode())
                 .isZero();
-        RunningFolder.until("the slot is idle", () -> postgres.execute(SLOTS + " WHERE active")
-                .isEmpty());
+        awaitIdleSlot();
+        try (Connection restarting = DriverManager.getConnection(postgres.jdbcUrl(), PostgresServer.USER, "any")) {
+            restarting.setClientInfo("ApplicationName", session);
+            assertThat(cleanup(folder.toString()).out()).contains("it is in use");
+        }
+        awaitIdleSlot();
         postgres.execute("CREATE PUBLICATION millrace_other FOR TABLE rates; DELETE FROM orders WHERE id < 99");
         assertThat(cleanup(folder.toString(), "--dry-run").out()).contains("Would remove");
         assertThat(cleanup(folder.toString()).out())
@@ -159,6 +168,11 @@ class DatabaseStreamTest {
                 .isZero();
         RunningFolder.until(
                 "the table is copied again", () -> values("ordered", "id").equals(List.of("99")));
+    }
+
+    private void awaitIdleSlot() throws Exception {
+        RunningFolder.until("the slot is idle", () -> postgres.execute(SLOTS + " WHERE active UNION " + SESSIONS)
+                .isEmpty());
     }
 
     /** The command sets the default broker of this JVM, which it shares with the server. */

@@ -35,6 +35,12 @@ final class ReplicationSlot implements AutoCloseable {
 
     private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
+    /**
+     * With the slot's name, the {@code application_name} of a stream's session. It shows other processes that the slot is in use while
+     * Debezium restarts, when PostgreSQL lists the slot as inactive.
+     */
+    static final String SESSION_PREFIX = "Millrace ";
+
     static final String SLOTS = """
             SELECT slot_name, database, plugin, active, active_pid, confirmed_flush_lsn - '0/0' AS confirmed,
                    to_jsonb(s) ->> 'wal_status' = 'lost' AS is_lost, database = current_database() AS is_here,
@@ -63,6 +69,7 @@ final class ReplicationSlot implements AutoCloseable {
     // Run state.
     private volatile List<Row> slots = List.of();
     private long heartbeatDueNanos = System.nanoTime();
+    private boolean isSessionNamed;
     private boolean mayEmit = true;
     private boolean canMark = true;
     private long flushedBefore;
@@ -92,6 +99,10 @@ final class ReplicationSlot implements AutoCloseable {
 
     /** Reads the server's slots; returns what keeps the feed from using its own. */
     List<Finding> inspect(long maxSlots) throws SQLException {
+        if (!isSessionNamed) {
+            connection.only("SELECT set_config('application_name', ?, false)", SESSION_PREFIX + name);
+            isSessionNamed = true;
+        }
         slots = connection.rows(SLOTS);
         reportAbandoned();
         Row own = own();
