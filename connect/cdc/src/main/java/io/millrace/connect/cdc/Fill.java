@@ -26,6 +26,7 @@ final class Fill implements AutoCloseable {
     private final List<StreamTable> tables;
     private final ChangeRouter router;
     private final DebeziumReader reader;
+    private final UnscannedTables unscanned;
     private final boolean isResumable;
     private final @Nullable Drain drain;
 
@@ -42,6 +43,12 @@ final class Fill implements AutoCloseable {
         this.router = new ChangeRouter(state, context.checks(), context.catalog(), tables, this);
         this.isResumable = drain == null && CopyByKey.isResumable(config);
         this.drain = drain;
+        this.unscanned = new UnscannedTables(
+                drain != null || config.containsKey("snapshot.include.collection.list")
+                        ? List.of()
+                        : tables.stream()
+                                .flatMap(table -> table.sourceNames().stream())
+                                .toList());
         tables.forEach(table -> table.setFill(this));
         this.reader = new DebeziumReader(
                 context.database().connector(),
@@ -110,7 +117,9 @@ final class Fill implements AutoCloseable {
 
     /** @throws Exception what Debezium has failed with */
     List<SourceRecord> take() throws Exception {
-        return reader.take();
+        List<SourceRecord> records = reader.take();
+        records.forEach(unscanned::check);
+        return records;
     }
 
     void apply(List<SourceRecord> records) throws Exception {

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -45,24 +44,18 @@ final class Fills implements AutoCloseable {
     /** Takes the tables from a list that can be copied together with one. After a failure, each is copied alone. */
     private static List<StreamTable> batch(StreamTable first, List<StreamTable> due) {
         List<StreamTable> batch = new ArrayList<>(List.of(first));
-        Set<String> names = new HashSet<>(sourceNames(first));
+        Set<String> names = new HashSet<>(first.sourceNames());
         for (StreamTable other : due) {
             if (first.fillFailures + other.fillFailures == 0
                     && other.phase() == Phase.COPYING
                     && Fill.copyConfig(other).equals(Fill.copyConfig(first))
-                    && Collections.disjoint(names, sourceNames(other))) {
+                    && Collections.disjoint(names, other.sourceNames())) {
                 batch.add(other);
-                names.addAll(sourceNames(other));
+                names.addAll(other.sourceNames());
             }
         }
         due.removeAll(batch);
         return batch;
-    }
-
-    private static List<String> sourceNames(StreamTable table) {
-        return Objects.requireNonNull(table.inspection).tables().stream()
-                .map(SourceTable::name)
-                .toList();
     }
 
     /** Applies what has been read; returns whether there was anything. */

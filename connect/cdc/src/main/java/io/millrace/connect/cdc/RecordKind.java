@@ -13,6 +13,8 @@ enum RecordKind {
     ROW,
     TRUNCATE,
     DDL,
+    /** A copy has stopped reading one of its tables. */
+    TABLE_END,
     /** Follows the last row of a copy. */
     COPY_END,
     OTHER;
@@ -33,9 +35,11 @@ enum RecordKind {
         } else if (schema.field("ddl") != null) {
             return DDL;
         } else if (schema.field("aggregate_type") != null) {
-            boolean isEnd = "Initial Snapshot".equals(value.getString("aggregate_type"))
-                    && "COMPLETED".equals(value.getString("type"));
-            return isEnd ? COPY_END : OTHER;
+            return switch (value.getString("aggregate_type") + " " + value.getString("type")) {
+                case "Initial Snapshot TABLE_SCAN_COMPLETED" -> TABLE_END;
+                case "Initial Snapshot COMPLETED" -> COPY_END;
+                default -> OTHER;
+            };
         }
         return schema.fields().size() == 1 && schema.field("ts_ms") != null ? HEARTBEAT : OTHER;
     }

@@ -177,6 +177,13 @@ final class StreamTable {
         return readers.isEmpty() ? selection.name() : readers.get(0).table().name();
     }
 
+    /** The tables of the database that it has, as of the last inspection. */
+    List<String> sourceNames() {
+        return Objects.requireNonNull(inspection).tables().stream()
+                .map(SourceTable::name)
+                .toList();
+    }
+
     boolean isCopiedAtEachStart() {
         return readers.stream()
                 .anyMatch(reader -> "always".equals(reader.config().get("snapshot.mode")));
