@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +108,7 @@ final class DatabaseStream implements AutoCloseable {
      */
     private void ping() throws SQLException {
         if (log != null && System.nanoTime() - pingDueNanos >= 0) {
-            var unused = catalog.clockMillis();
+            state.lag.setClock(catalog.clockMillis());
             pingDueNanos = System.nanoTime() + PING_INTERVAL_NANOS;
         }
     }
@@ -177,6 +178,9 @@ final class DatabaseStream implements AutoCloseable {
         LogCursor cursor = running.cursor();
         for (SourceRecord record : records) {
             RecordKind kind = RecordKind.of(record);
+            if (kind == RecordKind.ROW) {
+                state.lag.onChange(ChangeRecords.timeMillis((Struct) record.value()));
+            }
             if (cursor.advance(record, kind)) {
                 state.commit(cursor.offset());
                 passHorizons(running.tables(), cursor.position());
@@ -188,6 +192,7 @@ final class DatabaseStream implements AutoCloseable {
                 onConnected.run();
             }
         }
+        state.lag.afterRead();
         return !records.isEmpty();
     }
 

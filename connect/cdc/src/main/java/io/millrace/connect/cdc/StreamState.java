@@ -53,6 +53,7 @@ final class StreamState {
     long timeMillis = Long.MIN_VALUE;
 
     // Run state.
+    final ReplicationLag lag = new ReplicationLag();
     private Tables storedTables;
     private @Nullable Map<String, Object> storedOffset;
     private long positionDueNanos = System.nanoTime();

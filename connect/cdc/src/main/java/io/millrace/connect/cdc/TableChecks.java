@@ -148,6 +148,7 @@ final class TableChecks {
                 List<Finding> warnings = new ArrayList<>(catalog.warnings(reader.table(), now));
                 Optional.ofNullable(table.fillFailure).ifPresent(warnings::add);
                 Optional.ofNullable(table.earlyValues()).ifPresent(warnings::add);
+                Optional.ofNullable(state.lag.warning()).ifPresent(warnings::add);
                 reader.reader()
                         .warn(
                                 warnings.isEmpty()

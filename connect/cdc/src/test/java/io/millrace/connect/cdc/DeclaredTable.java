@@ -136,6 +136,11 @@ final class DeclaredTable implements SplitOutput, AutoCloseable {
         return failure.getMessage() + " " + ((MillraceException) failure).hint();
     }
 
+    @Nullable
+    SourceProblem problem() {
+        return source.problem();
+    }
+
     void awaitProblem(Predicate<@Nullable SourceProblem> expected) throws Exception {
         Await.until("the source reports its state", LIMIT, () -> expected.test(source.problem()));
     }

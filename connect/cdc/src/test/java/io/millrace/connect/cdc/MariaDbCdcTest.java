@@ -2,6 +2,7 @@ package io.millrace.connect.cdc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.testkit.Await;
 import io.millrace.testkit.MariaDbServer;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,27 @@ class MariaDbCdcTest extends BinaryLogCases {
             accepted.awaitProblem(problem -> problem == null);
             database.execute("INSERT INTO items VALUES (2, '" + token + "', NULL)");
             items.await("1, " + token, "2, " + token);
+        }
+    }
+
+    @Test
+    void aStreamThatKeepsReadingOldChangesReportsItsLag() throws Exception {
+        database.execute("CREATE TABLE late (id INT PRIMARY KEY, n INT); INSERT INTO late VALUES (1, 0)");
+        try (DeclaredTable late = declare("late", "id INT", Map.of())) {
+            late.awaitProblem(problem -> problem == null);
+            Await.until("the lag is reported", () -> {
+                database.execute("SET timestamp = UNIX_TIMESTAMP() - 300; UPDATE late SET n = n + 1");
+                return String.valueOf(late.problem()).contains("more than a minute behind");
+            });
+            late.awaitProblem(problem -> problem == null);
+        }
+    }
+
+    @Test
+    void aParallelCopyOfAnEmptyTableEnds() throws Exception {
+        database.execute("CREATE TABLE vacant (id INT PRIMARY KEY)");
+        try (DeclaredTable vacant = declare("vacant", "id INT", Map.of("debezium.snapshot.max.threads", "2"))) {
+            vacant.awaitProblem(problem -> problem == null);
         }
     }
 

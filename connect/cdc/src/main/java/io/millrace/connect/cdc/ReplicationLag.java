@@ -1,0 +1,49 @@
+package io.millrace.connect.cdc;
+
+import io.millrace.data.ErrorCode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices that a stream is far behind its database, which the lag of its topics does not show. All times are by the database's clock. Used
+ * by the stream's thread.
+ */
+final class ReplicationLag {
+    private static final long MAX_LAG_MILLIS = 60_000;
+
+    /** One old change proves nothing, since the binary log dates it by the start of its statement. Nor does a short pause. */
+    private static final long SETTLE_MILLIS = 3_000;
+
+    private long nowMillis;
+    private boolean isReadingOld;
+    private long firstOldMillis;
+    private long lastOldMillis;
+
+    void setClock(long millis) {
+        nowMillis = millis;
+    }
+
+    /** The log has delivered a change that was made at this time. */
+    void onChange(long changeMillis) {
+        firstOldMillis = isReadingOld ? firstOldMillis : nowMillis;
+        lastOldMillis = nowMillis;
+        isReadingOld = nowMillis - changeMillis > MAX_LAG_MILLIS;
+    }
+
+    /** All that the log had to deliver has been seen. */
+    void afterRead() {
+        isReadingOld &= nowMillis - lastOldMillis <= SETTLE_MILLIS;
+    }
+
+    /** Null unless the stream is behind. */
+    @Nullable
+    Finding warning() {
+        if (!isReadingOld || lastOldMillis - firstOldMillis < SETTLE_MILLIS) {
+            return null;
+        }
+        return new Finding(
+                ErrorCode.UNAVAILABLE,
+                "the CDC stream is more than a minute behind its database",
+                "It catches up by itself after an outage or a bulk change. If it does not, check the load of this machine, and the"
+                        + " replication lag if the database is a replica.");
+    }
+}
