@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class Transactions implements AutoCloseable {
+    /** A new broker creates its transaction log for the first producer that needs it. */
+    private static final Duration FIRST_CONNECT = Duration.ofSeconds(5);
+
     /** So long after it was fenced a process looks for the marker of the one that has taken over. */
     private static final long SUCCESSOR_MILLIS = 3_000;
 
@@ -120,7 +123,7 @@ final class Transactions implements AutoCloseable {
      */
     long takeOver(TransactionalTable table) throws InterruptedException {
         if (producer == null) {
-            connect();
+            connect(FIRST_CONNECT);
         }
         tables.add(table);
         if (table.markers() == null) {
@@ -195,7 +198,7 @@ final class Transactions implements AutoCloseable {
     private boolean isCommitted(List<Part> content) throws InterruptedException {
         Producer<byte[], byte[]> own = producer;
         if (own == null) {
-            own = connect();
+            own = connect(Duration.ZERO);
             Part any = content.get(0);
             EpochMarkers.Marker last =
                     any.table.markers() == null ? null : any.table.markers().last();
@@ -260,8 +263,9 @@ final class Transactions implements AutoCloseable {
                     failed.add(new Failed(table, event, exception));
                 }
             } else if (ends != null) {
-                // A partition acknowledges in order.
-                ends.put(new TopicPartition(metadata.topic(), metadata.partition()), metadata.offset() + 1);
+                // A batch that is retried can be acknowledged after a later one.
+                ends.merge(
+                        new TopicPartition(metadata.topic(), metadata.partition()), metadata.offset() + 1, Math::max);
             }
         });
     }
@@ -433,7 +437,9 @@ final class Transactions implements AutoCloseable {
                 .with("table", table.name());
     }
 
-    private Producer<byte[], byte[]> connect() throws InterruptedException {
+    /** @param unreported how long it may take before the broker is reported as unavailable */
+    private Producer<byte[], byte[]> connect(Duration unreported) throws InterruptedException {
+        long reportNanos = System.nanoTime() + unreported.toNanos();
         try {
             Producer<byte[], byte[]> opened = properties
                     .clients()
@@ -441,8 +447,16 @@ final class Transactions implements AutoCloseable {
                     .producer(ProducerProfile.TRANSACTIONAL_SINK);
             producer = opened;
             retries.retry(() -> {
-                opened.initTransactions();
-                return true;
+                while (true) {
+                    try {
+                        opened.initTransactions();
+                        return true;
+                    } catch (TimeoutException e) {
+                        if (System.nanoTime() - reportNanos >= 0) {
+                            throw e;
+                        }
+                    }
+                }
             });
             return opened;
         } catch (KafkaException e) {
