@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -225,7 +226,7 @@ final class Delivery implements EpochDelivery {
         if (cause == null) {
             return;
         }
-        if (cause instanceof org.apache.kafka.common.errors.InterruptException) {
+        if (cause instanceof InterruptException) {
             Thread.interrupted();
             throw new InterruptedException("interrupted while sending to Kafka");
         }
@@ -234,6 +235,15 @@ final class Delivery implements EpochDelivery {
 
     @Override
     public void close() {
-        producer.close(Duration.ofMillis(500));
+        closeProducer(producer);
+    }
+
+    /** Also on an interrupted thread, such as that of a pipeline that has not stopped in time. */
+    static void closeProducer(Producer<?, ?> producer) {
+        try {
+            producer.close(Duration.ofMillis(500));
+        } catch (InterruptException e) {
+            // Kafka throws this after it has closed the producer by force, and leaves the thread interrupted.
+        }
     }
 }

@@ -476,7 +476,7 @@ final class Transactions implements AutoCloseable {
     public void close() {
         Producer<byte[], byte[]> own = producer;
         if (own != null) {
-            own.close(Duration.ofMillis(500)); // aborts what is open
+            Delivery.closeProducer(own); // aborts what is open
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.connect.kafka;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.TopicSpec;
@@ -15,6 +17,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** In transactions, as pipelines with state write. */
@@ -37,6 +40,20 @@ class KafkaSinkContractTest extends SinkContract {
     @AfterAll
     static void stop() {
         broker.close();
+    }
+
+    /** A pipeline that does not stop in time is interrupted, and must still close its other sinks and its state folder. */
+    @Test
+    void anInterruptedThreadCanCloseIt() throws Exception {
+        boolean staysInterrupted;
+        try (Sink sink = newSink()) {
+            sink.open();
+            sink.resume(new Lineage("interrupted", "first"));
+            Thread.currentThread().interrupt();
+        } finally {
+            staysInterrupted = Thread.interrupted();
+        }
+        assertThat(staysInterrupted).isTrue();
     }
 
     @Override
