@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.data.MillraceException;
+import io.millrace.testkit.ManualExample;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,21 @@ class MillraceTest {
                     .containsExactly(
                             Map.of("kind", "ferry", "fares", new BigDecimal("9.00")),
                             Map.of("kind", "tram", "fares", new BigDecimal("6.25")));
+        }
+    }
+
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void theExampleOfTheManualRuns() throws Exception {
+        Files.writeString(folder.resolve("sales.csv"), "Finland,3\nNorway,5\nFinland,4\n");
+        Path file = Files.writeString(
+                folder.resolve("totals.sql"),
+                ManualExample.read("docs/reference/java.md").text());
+        try (Millrace millrace = Millrace.start()) {
+            millrace.run(file);
+            assertThat(millrace.query("SELECT country, total FROM totals ORDER BY country"))
+                    .containsExactly(
+                            Map.of("country", "Finland", "total", 7L), Map.of("country", "Norway", "total", 5L));
         }
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,7 +40,7 @@ public final class CommandProcess implements AutoCloseable {
     static CommandProcess start(
             Path folder, ProcessBuilder.Redirect input, ProcessBuilder.Redirect output, String... arguments)
             throws IOException {
-        return start(folder, input, output, Main.class, List.of(), arguments);
+        return start(folder, input, output, Main.class, List.of(), Map.of(), arguments);
     }
 
     /**
@@ -48,9 +49,16 @@ public final class CommandProcess implements AutoCloseable {
      */
     public static CommandProcess start(Path folder, Class<?> main, List<String> options, String... arguments)
             throws IOException {
+        return start(folder, main, options, Map.of(), arguments);
+    }
+
+    /** The same with additional environment variables. */
+    public static CommandProcess start(
+            Path folder, Class<?> main, List<String> options, Map<String, String> environment, String... arguments)
+            throws IOException {
         ProcessBuilder.Redirect out =
                 ProcessBuilder.Redirect.to(folder.resolve("stdout.txt").toFile());
-        return start(folder, ProcessBuilder.Redirect.PIPE, out, main, options, arguments);
+        return start(folder, ProcessBuilder.Redirect.PIPE, out, main, options, environment, arguments);
     }
 
     private static CommandProcess start(
@@ -59,16 +67,17 @@ public final class CommandProcess implements AutoCloseable {
             ProcessBuilder.Redirect output,
             Class<?> main,
             List<String> options,
+            Map<String, String> environment,
             String... arguments)
             throws IOException {
         Path err = folder.resolve("stderr.txt");
-        Process process = new ProcessBuilder(command(folder, main, options, arguments))
+        ProcessBuilder builder = new ProcessBuilder(command(folder, main, options, arguments))
                 .directory(folder.toFile())
                 .redirectInput(input)
                 .redirectOutput(output)
-                .redirectError(err.toFile())
-                .start();
-        return new CommandProcess(process, folder.resolve("stdout.txt"), err);
+                .redirectError(err.toFile());
+        builder.environment().putAll(environment);
+        return new CommandProcess(builder.start(), folder.resolve("stdout.txt"), err);
     }
 
     /** The command of such a process, for a test in which another program starts it. */

@@ -12,16 +12,16 @@ import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /** A jar with one class of a user, compiled here and on no class path. */
-final class FunctionJar {
+public final class FunctionJar {
     private FunctionJar() {}
 
     /**
      * Compiles a class and packs it.
      *
-     * @param className without nested classes, in package {@code example}
+     * @param className without nested classes, in package {@code example} unless it names another
      * @param source the class, without its package
      */
-    static void write(Path jar, String className, String source) throws IOException {
+    public static void write(Path jar, String className, String source) throws IOException {
         write(jar, className, source, null);
     }
 
@@ -32,8 +32,12 @@ final class FunctionJar {
 
     private static void write(Path jar, String className, String source, @Nullable String service) throws IOException {
         Path directory = Files.createTempDirectory(jar.getParent(), "classes");
-        Path file = directory.resolve(className + ".java");
-        Files.writeString(file, "package example;\nimport org.apache.flink.table.functions.*;\n" + source);
+        String name = className.contains(".") ? className : "example." + className;
+        int dot = name.lastIndexOf('.');
+        String classFile = name.replace('.', '/') + ".class";
+        Path file = directory.resolve(name.substring(dot + 1) + ".java");
+        Files.writeString(
+                file, "package " + name.substring(0, dot) + ";\nimport org.apache.flink.table.functions.*;\n" + source);
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         int exit = compiler.run(null, null, null, "-cp", classPath, "-d", directory.toString(), file.toString());
@@ -42,11 +46,11 @@ final class FunctionJar {
         }
         try (OutputStream bytes = Files.newOutputStream(jar);
                 JarOutputStream out = new JarOutputStream(bytes)) {
-            out.putNextEntry(new JarEntry("example/" + className + ".class"));
-            out.write(Files.readAllBytes(directory.resolve("example").resolve(className + ".class")));
+            out.putNextEntry(new JarEntry(classFile));
+            out.write(Files.readAllBytes(directory.resolve(classFile)));
             if (service != null) {
                 out.putNextEntry(new JarEntry("META-INF/services/" + service));
-                out.write(("example." + className).getBytes(StandardCharsets.UTF_8));
+                out.write(name.getBytes(StandardCharsets.UTF_8));
             }
         }
     }

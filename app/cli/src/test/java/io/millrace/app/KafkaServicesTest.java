@@ -9,6 +9,7 @@ import io.millrace.access.Role;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.Outside;
+import io.millrace.testkit.ManualExample;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -64,15 +65,17 @@ class KafkaServicesTest {
                         "kafka"));
         try (EmbeddedBroker broker = EmbeddedBroker.start(options)) {
             send(broker);
-            String sql = manual().replaceAll(
-                                    "'properties.bootstrap.servers' = '[^']*'",
-                                    "'properties.bootstrap.servers' = '"
-                                            + broker.outsideServers().orElseThrow()
-                                            + "', 'scan.bounded.mode' = 'latest-offset', 'properties.ssl.truststore.type' = 'PEM',"
-                                            + " 'properties.ssl.truststore.location' = '" + access.trusted() + "'")
+            String sql = ManualExample.read("docs/reference/connectors/kafka.md")
+                            .replaceAll(
+                                    "(?<='properties.bootstrap.servers' = ')[^']*",
+                                    broker.outsideServers().orElseThrow())
+                            .withOption("scan.bounded.mode", "latest-offset")
+                            .withOption("properties.ssl.truststore.type", "PEM")
+                            .withOption("properties.ssl.truststore.location", access.trusted())
                             .replaceAll("username=\"[^\"]*\"", "username=\"reader\"")
-                            .replaceAll("\\$\\{env:\\w+}", "\\${file:" + password + "}")
+                            .replaceAll("\\$\\{env:\\w+}", "${file:" + password + "}")
                             .replace("https://login.example.com/oauth2/token", url + "/token")
+                            .text()
                     + "SELECT 'confluent' AS who, id FROM of_confluent UNION ALL SELECT 'event hubs', id FROM of_event_hubs"
                     + " UNION ALL SELECT 'msk', id FROM of_msk UNION ALL SELECT 'token', id FROM by_token;";
 
@@ -86,13 +89,6 @@ class KafkaServicesTest {
             tokens.stop(0);
             System.clearProperty(ALLOWED);
         }
-    }
-
-    private static String manual() throws Exception {
-        String page = Files.readString(Path.of("../..", "docs/reference/connectors/kafka.md"));
-        String section = page.substring(page.indexOf("## Managed Kafka services"));
-        int begin = section.indexOf("```sql\n") + "```sql\n".length();
-        return section.substring(begin, section.indexOf("```\n", begin));
     }
 
     private static void send(EmbeddedBroker broker) throws Exception {

@@ -91,8 +91,13 @@ final class ExampleProject {
         tutorial = files();
     }
 
-    List<Path> tutorial() {
-        return tutorial;
+    /** The rows of a served table, each with {@code |} between its values; none if it is not served yet. */
+    List<String> rows(String table) throws Exception {
+        return send(request("/api/tables/" + table))
+                .path("rows")
+                .valueStream()
+                .map(row -> row.valueStream().map(JsonNode::asText).collect(Collectors.joining("|")))
+                .toList();
     }
 
     /** Removes a page's files. */

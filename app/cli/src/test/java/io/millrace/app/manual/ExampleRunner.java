@@ -2,14 +2,13 @@ package io.millrace.app.manual;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.app.pipeline.PipelineRuntime;
-import io.millrace.app.pipeline.Terminal;
-import io.millrace.planner.Script;
 import io.millrace.testkit.Await;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +17,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.opentest4j.TestAbortedException;
 
-/** Follows the tutorial in the working directory, and then the examples of all other pages. Exits with 1 if one fails. */
+/** Follows the tutorial in the working directory, then the examples of all other pages, then each {@link Scenario}. Exits with 1 if one fails. */
 public final class ExampleRunner {
     private static final String TUTORIAL = "docs/tutorial/README.md";
     /** The test has done this by choosing the working directory. */
@@ -59,8 +59,7 @@ public final class ExampleRunner {
         project.keep();
         boolean hasPassed = true;
         for (Page page : Page.withExamples()) {
-            if (!page.name().equals(TUTORIAL)
-                    && page.name().matches(".*(" + System.getProperty("manual.pages", "") + ").*")) {
+            if (!page.name().equals(TUTORIAL) && isSelected(page.name())) {
                 try {
                     run(page);
                 } catch (RuntimeException | AssertionError e) {
@@ -70,21 +69,62 @@ public final class ExampleRunner {
                 project.restore();
             }
         }
+        hasPassed &= runScenarios();
         counts.forEach((kind, count) -> report.println(count + " " + kind));
-        ProcessHandle.current()
-                .info()
-                .totalCpuDuration()
-                .ifPresent(cpu -> report.println(cpu.toSeconds() + " CPU seconds"));
+        report.println(cpuTime().toSeconds() + " CPU seconds");
         return hasPassed;
+    }
+
+    private boolean runScenarios() throws Exception {
+        boolean hasPassed = true;
+        Deque<AutoCloseable> resources = new ArrayDeque<>();
+        for (Scenario scenario : Scenario.ALL) {
+            if (isSelected(scenario.page())) {
+                hasPassed &= passes(scenario, resources);
+            }
+        }
+        for (AutoCloseable resource : resources) {
+            resource.close();
+        }
+        return hasPassed;
+    }
+
+    private static boolean isSelected(String page) {
+        return page.matches(".*(" + System.getProperty("manual.pages", "") + ").*");
+    }
+
+    private static Duration cpuTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+    }
+
+    private boolean passes(Scenario scenario, Deque<AutoCloseable> resources) {
+        long startNanos = System.nanoTime();
+        Duration cpuBefore = cpuTime();
+        Page page = Page.read(scenario.page());
+        try {
+            new ScenarioRun(page, session, project, resources).execute(scenario.body());
+            counts.merge("blocks run in scenarios", page.blocksWithNeeds().size(), Integer::sum);
+            report.printf(
+                    "The scenario of %s took %d ms, and %d ms of CPU%n",
+                    page.name(),
+                    (System.nanoTime() - startNanos) / 1_000_000,
+                    cpuTime().minus(cpuBefore).toMillis());
+        } catch (TestAbortedException e) {
+            report.println("SKIPPED: the scenario of " + page.name() + ": " + e.getMessage());
+        } catch (Exception | AssertionError e) {
+            report.print("FAILED the scenario of " + page.name() + ": ");
+            e.printStackTrace(report);
+            return false;
+        }
+        return true;
     }
 
     private void run(Page page) throws Exception {
         long startNanos = System.nanoTime();
-        List<Page.Block> planned = new ArrayList<>();
         for (Page.Block block : page.blocks()) {
             place = block.place();
             switch (block.language()) {
-                case "sql" -> sql(block, planned);
+                case "sql" -> sql(block);
                 case "sh", "console" -> shell(block);
                 case "yaml" -> yaml(block);
                 default -> {} // output, and the files of other programs
@@ -92,7 +132,6 @@ public final class ExampleRunner {
         }
         project.save();
         place = page.name();
-        plan(planned);
         counts.merge("expressions evaluated", new ExpressionTables(session).check(page), Integer::sum);
         long millis = (System.nanoTime() - startNanos) / 1_000_000;
         if (millis >= 1000) {
@@ -100,18 +139,9 @@ public final class ExampleRunner {
         }
     }
 
-    private void sql(Page.Block block, List<Page.Block> planned) throws Exception {
+    private void sql(Page.Block block) throws Exception {
         if (block.needsMore()) {
-            if (block.text().matches("(?s).*CREATE (CATALOG|FUNCTION).*")) {
-                try (PipelineRuntime runtime = PipelineRuntime.createOffline("unused.invalid:9092", new Terminal())) {
-                    runtime.checkSyntax(Script.of(block.place(), block.text()));
-                }
-                count("SQL blocks parsed");
-            } else {
-                planned.add(block);
-                count("SQL blocks planned");
-            }
-            return;
+            return; // see ManualCoverageTest
         }
         Session.requireLocal(block.text());
         count("SQL blocks run");
@@ -121,10 +151,11 @@ public final class ExampleRunner {
         project.save();
         if (block.firstLine().equals("-- In psql")) {
             String command = Session.PSQL + " -v ON_ERROR_STOP=1 <<'END'\n" + block.text() + "END";
-            requireSuccess(session.run(new ShellCommand(command, null)));
+            session.run(new ShellCommand(command, null)).requireSuccess();
         } else {
             Path file = Files.writeString(Files.createTempFile("example", ".sql"), block.text());
-            requireSuccess(session.run(new ShellCommand("millrace sql -f '" + file + "'", null)));
+            session.run(new ShellCommand("millrace sql -f '" + file + "'", null))
+                    .requireSuccess();
         }
     }
 
@@ -137,26 +168,11 @@ public final class ExampleRunner {
         return name.matches();
     }
 
-    /** Offline, as one file beside those of the tutorial. */
-    private void plan(List<Page.Block> blocks) throws Exception {
-        if (blocks.isEmpty()) {
-            return;
-        }
-        Path folder = Files.createTempDirectory("planned");
-        for (String name : List.of("sources.sql", "paid_orders.sql")) {
-            Files.copy(Path.of(name), folder.resolve(name));
-        }
-        Files.writeString(
-                folder.resolve("example.sql"),
-                blocks.stream().map(Page.Block::text).collect(Collectors.joining()));
-        requireSuccess(session.millrace("check", folder.toString()));
-    }
-
     private void yaml(Page.Block block) throws Exception {
         if (block.firstLine().equals("# millrace.yaml")) {
             Path folder = Files.createTempDirectory("settings");
             Files.writeString(folder.resolve("millrace.yaml"), block.text());
-            requireSuccess(session.millrace("config", folder.toString()));
+            session.millrace("config", folder.toString()).requireSuccess();
             count("settings files read");
         } else if (block.firstLine().startsWith("# dashboards/") && write(block)) {
             project.save();
@@ -167,7 +183,7 @@ public final class ExampleRunner {
 
     private void shell(Page.Block block) throws Exception {
         if (block.needsMore()) {
-            requireSuccess(session.bash(block.text(), "-n"));
+            session.bash(block.text(), "-n").requireSuccess();
             for (ShellCommand command : ShellCommand.of(block)) {
                 Optional<List<String>> arguments = command.millraceArguments();
                 arguments.ifPresent(words -> CommandReference.root().parseArgs(words.toArray(String[]::new)));
@@ -220,12 +236,6 @@ public final class ExampleRunner {
                 .collect(Collectors.joining("\n"))
                 .stripTrailing();
         return printed.matches("(?s)" + regex) && result.exitCode() == (expected.contains("FAILED") ? 1 : 0);
-    }
-
-    private static void requireSuccess(Session.Result result) {
-        if (result.exitCode() != 0) {
-            throw new AssertionError("exited with " + result.exitCode() + " and printed\n" + result.output());
-        }
     }
 
     private void count(String kind) {

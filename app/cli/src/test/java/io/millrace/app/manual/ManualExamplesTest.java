@@ -6,6 +6,7 @@ import io.millrace.app.CommandProcess;
 import io.millrace.testkit.RequiredProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,8 @@ class ManualExamplesTest {
     void everyExampleWorks(@TempDir Path temp) throws Exception {
         Path psql = RequiredProgram.find("postgresql-client", "psql");
         Path curl = RequiredProgram.find("curl", "curl");
+        // Servers keep their files below it, and may run as another user.
+        Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path shop = Files.createDirectory(temp.resolve("shop"));
         List<String> options = new ArrayList<>(List.of(
                 "-Duser.timezone=UTC",
@@ -32,8 +35,8 @@ class ManualExamplesTest {
                 options.add("-D" + name + "=" + System.getProperty(name));
             }
         }
-        try (CommandProcess runner = CommandProcess.start(shop, ExampleRunner.class, options)) {
-            boolean hasEnded = runner.process().waitFor(12, TimeUnit.MINUTES);
+        try (CommandProcess runner = CommandProcess.start(shop, ExampleRunner.class, options, Scenario.ENVIRONMENT)) {
+            boolean hasEnded = runner.process().waitFor(14, TimeUnit.MINUTES);
             String report = Files.readString(shop.resolve("stdout.txt"));
             System.out.println(report);
             assertThat(hasEnded ? runner.process().exitValue() : -1)

@@ -34,7 +34,7 @@ record Page(String name, String text) {
             return text.lines().findFirst().orElse("");
         }
 
-        /** Whether it needs something that the test does not have. */
+        /** Whether it needs more than the tutorial's project. */
         boolean needsMore() {
             return firstLine().matches("(--|#) Needs .+");
         }
@@ -86,6 +86,10 @@ record Page(String name, String text) {
                         found.group(1),
                         found.group(2)))
                 .toList();
+    }
+
+    List<Block> blocksWithNeeds() {
+        return blocks().stream().filter(Block::needsMore).toList();
     }
 
     /** The text outside code blocks. */

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,8 @@ final class Session {
     static final Duration LIMIT = Duration.ofSeconds(Integer.getInteger("manual.seconds", 120));
     static final Duration START_LIMIT = Duration.ofMinutes(3);
 
+    private static final List<String> SERVER_OPTIONS =
+            List.of("--port=0", "--sql-port=0", "--broker-port=0", "--registry-port=0", "--workers=1", "--allow-ddl");
     private static final Set<String> PROGRAMS = Set.of("cat", "cp", "curl", "mkdir", "printf", "psql", "sed");
     private static final Set<String> WITHOUT_SERVER = Set.of("init", "check", "test", "config");
     private static final Set<String> WITH_SERVER =
@@ -37,18 +40,27 @@ final class Session {
             Pattern.compile("\\w+://|localhost|127\\.0\\.0\\.1|--(broker|registry|url)\\b"
                     + "|'connector' = '(?!(kafka|upsert-kafka|served|filesystem|faker)')"
                     + "|bootstrap\\.servers' = '(?!\\$\\{BROKER}')|CREATE (CATALOG|MODEL)");
-    private static final String API = "http://localhost:8080";
+    static final String API = "http://localhost:8080";
     private static final String REGISTRY = "http://localhost:8081";
-    private static final String SQL = "postgresql://127.0.0.1:5432/millrace";
+    static final String SQL = "postgresql://127.0.0.1:5432/millrace";
     static final String PSQL = "psql " + SQL;
 
     /** Where a thread's output goes: the server's threads inherit its log, and a command's threads the command's result. */
     private static final InheritableThreadLocal<OutputStream> OUTPUT = new InheritableThreadLocal<>();
 
     private final PrintStream log = System.err;
-    private FolderClaim.@Nullable Place place;
+    private volatile FolderClaim.@Nullable Place place;
+    private @Nullable Thread server;
 
-    record Result(int exitCode, String output) {}
+    record Result(int exitCode, String output) {
+        /** The output, if the exit code is 0. */
+        String requireSuccess() {
+            if (exitCode != 0) {
+                throw new AssertionError("exited with " + exitCode + " and printed\n" + output);
+            }
+            return output;
+        }
+    }
 
     /** Takes over standard output and standard error. */
     Session() {
@@ -69,6 +81,7 @@ final class Session {
                 UTF_8);
         System.setOut(routed);
         System.setErr(routed);
+        pinDefaultBroker();
     }
 
     boolean hasServer() {
@@ -99,7 +112,7 @@ final class Session {
         }
         requireLocal(text);
         if (arguments.equals(List.of("up")) && !hasServer()) {
-            return up();
+            return up(arguments);
         }
         boolean isAllowed =
                 WITHOUT_SERVER.contains(arguments.get(0)) || (hasServer() && WITH_SERVER.contains(arguments.get(0)));
@@ -126,7 +139,15 @@ final class Session {
         }
     }
 
-    private Result up() throws Exception {
+    /** Stops the server, and starts it with these arguments of {@code millrace}. */
+    Result restart(List<String> arguments) throws Exception {
+        server.interrupt();
+        Await.until("the server has stopped", START_LIMIT, () -> !server.isAlive());
+        place = null;
+        return up(arguments);
+    }
+
+    private Result up(List<String> arguments) throws Exception {
         ByteArrayOutputStream printed = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] bytes, int offset, int length) {
@@ -134,16 +155,9 @@ final class Session {
                 log.write(bytes, offset, length);
             }
         };
-        Thread server = new Thread(() -> {
+        server = new Thread(() -> {
             OUTPUT.set(printed);
-            Main.run(
-                    "up",
-                    "--port=0",
-                    "--sql-port=0",
-                    "--broker-port=0",
-                    "--registry-port=0",
-                    "--workers=1",
-                    "--allow-ddl");
+            Main.run(Stream.concat(arguments.stream(), SERVER_OPTIONS.stream()).toArray(String[]::new));
         });
         server.start();
         Await.until(
@@ -151,19 +165,18 @@ final class Session {
                 START_LIMIT,
                 () -> !server.isAlive() || printed.toString(UTF_8).contains("Ctrl-C stops.\n"));
         place = FolderClaim.find(Path.of("")).orElseThrow(() -> new AssertionError(printed.toString(UTF_8)));
-        pinDefaultBroker();
         String text = printed.toString(UTF_8);
         String end = "Ctrl-C stops.";
         return new Result(0, text.substring(0, text.indexOf(end) + end.length()).replace(place().url(), API));
     }
 
     /** Each command sets this property for its process. Here that is the server's too, which must keep its own broker. */
-    private static void pinDefaultBroker() {
+    private void pinDefaultBroker() {
         @SuppressWarnings("serial")
         Properties pinned = new Properties() {
             @Override
             public synchronized @Nullable Object setProperty(String key, String value) {
-                return key.equals(DefaultBroker.PROPERTY) ? get(key) : super.setProperty(key, value);
+                return hasServer() && key.equals(DefaultBroker.PROPERTY) ? get(key) : super.setProperty(key, value);
             }
         };
         pinned.putAll(System.getProperties());
@@ -172,6 +185,13 @@ final class Session {
 
     /** @param options of bash */
     Result bash(String script, String... options) throws Exception {
+        Process process = bashProcess(script, options).start();
+        process.getOutputStream().close();
+        String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
+        return new Result(process.waitFor(), printed);
+    }
+
+    static ProcessBuilder bashProcess(String script, String... options) throws IOException {
         Path file = Files.writeString(Files.createTempFile("example", ".sh"), script + "\n");
         ProcessBuilder builder = new ProcessBuilder("bash", "-e").redirectErrorStream(true);
         builder.command().addAll(List.of(options));
@@ -180,9 +200,6 @@ final class Session {
         builder.environment()
                 .putAll(Map.of(
                         "PATH", System.getProperty("manual.path"), "HOME", System.getProperty("java.io.tmpdir")));
-        Process process = builder.start();
-        process.getOutputStream().close();
-        String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
-        return new Result(process.waitFor(), printed);
+        return builder;
     }
 }

@@ -131,7 +131,11 @@ final class CatalogServer implements AutoCloseable {
 
     /** With files that can be read. */
     Table load(String table) {
-        return client.loadTable(name(table));
+        return load(name(table));
+    }
+
+    Table load(TableIdentifier table) {
+        return client.loadTable(table);
     }
 
     void stop() throws Exception {

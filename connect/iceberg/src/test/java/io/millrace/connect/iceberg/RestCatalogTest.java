@@ -13,6 +13,7 @@ import io.millrace.connect.testkit.SqlRun;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.engine.NativePipeline;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.ManualExample;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,6 +103,17 @@ class RestCatalogTest {
         SqlRun.toEnd(table("late", "") + "INSERT INTO late VALUES (1), (2);");
         assertThat(server.commits).isEmpty();
         assertThat(numbers("late")).containsExactly(1, 2);
+    }
+
+    @Test
+    void theExampleOfTheManualRuns() throws Exception {
+        ManualExample example =
+                ManualExample.read("docs/guides/architectures.md").replace("https://catalog.example.com", server.uri());
+
+        SqlRun.toEnd(ManualExample.PAID_ORDERS + example.text());
+
+        assertThat(rows(server.load(TableIdentifier.of("default", "lake_orders"))))
+                .containsExactly("1|NO|19.90", "2|FI|5.00");
     }
 
     @Test

@@ -8,6 +8,8 @@ import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.EncoderRequest;
 import io.millrace.connect.format.Formats;
+import io.millrace.connect.kafka.DefaultBroker;
+import io.millrace.connect.testkit.SqlRun;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -17,9 +19,12 @@ import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.ManualExample;
 import io.millrace.testkit.ServerProcess;
+import io.millrace.testkit.TestRow;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +47,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.services.kinesis.KinesisClient;
 import software.amazon.awssdk.services.kinesis.model.PutRecordsRequest;
 import software.amazon.awssdk.services.kinesis.model.PutRecordsRequestEntry;
@@ -62,10 +68,12 @@ class KinesisConnectorTest {
     static void start() throws Exception {
         kinesis = KinesisEmulator.start("orders:2,busy:1");
         log = EmbeddedBroker.start(BrokerOptions.onAnyPort());
+        System.setProperty(DefaultBroker.PROPERTY, log.bootstrapServers());
     }
 
     @AfterAll
     static void stop() throws Exception {
+        System.clearProperty(DefaultBroker.PROPERTY);
         if (log != null) {
             log.close();
         }
@@ -105,6 +113,34 @@ class KinesisConnectorTest {
             StagedOutput staged = Objects.requireNonNull(writer.stage());
             sink.commit(1, List.of(staged)).get();
         }
+    }
+
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void theExampleOfTheManualRuns() throws Exception {
+        ManualExample example = ManualExample.read("docs/reference/connectors/kinesis.md")
+                .replace("eu-north-1:012345678901", "us-east-1:000000000000")
+                .withOption("aws.endpoint", "http://127.0.0.1:" + kinesis.port())
+                .withOption("aws.credentials.basic.accesskeyid", "test")
+                .withOption("aws.credentials.basic.secretkey", "test");
+        try (KinesisClient client =
+                StreamClient.create(StreamOptions.read(new TableOptions(table("sales", List.of()))))) {
+            client.createStream(request -> request.streamName("sales").shardCount(1));
+            Await.until(
+                    "the stream is active",
+                    () -> client.describeStreamSummary(request -> request.streamName("sales"))
+                                    .streamDescriptionSummary()
+                                    .streamStatus()
+                            == StreamStatus.ACTIVE);
+            for (String amount : List.of("12.50", "7.25")) {
+                SdkBytes sale =
+                        SdkBytes.fromUtf8String("{\"id\": 1, \"customer\": \"Aino\", \"amount\": " + amount + "}");
+                client.putRecord(request ->
+                        request.streamName("sales").partitionKey("Aino").data(sale));
+            }
+        }
+
+        new SqlRun(example.text()).runUntil("spent", TestRow.row("Aino", new BigDecimal("19.75")));
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.engine.NativePipeline;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.ManualExample;
 import io.millrace.testkit.SearchEngine;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -83,6 +84,18 @@ abstract class SearchSinkChecks {
     private long count(String index) throws Exception {
         server.ask("POST", "/" + index + "/_refresh", "");
         return get("/" + index + "/_count").path("count").asLong();
+    }
+
+    @Test
+    void theExampleOfTheManualRuns() throws Exception {
+        ManualExample example = ManualExample.read("docs/reference/connectors/opensearch.md")
+                .replace("https://search.example.com:9200", server.url());
+
+        SqlRun.toEnd(ManualExample.PAID_ORDERS + example.text());
+
+        assertThat(count("orders")).isEqualTo(2);
+        assertThat(document("orders", "1"))
+                .isEqualTo(JSON.readTree("{\"id\": 1, \"country\": \"NO\", \"amount\": 19.90}"));
     }
 
     @Test

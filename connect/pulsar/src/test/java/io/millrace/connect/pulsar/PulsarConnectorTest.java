@@ -1,10 +1,13 @@
 package io.millrace.connect.pulsar;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
+import io.millrace.connect.kafka.DefaultBroker;
+import io.millrace.connect.testkit.SqlRun;
 import io.millrace.data.BatchBuilder;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.Sink;
@@ -12,7 +15,10 @@ import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.dataflow.TableDefinition;
+import io.millrace.testkit.ManualExample;
 import io.millrace.testkit.ServerProcess;
+import io.millrace.testkit.TestRow;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +40,7 @@ import org.apache.flink.types.Row;
 import org.apache.flink.types.RowKind;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -57,10 +64,12 @@ class PulsarConnectorTest {
     static void start() throws Exception {
         pulsar = PulsarBroker.start();
         log = EmbeddedBroker.start(BrokerOptions.onAnyPort());
+        System.setProperty(DefaultBroker.PROPERTY, log.bootstrapServers());
     }
 
     @AfterAll
     static void stop() throws Exception {
+        System.clearProperty(DefaultBroker.PROPERTY);
         if (log != null) {
             log.close();
         }
@@ -200,6 +209,21 @@ class PulsarConnectorTest {
                     .containsExactlyInAnyOrderElementsOf(
                             IntStream.range(10, 20).boxed().toList());
         }
+    }
+
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void theExampleOfTheManualRuns() throws Exception {
+        ManualExample example = ManualExample.read("docs/reference/connectors/pulsar.md")
+                .replace("pulsar://pulsar.example.com:6650", url());
+        try (PulsarClient client = PulsarClient.builder().serviceUrl(url()).build();
+                Producer<byte[]> producer = client.newProducer().topic("sales").create()) {
+            for (String sale : List.of("{\"id\": 1, \"amount\": 12.50}", "{\"id\": 2, \"amount\": 7.25}")) {
+                producer.newMessage().key("Aino").value(sale.getBytes(UTF_8)).send();
+            }
+        }
+
+        new SqlRun(example.text()).runUntil("spent", TestRow.row("Aino", new BigDecimal("19.75")));
     }
 
     @Test

@@ -14,14 +14,21 @@ import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.Script;
+import io.millrace.testkit.Await;
+import io.millrace.testkit.Changelog;
+import io.millrace.testkit.MemoryConnectors;
+import io.millrace.testkit.MemorySink;
+import io.millrace.testkit.TestRow;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
+import java.util.Set;
 import org.apache.flink.configuration.Configuration;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +54,30 @@ public final class SqlRun {
         return run;
     }
 
+    /** Runs until a materialized view, which is kept in memory and has its key in the first column, has exactly these rows. */
+    public void runUntil(String view, TestRow... expected) throws Exception {
+        List<MemorySink> sinks = new ArrayList<>();
+        MemoryConnectors views = new MemoryConnectors().sink(view, request -> {
+            MemorySink sink = new MemorySink(request.consumedType());
+            sinks.add(sink);
+            return sink;
+        });
+        try (NativePipeline pipeline = start(null, views)) {
+            Await.until(view + " has " + List.of(expected), Duration.ofMinutes(3), () -> {
+                if (pipeline.state() == NativePipeline.State.FAILED) {
+                    pipeline.await(); // throws the reason
+                }
+                return Set.copyOf(Changelog.upsertTable(sinks.get(0).rows(), 0)).equals(Set.of(expected));
+            });
+        }
+    }
+
     /** @param state where the pipeline keeps its state; null if it does not */
     public NativePipeline start(@Nullable Path state) throws IOException {
+        return start(state, null);
+    }
+
+    private NativePipeline start(@Nullable Path state, @Nullable MemoryConnectors others) throws IOException {
         PipelineSettings settings = new PipelineSettings(2, EPOCH_ROWS, letters::addAll, InstantSource.system());
         if (state != null) {
             settings = settings.withState(new StateSettings(StateFolder.open(state, "test"), 20));
@@ -56,9 +85,11 @@ public final class SqlRun {
         FunctionClasses functions = new FunctionClasses(SqlRun.class.getClassLoader(), planned.functions());
         try (GraphCompiler compiler = GraphCompiler.prepare(
                 PlanReader.read(planned.planJson()),
-                new ConnectorRegistry(ServiceLoader.load(Connector.class).stream()
-                        .map(ServiceLoader.Provider::get)
-                        .toList()),
+                new ConnectorRegistry(
+                        ServiceLoader.load(Connector.class).stream()
+                                .map(ServiceLoader.Provider::get)
+                                .toList(),
+                        others),
                 Configuration.fromMap(Map.copyOf(planned.configuration())),
                 functions)) {
             return NativePipeline.start("test", compiler.link(), settings);

@@ -1,0 +1,109 @@
+package io.millrace.app.manual;
+
+import static io.millrace.app.manual.ScenarioRun.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.testkit.PostgresServer;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The examples with PostgreSQL. Their users have only the privileges that the manual asks for. */
+final class DatabaseScenarios {
+    private static final String CUSTOMERS = """
+            CREATE TABLE customers (id bigint PRIMARY KEY, name text, city text, country text);
+            INSERT INTO customers VALUES (1, 'Aino', 'Turku', 'FI'), (2, 'Bjarne', 'Oslo', 'NO'), (3, 'Kari', 'Oslo', 'NO');
+            """;
+
+    private DatabaseScenarios() {}
+
+    static void cdcGuide(ScenarioRun run) throws Exception {
+        PostgresServer server = start(run, "millrace LOGIN REPLICATION");
+        Connection shop = createDatabase(run, server, "shop", "millrace", CUSTOMERS);
+        Connection reports = createDatabase(
+                run,
+                server,
+                "reports",
+                "millrace",
+                "CREATE TABLE country_report (country text PRIMARY KEY, customers bigint)");
+
+        run.deploy(
+                "cdc_counts", run.next().replace("db.example.com", "127.0.0.1").withOption("port", server.port()));
+        run.awaitRows("customer_counts", "FI|1", "NO|2");
+
+        run.deploy("cdc_report", run.next().replace("db.example.com", "127.0.0.1:" + server.port()));
+        awaitRows(reports, "country_report", "(FI,1)", "(NO,2)");
+        execute(shop, "UPDATE customers SET country = 'NO' WHERE id = 1");
+        awaitRows(reports, "country_report", "(NO,3)");
+    }
+
+    static void cdcReference(ScenarioRun run) throws Exception {
+        PostgresServer server = start(run, "millrace LOGIN REPLICATION");
+        Connection shop = createDatabase(run, server, "shop", "millrace", CUSTOMERS);
+
+        run.deploy(
+                "cdc_cities", run.next().replace("db.example.com", "127.0.0.1").withOption("port", server.port()));
+        run.awaitRows("cities", "Oslo|2", "Turku|1");
+        execute(shop, "DELETE FROM customers WHERE id = 2");
+        run.awaitRows("cities", "Oslo|1", "Turku|1");
+
+        run.millrace("stop", "cities");
+        awaitRows(shop, "(SELECT active FROM pg_replication_slots)", "(f)");
+        run.shell(run.next());
+        awaitRows(shop, "pg_replication_slots");
+        awaitRows(shop, "pg_publication");
+    }
+
+    static void jdbc(ScenarioRun run) throws Exception {
+        PostgresServer server = start(run, "shop LOGIN");
+        String address = "127.0.0.1:" + server.port();
+        Connection shop = createDatabase(run, server, "shop", "shop", CUSTOMERS + """
+                CREATE TABLE countries AS SELECT 'FI' AS code, 'Finland' AS name;
+                CREATE TABLE named_orders (id bigint PRIMARY KEY, country text);
+                """);
+
+        run.deploy("jdbc_orders", run.next().replace("db.example.com", address));
+        awaitRows(shop, "named_orders", "(2,Finland)");
+
+        String catalog = run.next().replace("db.example.com:5432", address).text();
+        assertThat(run.sql(catalog + "SELECT * FROM customer_count;")).containsSubsequence("customers", "3");
+    }
+
+    private static PostgresServer start(ScenarioRun run, String role) throws Exception {
+        PostgresServer server = run.closeLater(PostgresServer.start("wal_level=logical"));
+        server.execute("CREATE ROLE " + role);
+        return server;
+    }
+
+    private static Connection createDatabase(
+            ScenarioRun run, PostgresServer server, String name, String owner, String tables) throws Exception {
+        server.execute("CREATE DATABASE " + name + " OWNER " + owner);
+        Connection database = run.closeLater(
+                DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + server.port() + "/" + name, owner, ""));
+        execute(database, tables);
+        return database;
+    }
+
+    private static void execute(Connection database, String sql) throws SQLException {
+        try (Statement statement = database.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    private static void awaitRows(Connection database, String table, String... expected) throws Exception {
+        eventually(() -> {
+            List<String> rows = new ArrayList<>();
+            try (Statement statement = database.createStatement();
+                    ResultSet result = statement.executeQuery("SELECT t::text FROM " + table + " AS t")) {
+                while (result.next()) {
+                    rows.add(result.getString(1));
+                }
+            }
+            assertThat(rows).as(table).containsExactlyInAnyOrder(expected);
+        });
+    }
+}
