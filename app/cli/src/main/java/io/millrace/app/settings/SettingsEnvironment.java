@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.OptionSpec;
 final class SettingsEnvironment {
     /** What the program's start and its tests take. */
     private static final Set<String> OTHERS =
-            Set.of("MILLRACE_JAVA_HOME", "MILLRACE_JAVA_OPTIONS", "MILLRACE_TEST_PROGRAMS");
+            Set.of("MILLRACE_JAVA_HOME", "MILLRACE_JAVA_OPTIONS", "MILLRACE_TEST_PROGRAMS", "MILLRACE_TEST_HIDE");
 
     private SettingsEnvironment() {}
 
