@@ -52,7 +52,7 @@ final class DatabaseScenarios {
         run.awaitRows("cities", "Oslo|1", "Turku|1");
 
         run.millrace("stop", "cities");
-        awaitRows(shop, "(SELECT active FROM pg_replication_slots)", "(f)");
+        eventually(() -> assertThat(run.millrace("cleanup", "--dry-run")).contains("Would remove"));
         run.shell(run.next());
         awaitRows(shop, "pg_replication_slots");
         awaitRows(shop, "pg_publication");
