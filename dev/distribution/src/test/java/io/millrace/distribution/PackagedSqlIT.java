@@ -41,7 +41,7 @@ class PackagedSqlIT {
         }
     }
 
-    private static Path archive() throws IOException {
+    static Path archive() throws IOException {
         String named = System.getProperty("package.archive");
         return named != null
                 ? Path.of(named)

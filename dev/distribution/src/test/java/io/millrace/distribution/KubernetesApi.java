@@ -1,4 +1,4 @@
-package io.millrace.app;
+package io.millrace.distribution;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.HttpClients;
