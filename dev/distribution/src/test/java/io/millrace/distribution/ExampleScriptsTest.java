@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * Every example about installing and operating Millrace that is marked with {@code Needs} is selected by a script in
  * {@code src/test/manual}. The scripts themselves fail if they leave out one of its commands.
  */
-class ManualCoverageTest {
+class ExampleScriptsTest {
     private static final Path ROOT = Path.of("../..");
     private static final Path DOCS = ROOT.resolve("docs");
     private static final List<String> PAGES = List.of("tutorial", "operations", "reference/mcp.md", "guides/backup.md");
