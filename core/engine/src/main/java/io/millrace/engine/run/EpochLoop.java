@@ -678,17 +678,16 @@ public final class EpochLoop implements AutoCloseable {
         if (cuts != null) {
             cuts.close(hasFinished);
         }
-        try {
-            dataflow.close();
-        } finally {
-            readings.forEach(reading -> reading.reader().close());
-            graph.sinks().forEach(sink -> sink.sink().close());
-            if (lasting != null) {
-                Optional.ofNullable(switchover).ifPresent(Switchover::close);
-                lasting.close();
-            } else if (settings.state() != null) {
-                settings.state().folder().close();
-            }
+        List<Runnable> steps = new ArrayList<>();
+        steps.add(dataflow::close);
+        readings.forEach(reading -> steps.add(reading.reader()::close));
+        graph.sinks().forEach(sink -> steps.add(sink.sink()::close));
+        if (lasting != null) {
+            Optional.ofNullable(switchover).ifPresent(pending -> steps.add(pending::close));
+            steps.add(lasting::close);
+        } else if (settings.state() != null) {
+            steps.add(settings.state().folder()::close);
         }
+        CloseSteps.runAll(steps);
     }
 }
