@@ -1,0 +1,164 @@
+package io.millrace.app.projects;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
+import io.millrace.testkit.Await;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Kills a server with a small heap while its state and tables grow far beyond it. Needs about 15 GB of disk. */
+@Tag("slow")
+@Tag("extended")
+class LargerThanMemoryTest {
+    private static final long HEAP_BYTES = 512L << 20;
+    private static final List<String> JVM_OPTIONS = List.of(
+            "-Xmx" + HEAP_BYTES, "-Xmn128m", "-XX:-UseSerialGC", "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=4");
+    private static final int KILLS = Integer.getInteger("kills", 4);
+    private static final Duration LIMIT = Duration.ofMinutes(10);
+
+    /** A value that depends on a number, in the dialects of both Flink and PostgreSQL. */
+    private static final String TEXT = "REPEAT(MD5(CAST(%s AS VARCHAR(20))), 32)";
+
+    private static final int TEXT_BYTES = 1024;
+
+    /** In each round, one key in so many gets a further event. */
+    private static final int STRIDE = 100;
+
+    @TempDir
+    private Path folder;
+
+    private Server server;
+
+    @AfterEach
+    void stop() throws Exception {
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    /** The probes of a round find rows on disk, and wait there for the rows of later rounds. */
+    @Test
+    void aJoinWithTenTimesTheHeapIsExact() throws Exception {
+        long keys = 10 * HEAP_BYTES / TEXT_BYTES;
+        start(source("ids")
+                + source("probes")
+                + """
+                CREATE TABLE results AS
+                SELECT COUNT(*) AS n, SUM(CASE WHEN w.payload = %s THEN p.id END) AS total
+                FROM (SELECT id, %s AS payload FROM ids) w JOIN probes p ON p.id = w.id;
+                """.formatted(TEXT.formatted("p.id + w.id"), TEXT.formatted("2 * id")));
+        long count = 0;
+        long total = 0;
+        for (int round = 0; round < KILLS; round++) {
+            send("probes", sample(round, keys));
+            sendAndKill(round, keys);
+            count += sample(round, keys).count();
+            total += sample(round, keys).sum();
+        }
+
+        assertThat(query("SELECT n, total FROM results")).containsExactly(count, total);
+        assertThat(largestOwnerBytes()).isGreaterThanOrEqualTo(10 * HEAP_BYTES);
+    }
+
+    @Test
+    void aServedTableWithThreeTimesTheHeapIsExact() throws Exception {
+        long keys = 3 * HEAP_BYTES / TEXT_BYTES;
+        start(source("ids") + "CREATE TABLE results AS SELECT id, COUNT(*) AS n, " + TEXT.formatted("id * COUNT(*)")
+                + " AS payload FROM ids GROUP BY id;");
+        for (int round = 0; round < KILLS; round++) {
+            send("ids", sample(round, keys));
+            sendAndKill(round, keys);
+        }
+
+        assertThat(query("""
+                        SELECT count(*), sum(id) FILTER (WHERE payload = %s AND n = CASE WHEN id %% %d < %d THEN 2 ELSE 1 END)
+                        FROM results""".formatted(TEXT.formatted("id * n"), STRIDE, KILLS)))
+                .containsExactly(keys, LongStream.range(0, keys).sum());
+        assertThat(largestOwnerBytes()).isGreaterThanOrEqualTo(3 * HEAP_BYTES);
+    }
+
+    private static String source(String topic) {
+        return """
+                CREATE TABLE %1$s (id BIGINT NOT NULL) WITH ('connector' = 'kafka', 'topic' = '%1$s', 'format' = 'json',
+                  'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset');
+                """.formatted(topic);
+    }
+
+    private static LongStream sample(int round, long keys) {
+        return LongStream.iterate(round, id -> id < keys, id -> id + STRIDE);
+    }
+
+    private void start(String sql) throws Exception {
+        Files.writeString(folder.resolve("large.sql"), sql);
+        server = new Server(folder, 0, JVM_OPTIONS);
+        awaitPresent();
+    }
+
+    /** Sends a round's share of the keys, and kills the server when it has processed half of them. */
+    private void sendAndKill(int round, long keys) throws Exception {
+        long half = status().path("rowsIn").asLong() + keys / KILLS / 2;
+        send("ids", LongStream.range(keys * round / KILLS, keys * (round + 1) / KILLS));
+        Await.until("half is read", LIMIT, () -> status().path("rowsIn").asLong() >= half);
+        server.close();
+        server = new Server(folder, server.brokerPort(), JVM_OPTIONS);
+        awaitPresent();
+    }
+
+    private void send(String topic, LongStream ids) {
+        try (Producer<byte[], byte[]> producer =
+                KafkaClients.of(server.broker(), "test").producer(ProducerProfile.BULK)) {
+            ids.forEach(id -> {
+                var unused = producer.send(new ProducerRecord<>(topic, ("{\"id\":" + id + "}").getBytes(UTF_8)));
+            });
+        }
+    }
+
+    private void awaitPresent() throws Exception {
+        Await.until("the pipeline has caught up", LIMIT, () -> {
+            JsonNode status = status();
+            return status.path("state").asText().equals("running")
+                    && !status.path("catchingUp").asBoolean(true)
+                    && server.get("/api/tables/results?limit=1&wait=true").has("rows");
+        });
+    }
+
+    private JsonNode status() throws Exception {
+        JsonNode status = server.get("/api/pipelines/large");
+        assertThat(status.path("restarts").asInt()).as(server.log()).isZero();
+        assertThat(status.path("state").asText()).as(server.log()).isNotEqualTo("failed");
+        return status;
+    }
+
+    private long largestOwnerBytes() throws Exception {
+        long largest = 0;
+        for (JsonNode owner : server.get("/api/memory").path("owners")) {
+            largest = Math.max(
+                    largest,
+                    owner.path("memoryBytes").asLong() + owner.path("diskBytes").asLong());
+        }
+        return largest;
+    }
+
+    private List<Long> query(String sql) throws Exception {
+        try (Statement statement = server.sql().createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            assertThat(row.next()).isTrue();
+            return List.of(row.getLong(1), row.getLong(2));
+        }
+    }
+}
