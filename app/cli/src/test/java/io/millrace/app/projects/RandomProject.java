@@ -16,6 +16,11 @@ final class RandomProject {
     private static final int SOURCE_ROWS = 20;
     private static final int MAX_ROWS = 500;
     private static final List<String> FORMS = List.of("TABLE", "MATERIALIZED VIEW", "MATERIALIZED TABLE");
+    private static final String MINI_BATCHES = """
+            SET 'table.exec.mini-batch.enabled' = 'true';
+            SET 'table.exec.mini-batch.allow-latency' = '300 ms';
+            SET 'table.exec.mini-batch.size' = '1000';
+            """;
 
     /**
      * @param sql for Millrace
@@ -64,6 +69,8 @@ final class RandomProject {
             tables.add(table);
             relations.add(table);
         }
+        files.replaceAll(
+                (path, sql) -> !path.startsWith("sources/") && random.nextInt(4) == 0 ? MINI_BATCHES + sql : sql);
     }
 
     long seed() {
