@@ -217,6 +217,7 @@ final class UpCommand implements Callable<Integer> {
                     folder, service::catalog, allowsDdl ? Writers.OPERATORS_AND_LOCAL_CLIENTS : Writers.OPERATORS);
             stage.listen(address, terminal);
             ShutdownGuard guard = ShutdownGuard.closing(List.of(
+                    () -> terminal.say("Stopping."),
                     backups,
                     feeds,
                     service,
@@ -236,6 +237,7 @@ final class UpCommand implements Callable<Integer> {
                 }
                 stage.start(START_LIMIT);
                 backups.start();
+                boolean isStarting = countStarting(service.statuses()) > 0;
                 said.say(
                         null,
                         address(serving, kafka, schemas) + "   SQL: " + sql.url()
@@ -246,6 +248,9 @@ final class UpCommand implements Callable<Integer> {
                 while (!guard.awaitStopped(CHECK_INTERVAL_MILLIS)) {
                     if (kafka.hasFailed()) {
                         return 1;
+                    } else if (isStarting && !guard.isStopping() && countStarting(service.statuses()) == 0) {
+                        isStarting = false;
+                        said.say(null, "Startup is complete. Pipelines: " + pipelines(service));
                     }
                 }
                 return 0;
@@ -356,13 +361,17 @@ final class UpCommand implements Callable<Integer> {
     /** Such as {@code 3, 1 of them not running, 1 still starting}. */
     private static String pipelines(Service service) {
         List<PipelineStatus> all = service.statuses();
-        long starting = all.stream()
-                .filter(status -> status.state() == PipelineStatus.State.STARTING)
-                .count();
+        long starting = countStarting(all);
         long troubled =
                 all.stream().filter(status -> !status.state().isHealthy()).count() - starting;
         return all.size()
                 + (troubled == 0 ? "" : ", " + troubled + " of them not running")
                 + (starting == 0 ? "" : ", " + starting + " still starting");
+    }
+
+    private static long countStarting(List<PipelineStatus> statuses) {
+        return statuses.stream()
+                .filter(status -> status.state() == PipelineStatus.State.STARTING)
+                .count();
     }
 }

@@ -148,8 +148,8 @@ final class ProjectPipelineFactory implements PipelineFactory {
     }
 
     /** Has reads of served tables agree on points; see {@link ProjectReads}. */
-    void alignReads(Function<String, @Nullable Long> stalledSinceMillis) {
-        served.setReadPoints(new ProjectReads(graph.timeline(), served, stalledSinceMillis));
+    void alignReads(Function<String, @Nullable Supervisor> supervisors) {
+        served.setReadPoints(new ProjectReads(graph.timeline(), served, supervisors));
     }
 
     /** Said before pipelines start. The alerts of those whose files have gone since the last process end. */

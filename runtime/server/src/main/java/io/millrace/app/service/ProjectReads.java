@@ -35,11 +35,11 @@ final class ProjectReads implements ReadPoints {
 
     private final Timeline timeline;
     private final ServedTables served;
-    private final Function<String, @Nullable Long> stalledSinceMillis;
+    private final Function<String, @Nullable Supervisor> supervisors;
 
-    /** @param stalledSinceMillis by pipeline; null for one that is not stalled */
-    ProjectReads(Timeline timeline, ServedTables served, Function<String, @Nullable Long> stalledSinceMillis) {
-        this.stalledSinceMillis = stalledSinceMillis;
+    /** @param supervisors by pipeline */
+    ProjectReads(Timeline timeline, ServedTables served, Function<String, @Nullable Supervisor> supervisors) {
+        this.supervisors = supervisors;
         this.timeline = timeline;
         this.served = served;
     }
@@ -125,14 +125,22 @@ final class ProjectReads implements ReadPoints {
     public List<String> staleness(TableDescriptor table) {
         List<String> warnings = new ArrayList<>();
         Map<String, Long> stopped = timeline.stoppedBehind(table.topic());
-        stopped.forEach((pipeline, since) -> warnings.add(stale(table, pipeline + " has not run", since)));
+        stopped.forEach((pipeline, since) -> warnings.add(stale(table, pipeline + whyStopped(pipeline), since)));
         for (String pipeline : new TreeSet<>(timeline.pipelinesBehind(table.topic()))) {
-            Long since = stalledSinceMillis.apply(pipeline);
+            Supervisor supervisor = supervisors.apply(pipeline);
+            Long since = supervisor == null ? null : supervisor.stalledSinceMillis();
             if (since != null && !stopped.containsKey(pipeline)) {
                 warnings.add(stale(table, pipeline + " has been stalled", since));
             }
         }
         return warnings;
+    }
+
+    private String whyStopped(String pipeline) {
+        Supervisor supervisor = supervisors.apply(pipeline);
+        return supervisor != null && supervisor.isActive()
+                ? " is starting or being rebuilt, and has delivered no result"
+                : " has not run";
     }
 
     private static String stale(TableDescriptor table, String reason, long sinceMillis) {

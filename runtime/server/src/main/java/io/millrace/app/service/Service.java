@@ -156,10 +156,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                 change -> Audit.record(AuditEntry.ofFile(change.file(), change.content())));
         List<ProjectWatcher.Change> all = files.first();
         factory.alertWith(alerts, elsewhere::has);
-        factory.alignReads(name -> {
-            Supervisor supervisor = supervisors.get(name);
-            return supervisor == null ? null : supervisor.stalledSinceMillis();
-        });
+        factory.alignReads(supervisors::get);
         elsewhere.announce(factory.project().states().root());
         showElsewhere(factory);
         elsewhere.holdTables(factory.servedTables());

@@ -184,6 +184,13 @@ final class Supervisor implements AutoCloseable {
         return run == null ? null : run.stalledSinceMillis();
     }
 
+    /** Whether the pipeline starts or runs, and has not failed. */
+    boolean isActive() {
+        SupervisorState state = driver.view().state();
+        return state.problem() == null
+                && (state.phase() == PipelineStatus.State.STARTING || state.phase() == PipelineStatus.State.RUNNING);
+    }
+
     /** Asks for the end; {@link #close} waits for it. */
     void end() {
         var unused = order(Command.END);

@@ -311,7 +311,8 @@ final class TableRoutes {
                     404,
                     "unknown_key",
                     "Table '" + described.name() + "' has no row with key " + String.join(",", parts) + ".",
-                    "Keys are the values of " + String.join(",", described.primaryKey()) + ", written as in the rows.");
+                    "Keys are the values of " + String.join(",", described.primaryKey())
+                            + ", written as in the rows. To include events that were just sent, add ?wait=true.");
         }
         JsonResponses.answer(context, row.json());
     }
