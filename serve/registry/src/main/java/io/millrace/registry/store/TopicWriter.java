@@ -22,6 +22,9 @@ import org.apache.kafka.common.errors.TransactionAbortableException;
 final class TopicWriter implements AutoCloseable {
     private static final String TRANSACTIONS = "millrace.registry." + SchemasTopic.NAME;
 
+    /** A broker answers UNKNOWN_SERVER_ERROR to a commit while it is fencing the producer. The client keeps only the text. */
+    private static final String COMMIT_WHILE_FENCED = "EndTxnResponse: The server experienced an unexpected error";
+
     private final Producer<byte[], byte[]> producer;
 
     /** Another registry writes now. */
@@ -75,7 +78,8 @@ final class TopicWriter implements AutoCloseable {
                     || cause instanceof InvalidProducerEpochException
                     || cause instanceof InvalidPidMappingException // the broker has forgotten an idle transactional id
                     || cause instanceof InvalidTxnStateException // the other's start has aborted this transaction
-                    || cause instanceof TransactionAbortableException) {
+                    || cause instanceof TransactionAbortableException
+                    || String.valueOf(cause.getMessage()).contains(COMMIT_WHILE_FENCED)) {
                 throw new OvertakenException(failure);
             }
         }
