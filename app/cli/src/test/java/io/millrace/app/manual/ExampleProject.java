@@ -70,10 +70,13 @@ final class ExampleProject {
         }
         for (JsonNode panel : dashboard.path("panels")) {
             byte[] query = ExactJson.bytes(Map.of("sql", panel.path("sql").asText()));
-            JsonNode result = send(request("/api/sql").POST(HttpRequest.BodyPublishers.ofByteArray(query)));
-            if (result.path("rows").isEmpty()) {
-                throw new AssertionError(panel + " gives " + result);
-            }
+            // A healthy pipeline may not have committed its first rows yet.
+            ScenarioRun.eventually(() -> {
+                JsonNode result = send(request("/api/sql").POST(HttpRequest.BodyPublishers.ofByteArray(query)));
+                if (result.path("rows").isEmpty()) {
+                    throw new AssertionError(panel + " gives " + result);
+                }
+            });
         }
     }
 
