@@ -1,6 +1,7 @@
 package io.millrace.planner;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.WorkFolder;
 import io.millrace.data.Secrets;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.StatementSet;
@@ -30,6 +32,9 @@ import org.apache.flink.table.operations.ddl.CreateTableOperation;
  * {@link SqlError} at its place in the file.
  */
 final class PlanningEnvironment {
+    /** The first environment of a process unpacks the planner. */
+    private static final AtomicBoolean IS_FIRST = new AtomicBoolean(true);
+
     private final TableEnvironmentInternal environment;
     private final Settings settings;
     /** The statement that declared each table or view, by {@code catalog.database.name}, in the script's order. */
@@ -81,6 +86,9 @@ final class PlanningEnvironment {
                 .withClassLoader(loader)
                 .build();
         TableEnvironment environment = TableEnvironment.create(settings);
+        if (IS_FIRST.getAndSet(false)) {
+            WorkFolder.trackUnpackedLibraries();
+        }
         ConstantExpressions.leaveWhatFails(environment);
         return new PlanningEnvironment((TableEnvironmentInternal) environment, options, loader);
     }

@@ -1,5 +1,6 @@
 package io.millrace.flink;
 
+import io.millrace.base.WorkFolder;
 import io.millrace.data.MillraceException;
 import io.millrace.flink.job.PlanFunctions;
 import io.millrace.planner.PlannedScript;

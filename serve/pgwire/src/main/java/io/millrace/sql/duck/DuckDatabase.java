@@ -1,6 +1,7 @@
 package io.millrace.sql.duck;
 
 import io.millrace.base.Threads;
+import io.millrace.base.WorkFolder;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
@@ -94,7 +95,7 @@ public final class DuckDatabase implements AutoCloseable {
 
     synchronized DuckConnection borrow(List<Token> query) {
         if (watcher.isShutdown()) {
-            throw new SqlFailure(SqlState.SQL_UNAVAILABLE, "the server is stopping");
+            throw stopping();
         }
         try {
             if (opened == null) {
@@ -129,6 +130,7 @@ public final class DuckDatabase implements AutoCloseable {
             settings.setProperty(off, "false");
         }
         Connection database = new DuckDBDriver().connect("jdbc:duckdb:", settings);
+        WorkFolder.trackUnpackedLibraries();
         try {
             TableScan.register(database);
             JavaFunctions.register(database);
@@ -156,6 +158,10 @@ public final class DuckDatabase implements AutoCloseable {
 
     long memoryBytes() {
         return memoryBytes;
+    }
+
+    static SqlFailure stopping() {
+        return new SqlFailure(SqlState.SQL_UNAVAILABLE, "the server is stopping");
     }
 
     boolean isClosed() {

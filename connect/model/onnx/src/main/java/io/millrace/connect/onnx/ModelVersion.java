@@ -5,6 +5,7 @@ import ai.onnxruntime.OrtEnvironment;
 import ai.onnxruntime.OrtException;
 import ai.onnxruntime.OrtLoggingLevel;
 import ai.onnxruntime.OrtSession;
+import io.millrace.base.WorkFolder;
 import io.millrace.data.Batch;
 import io.millrace.data.Column;
 import io.millrace.data.ColumnBuilder;
@@ -69,7 +70,9 @@ final class ModelVersion implements AutoCloseable {
 
     private static OrtEnvironment environment(DeclaredModel declared) {
         try {
-            return OrtEnvironment.getEnvironment();
+            OrtEnvironment environment = OrtEnvironment.getEnvironment();
+            WorkFolder.trackUnpackedLibraries();
+            return environment;
         } catch (LinkageError e) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
