@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Served tables without a log, and one endpoint over them for all tests. */
-final class Shop {
+public final class Shop {
     static final int ORDERS = 50_000;
     static final String AWKWARD = "O'Neil \"x\"; \\ --\n<b>é😀";
     static final ServedTables TABLES = tables();
@@ -68,7 +68,7 @@ final class Shop {
 
     private Shop() {}
 
-    static ServedTables tables() {
+    public static ServedTables tables() {
         return new ServedTables(new TableTopics() {
             @Override
             public void follow(ServedTable table) {

@@ -42,7 +42,9 @@ final class DuckQuery implements Rows {
     private List<ResultColumn> columns = List.of();
     private ValueSizes.Limits limits = new ValueSizes.Limits(0, false);
     private boolean isClosed;
-    private volatile boolean isOutOfMemory;
+
+    /** Why DuckDB was interrupted. It may notice only at the next fetch, when the session's timeout has started again. */
+    private volatile @Nullable SqlFailure interruption;
 
     /** A cursor that waits for its client is not what a cancel or a timeout is meant for. */
     private volatile boolean isWorking;
@@ -74,12 +76,29 @@ final class DuckQuery implements Rows {
             memory.reset();
             return;
         }
-        if (memory.hasGrownTooMuch()) {
-            isOutOfMemory = true;
+        if (interruption == null) {
+            interruption = reasonToStop();
         }
-        if (isOutOfMemory || context.cancellation().isDue() || database.isClosed()) {
+        if (interruption != null) {
             connection.interrupt();
         }
+    }
+
+    private @Nullable SqlFailure reasonToStop() {
+        if (database.isClosed()) {
+            return DuckDatabase.stopping();
+        } else if (memory.hasGrownTooMuch()) {
+            return ValueSizes.tooLarge("the process grew far beyond the limit of queries while it ran");
+        }
+        return context.cancellation().failure();
+    }
+
+    private void checkInterrupted() {
+        SqlFailure reason = interruption;
+        if (reason != null) {
+            throw reason;
+        }
+        context.cancellation().check();
     }
 
     /** Closes the query if it fails. */
@@ -179,7 +198,7 @@ final class DuckQuery implements Rows {
             return prepared.executeQuery();
         } catch (SQLException e) {
             if (String.valueOf(e.getMessage()).contains("Invalid result set")
-                    && !isOutOfMemory
+                    && interruption == null
                     && !context.cancellation().isDue()) {
                 // The driver loses the reason when a streamed query fails before its first rows. Its other interface
                 // tells it.
@@ -204,7 +223,7 @@ final class DuckQuery implements Rows {
         isWorking = true;
         try {
             boolean hasRow = result.next();
-            context.cancellation().check();
+            checkInterrupted();
             if (hasRow) {
                 return isExplained ? new Object[] {result.getString(2)} : DuckValues.row(result, columns);
             }
@@ -219,11 +238,9 @@ final class DuckQuery implements Rows {
 
     private SqlFailure failed(SQLException cause) {
         close();
-        context.cancellation().check();
+        checkInterrupted();
         String message = String.valueOf(cause.getMessage());
-        if (isOutOfMemory) {
-            return ValueSizes.tooLarge("the process grew far beyond the limit of queries while it ran");
-        } else if (message.contains("millrace: value too large")) {
+        if (message.contains("millrace: value too large")) {
             return ValueSizes.tooLarge(String.format(
                     Locale.ROOT, "a generated string or list may have %,d bytes here", valueLimitBytes()));
         } else if (message.contains("millrace: result too large")) {

@@ -3,6 +3,7 @@ package io.millrace.sql.table;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Whether what a session is doing has to stop. Any thread may cancel and ask. */
 public final class Cancellation {
@@ -38,15 +39,23 @@ public final class Cancellation {
     }
 
     public void check() {
-        if (isDue()) {
-            throw isCanceled
-                    ? new SqlFailure(SqlState.CANCELED, "canceling statement due to user request")
-                    : new SqlFailure(
-                            SqlState.CANCELED,
-                            "canceling statement due to statement timeout",
-                            "It had " + timeoutMillis
-                                    + " ms. On the PostgreSQL port, SET statement_timeout changes that.");
+        SqlFailure failure = failure();
+        if (failure != null) {
+            throw failure;
         }
+    }
+
+    /** What {@link #check} throws; null if the statement may continue. */
+    public @Nullable SqlFailure failure() {
+        if (!isDue()) {
+            return null;
+        }
+        return isCanceled
+                ? new SqlFailure(SqlState.CANCELED, "canceling statement due to user request")
+                : new SqlFailure(
+                        SqlState.CANCELED,
+                        "canceling statement due to statement timeout",
+                        "It had " + timeoutMillis + " ms. On the PostgreSQL port, SET statement_timeout changes that.");
     }
 
     /** For a statement without an end, which has no timeout. On the session's thread. */

@@ -1,0 +1,63 @@
+package io.millrace.sql.duck;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.serve.table.ServedTables;
+import io.millrace.sql.Shop;
+import io.millrace.sql.table.Cancellation;
+import io.millrace.sql.table.TableRights;
+import io.millrace.sql.text.Lexer;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.ZoneOffset;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** An interrupted query reports why it was interrupted. */
+class DuckQueryTest {
+    private final ServedTables tables = Shop.tables();
+    private final DuckDatabase database = new DuckDatabase(tables, 256 << 20, new Pace(tables));
+    private final Cancellation cancellation = new Cancellation(() -> {});
+    private final DuckQuery query = new DuckQuery(
+            database,
+            Lexer.statements("SELECT count(*) FROM range(1000000) a, range(1000000) b WHERE a.range + b.range = 7")
+                    .get(0),
+            new QueryContext(Map.of(), TableRights.ALL, table -> false, Map.of(), ZoneOffset.UTC, 1, cancellation),
+            () -> {});
+
+    @AfterEach
+    void close() {
+        query.close();
+        database.close();
+    }
+
+    @Test
+    void aTimeoutIsReportedAfterTheNextMessageHasRestartedTheClock() {
+        assertThatThrownBy(() -> query.prepare(statement -> {
+                    cancellation.allow(1);
+                    try {
+                        return fetch(statement);
+                    } finally {
+                        cancellation.allow(60_000);
+                    }
+                }))
+                .hasMessage("canceling statement due to statement timeout");
+    }
+
+    @Test
+    void aShutdownIsReported() {
+        assertThatThrownBy(() -> query.prepare(statement -> {
+                    database.close();
+                    return fetch(statement);
+                }))
+                .hasMessage("the server is stopping");
+    }
+
+    private static boolean fetch(PreparedStatement statement) throws SQLException {
+        try (ResultSet rows = statement.executeQuery()) {
+            return rows.next();
+        }
+    }
+}
