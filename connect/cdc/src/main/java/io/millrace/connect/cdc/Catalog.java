@@ -96,6 +96,12 @@ interface Catalog extends AutoCloseable {
      */
     long markLog(long reached) throws SQLException;
 
+    /** Where the log ends. Unlike {@link #markLog}, it writes nothing, so a cursor may never reach it; see {@link #sentPosition}. */
+    long logEnd() throws SQLException;
+
+    /** How far the server has sent its log, including the parts that it leaves out; 0 if it leaves none out, or does not say. */
+    long sentPosition() throws SQLException;
+
     /** The database's time, less a margin: changes that are committed from now on have a later one. */
     long clockMillis() throws SQLException;
 

@@ -28,6 +28,7 @@ final class DatabaseStream implements AutoCloseable {
     private static final long CLOCK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long PING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long LAG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** A connection that delivers no heartbeat for this long is dead. */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -50,6 +51,7 @@ final class DatabaseStream implements AutoCloseable {
     private long writersDueNanos = System.nanoTime();
     private long clockDueNanos = System.nanoTime();
     private long pingDueNanos = System.nanoTime();
+    private long lagDueNanos = System.nanoTime();
     private @Nullable Clock clock;
 
     /** One run of Debezium. */
@@ -90,6 +92,7 @@ final class DatabaseStream implements AutoCloseable {
             boolean isBusy = log != null && readLog(log);
             isBusy |= fills.apply();
             if (log != null && hasConnected) {
+                measureLag(log.cursor());
                 advanceTables(log.cursor());
             }
             state.publish();
@@ -110,6 +113,16 @@ final class DatabaseStream implements AutoCloseable {
         if (log != null && System.nanoTime() - pingDueNanos >= 0) {
             state.lag.setClock(catalog.clockMillis());
             pingDueNanos = System.nanoTime() + PING_INTERVAL_NANOS;
+        }
+    }
+
+    /** Without fast heartbeats, the cursor would not reach the end of a quiet log in time. */
+    private void measureLag(LogCursor cursor) throws SQLException {
+        if (database.hasFastHeartbeats() && System.nanoTime() - lagDueNanos >= 0) {
+            long end = catalog.logEnd();
+            cursor.await(end);
+            state.lag.onPositions(end, Math.max(cursor.position(), catalog.sentPosition()));
+            lagDueNanos = System.nanoTime() + LAG_INTERVAL_NANOS;
         }
     }
 

@@ -406,6 +406,16 @@ final class MysqlCatalog implements Catalog {
 
     @Override
     public long markLog(long reached) throws SQLException {
+        return logEnd();
+    }
+
+    @Override
+    public long sentPosition() {
+        return 0;
+    }
+
+    @Override
+    public long logEnd() throws SQLException {
         Row status = logStatus();
         if (status == null) {
             throw new SQLException("the server does not report where its binary log ends");

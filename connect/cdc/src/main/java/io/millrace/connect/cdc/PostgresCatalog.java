@@ -327,6 +327,16 @@ final class PostgresCatalog implements Catalog {
     }
 
     @Override
+    public long logEnd() throws SQLException {
+        return slot().writtenPosition();
+    }
+
+    @Override
+    public long sentPosition() throws SQLException {
+        return slot().estimateSentPosition();
+    }
+
+    @Override
     public long clockMillis() throws SQLException {
         return connection
                         .only("SELECT (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS millis")

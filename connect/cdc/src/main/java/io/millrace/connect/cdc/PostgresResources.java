@@ -16,19 +16,15 @@ import java.util.stream.Collectors;
 final class PostgresResources {
     private static final String PREFIX = "millrace_";
 
-    /** The session of a machine that has vanished stays for hours, so a silent one does not count. */
     private static final String ALL = """
             SELECT coalesce(s.slot_name, p.pubname) AS name, s.slot_name IS NOT NULL AS has_slot,
-                   s.active OR EXISTS (SELECT FROM pg_stat_activity a
-                                       WHERE a.datname = current_database()
-                                         AND a.application_name = left(? || coalesce(s.slot_name, p.pubname)::text, 63)
-                                         AND coalesce(a.state_change > now() - interval '2 minutes', true)) AS active,
+                   s.active OR %s AS active,
                    CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - s.restart_lsn AS retained,
                    pg_has_role(p.pubowner, 'USAGE') AS owns_publication,
                    (SELECT string_agg(t.schemaname || '.' || t.tablename, chr(1)) FROM pg_publication_tables t WHERE t.pubname = p.pubname) AS tables
             FROM (SELECT * FROM pg_replication_slots WHERE database = current_database()) s
                  FULL JOIN pg_publication p ON p.pubname = s.slot_name
-            ORDER BY 1""";
+            ORDER BY 1""".formatted(ReplicationSlot.hasSession("coalesce(s.slot_name, p.pubname)"));
 
     private PostgresResources() {}
 
@@ -43,7 +39,7 @@ final class PostgresResources {
                 .collect(Collectors.toSet());
         List<Resource> found = new ArrayList<>();
         try (CatalogConnection connection = PostgresCatalog.connect(login)) {
-            for (Row row : connection.rows(ALL, ReplicationSlot.SESSION_PREFIX)) {
+            for (Row row : connection.rows(ALL)) {
                 String name = row.text("name");
                 // A publication that the user manages stays, even if it has such a name.
                 boolean hasPublication = row.is("owns_publication")

@@ -1,17 +1,25 @@
 package io.millrace.connect.cdc;
 
 import io.millrace.data.ErrorCode;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Notices that a stream is far behind its database, which the lag of its topics does not show. All times are by the database's clock. Used
  * by the stream's thread.
+ *
+ * <p>There are two signs. Changes arrive that are old, which includes the lag of a replica. Or the stream has not reached an earlier end of
+ * the log, which shows a stream that delivers nothing because it has stalled or is skipping other tables.
  */
 final class ReplicationLag {
     private static final long MAX_LAG_MILLIS = 60_000;
 
     /** One old change proves nothing, since the binary log dates it by the start of its statement. Nor does a short pause. */
     private static final long SETTLE_MILLIS = 3_000;
+
+    /** Ends of the log that the stream has not reached, and when each was first seen. */
+    private final NavigableMap<Long, Long> unreadSinceMillis = new TreeMap<>();
 
     private long nowMillis;
     private boolean isReadingOld;
@@ -34,16 +42,26 @@ final class ReplicationLag {
         isReadingOld &= nowMillis - lastOldMillis <= SETTLE_MILLIS;
     }
 
+    /** The log ends at one position, and has been read up to another. */
+    void onPositions(long end, long read) {
+        unreadSinceMillis.putIfAbsent(end, nowMillis);
+        unreadSinceMillis.headMap(read, true).clear();
+        unreadSinceMillis.tailMap(end, false).clear(); // the log was reset
+    }
+
     /** Null unless the stream is behind. */
     @Nullable
     Finding warning() {
-        if (!isReadingOld || lastOldMillis - firstOldMillis < SETTLE_MILLIS) {
+        boolean hasOldChanges = isReadingOld && lastOldMillis - firstOldMillis >= SETTLE_MILLIS;
+        boolean hasUnreadLog = !unreadSinceMillis.isEmpty()
+                && nowMillis - unreadSinceMillis.firstEntry().getValue() > MAX_LAG_MILLIS;
+        if (!hasOldChanges && !hasUnreadLog) {
             return null;
         }
         return new Finding(
                 ErrorCode.UNAVAILABLE,
                 "the CDC stream is more than a minute behind its database",
-                "It catches up by itself after an outage or a bulk change. If it does not, check the load of this machine, and the"
+                "It catches up by itself after an outage or a bulk change. If it does not, check the load of this machine and of the database, and the"
                         + " replication lag if the database is a replica.");
     }
 }

@@ -39,14 +39,14 @@ final class ReplicationSlot implements AutoCloseable {
      * With the slot's name, the {@code application_name} of a stream's session. It shows other processes that the slot is in use while
      * Debezium restarts, when PostgreSQL lists the slot as inactive.
      */
-    static final String SESSION_PREFIX = "Millrace ";
+    private static final String SESSION_PREFIX = "Millrace ";
 
     static final String SLOTS = """
             SELECT slot_name, database, plugin, active, active_pid, confirmed_flush_lsn - '0/0' AS confirmed,
                    to_jsonb(s) ->> 'wal_status' = 'lost' AS is_lost, database = current_database() AS is_here,
                    CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - restart_lsn AS retained,
-                   slot_name LIKE 'millrace\\_%' OR slot_name IN (SELECT pubname FROM pg_publication) AS is_ours
-            FROM pg_replication_slots s""";
+                   slot_name LIKE 'millrace\\_%' OR slot_name IN (SELECT pubname FROM pg_publication) AS is_ours,
+            """ + hasSession("slot_name") + " AS has_session FROM pg_replication_slots s";
 
     private static final String END = """
             SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_insert_lsn() END - '0/0' AS inserted,
@@ -85,6 +85,20 @@ final class ReplicationSlot implements AutoCloseable {
 
     static String server(Map<String, String> config) {
         return config.get("database.hostname") + ":" + config.get("database.port");
+    }
+
+    /**
+     * An SQL condition: whether another session is that of a stream with this slot. The session of a machine that has vanished stays for
+     * hours, so a silent one does not count.
+     *
+     * @param slotName an SQL expression
+     */
+    static String hasSession(String slotName) {
+        return """
+                EXISTS (SELECT FROM pg_stat_activity a
+                        WHERE a.datname = current_database() AND a.pid <> pg_backend_pid()
+                          AND a.application_name = left('%s' || %s::text, 63)
+                          AND coalesce(a.state_change > now() - interval '2 minutes', true))""".formatted(SESSION_PREFIX, slotName);
     }
 
     /** Whether a stream of this process has the slot, even if it does not exist yet. */
@@ -242,6 +256,19 @@ final class ReplicationSlot implements AutoCloseable {
         long sent = sender.has("sent") || !sender.is("is_waiting") ? sender.number("sent") : flushedBefore;
         flushedBefore = sender.number("flushed");
         return sent;
+    }
+
+    /** Like {@link #sentPosition}, but it may be a moment ahead, which is good enough for measuring lag. */
+    long estimateSentPosition() throws SQLException {
+        Row sender = connection.first(SENDER, name);
+        if (sender == null) {
+            return 0;
+        }
+        return sender.number(sender.has("sent") || !sender.is("is_waiting") ? "sent" : "flushed");
+    }
+
+    long writtenPosition() throws SQLException {
+        return connection.only(END).number("written");
     }
 
     List<Finding> warnings() {

@@ -58,7 +58,7 @@ final class SlotNames {
         String preferred = config.getOrDefault(isShared ? SHARED : SLOT, "");
         String name = preferred;
         for (int number = 2;
-                !isIdle(name, slots, config) || (slots.containsKey(name) && !isOfTables(connection, name, selections));
+                !isIdle(name, slots, config) || !mayTakeOver(connection, slots.get(name), selections);
                 number++) {
             name = withSuffix(preferred, "_" + number);
         }
@@ -72,6 +72,12 @@ final class SlotNames {
     private static boolean isIdle(String name, Map<String, Row> slots, Map<String, String> config) {
         Row slot = slots.get(name);
         return !ReplicationSlot.isClaimed(config, name) && (slot == null || (!slot.is("active") && slot.is("is_here")));
+    }
+
+    /** An inactive slot may be that of another project whose stream is restarting. */
+    private static boolean mayTakeOver(CatalogConnection connection, @Nullable Row slot, List<Selection> selections)
+            throws SQLException {
+        return slot == null || (!slot.is("has_session") && isOfTables(connection, slot.text("slot_name"), selections));
     }
 
     /** Whether a slot was made for some of these tables, or for none, judging by the publication of its name. */

@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same for real servers whose log names no columns. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
@@ -64,6 +66,19 @@ abstract class BinaryLogCases {
         options.put("table-name", table);
         options.putAll(more);
         return options;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FLUSH LOGS", "CREATE TABLE unread (id INT)", "UPDATE legacy SET id = id + 1"})
+    @Tag("extended")
+    void aLogThatEndsWithoutACommitIsNotLag(String last) throws Exception {
+        database.execute("CREATE TABLE IF NOT EXISTS calm (id INT PRIMARY KEY);"
+                + " CREATE TABLE IF NOT EXISTS legacy (id INT) ENGINE = MyISAM; INSERT INTO legacy VALUES (1)");
+        try (DeclaredTable calm = declare("calm", "id INT", Map.of())) {
+            calm.awaitProblem(problem -> problem == null);
+            database.execute(last);
+            calm.assertNoLagForOverAMinute();
+        }
     }
 
     @Test

@@ -145,6 +145,14 @@ final class DeclaredTable implements SplitOutput, AutoCloseable {
         Await.until("the source reports its state", LIMIT, () -> expected.test(source.problem()));
     }
 
+    void assertNoLagForOverAMinute() throws Exception {
+        long endNanos = System.nanoTime() + Duration.ofSeconds(75).toNanos();
+        Await.until("the time has passed", LIMIT, () -> {
+            assertThat(String.valueOf(problem())).doesNotContain("behind");
+            return System.nanoTime() - endNanos > 0;
+        });
+    }
+
     @Override
     public void close() {
         threads.forEach(Thread::interrupt);

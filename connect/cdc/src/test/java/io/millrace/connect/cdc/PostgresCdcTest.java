@@ -13,6 +13,7 @@ import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.TopicAdmin;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.PostgresServer;
+import io.millrace.testkit.ServerProcess;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -266,6 +267,50 @@ class PostgresCdcTest {
             postgres.execute("ALTER TABLE quiet DROP CONSTRAINT quiet_pkey");
             assertThat(quiet.awaitRefusal()).contains("REPLICA IDENTITY FULL");
             postgres.execute("UPDATE quiet SET id = 3");
+        }
+    }
+
+    /** Debezium's heartbeats continue, since they do not come from the server. */
+    @Test
+    @Tag("extended")
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void aStalledStreamIsUnhealthyAndAQuietOneIsNot() throws Exception {
+        postgres.execute("CREATE USER modest REPLICATION; GRANT CREATE ON DATABASE postgres TO modest;"
+                + " CREATE TABLE stalled (id INT PRIMARY KEY); CREATE TABLE calm (id INT PRIMARY KEY);"
+                + " ALTER TABLE calm OWNER TO modest");
+        try (DeclaredTable stalled = declare("stalled", "id INT", Map.of("slot.name", "stalled"));
+                DeclaredTable calm = declare("calm", "id INT", Map.of("username", "modest", "slot.name", "calm"))) {
+            stalled.awaitProblem(problem -> problem == null);
+            calm.awaitProblem(problem -> problem == null || !problem.isStarting());
+            String sender = postgres.execute("SELECT active_pid FROM pg_replication_slots WHERE slot_name = 'stalled'");
+            ServerProcess.run(List.of("sh", "-c", "kill -STOP " + sender));
+            try {
+                postgres.execute("INSERT INTO stalled VALUES (1)");
+                calm.assertNoLagForOverAMinute();
+                stalled.awaitProblem(problem -> String.valueOf(problem).contains("a minute behind"));
+            } finally {
+                ServerProcess.run(List.of("sh", "-c", "kill -CONT " + sender));
+            }
+            stalled.await("1");
+            stalled.awaitProblem(problem -> problem == null);
+        }
+    }
+
+    @Test
+    void theInactiveSlotOfARestartingStreamIsNotTakenOver() throws Exception {
+        postgres.execute("CREATE DATABASE twice");
+        try (Connection other = DriverManager.getConnection(
+                        "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/twice", PostgresServer.USER, "any");
+                Statement statement = other.createStatement()) {
+            statement.execute("CREATE TABLE wanted (id INT PRIMARY KEY); INSERT INTO wanted VALUES (1)");
+            statement.execute("SELECT pg_create_logical_replication_slot('millrace_twice', 'pgoutput')");
+            statement.execute("SET application_name = 'Millrace millrace_twice'");
+            try (DeclaredTable wanted = declare("wanted", "id INT", Map.of("database-name", "twice"))) {
+                wanted.await("1");
+                assertThat(postgres.execute("SELECT slot_name FROM pg_replication_slots WHERE database = 'twice'")
+                                .lines())
+                        .containsExactlyInAnyOrder("millrace_twice", "millrace_twice_2");
+            }
         }
     }
 
