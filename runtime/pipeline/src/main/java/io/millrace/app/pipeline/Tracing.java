@@ -5,6 +5,8 @@ import io.opentelemetry.sdk.autoconfigure.AutoConfiguredOpenTelemetrySdk;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /** Sends traces to where OpenTelemetry's own environment variables say, if they do. */
 final class Tracing {
@@ -19,6 +21,9 @@ final class Tracing {
             "otel.metrics.exporter", "none",
             "otel.logs.exporter", "none");
 
+    /** It advertises tracing when Debezium's plugins load. A logger keeps its level only while it is referenced. */
+    private static final Logger GLOBAL_LOG = Logger.getLogger("io.opentelemetry.api.GlobalOpenTelemetry");
+
     private Tracing() {}
 
     private static boolean isSet(String variable) {
@@ -28,6 +33,7 @@ final class Tracing {
 
     /** To be called before there are sources. What is left at the end is sent when the process ends. */
     static synchronized void startIfAsked() {
+        GLOBAL_LOG.setLevel(Level.WARNING);
         if (ASKS.stream().anyMatch(Tracing::isSet) && !GlobalOpenTelemetry.isSet()) {
             AutoConfiguredOpenTelemetrySdk.builder()
                     .addPropertiesSupplier(() -> DEFAULTS)
