@@ -253,6 +253,7 @@ class PageViewsTest {
         assertThat(browser.evaluate("document.querySelectorAll('.fill')[2].style.width")
                         .asText())
                 .isEqualTo("12.8%");
+        assertThat(texts(".bars .count")).startsWith("5,000.00 ");
         picture("query");
     }
 
@@ -296,7 +297,7 @@ class PageViewsTest {
                 "the charts and the table are drawn",
                 () -> texts(".bars span[title]").equals(MARKUP + " Norway Japan")
                         && texts(".u-label").equals("day " + MARKUP + " Norway")
-                        && texts(".u-value").equals("2024-05-02 5,000 1,200")
+                        && texts(".u-value").equals("2024-05-02 5,000.00 1,200.00")
                         && texts(".panel td").contains(MARKUP));
         choose("a", "Wall mode");
         shows("Leave wall mode");

@@ -1,6 +1,7 @@
 // Draws rows as a chart: uPlot for lines and bars over times and numbers, a list of bars for categories.
 
 import uPlot from "./lib/uplot.js";
+import { keyText } from "./api.js";
 import { element } from "./format.js";
 import { redraw } from "./widgets.js";
 
@@ -9,6 +10,7 @@ const MOST_SERIES = 8;
 const DAY = 86400000;
 const brief = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 4 });
 const full = new Intl.NumberFormat("en", { maximumFractionDigits: 2, maximumSignificantDigits: 3, roundingPriority: "morePrecision" });
+const cents = new Intl.NumberFormat("en", { minimumFractionDigits: 2 });
 
 /** draw({type, x, y, series, unit}, columns, rows) takes rows that are arrays, and throws if the columns do not fit. */
 export function plot(signal) {
@@ -41,7 +43,8 @@ export function plot(signal) {
     // Rows may come in another order each time, and a series has to keep its colour.
     if (by >= 0) names.sort();
     const shown = points.filter((point) => names.includes(point.series));
-    const text = (value) => `${full.format(value)}${spec.unit ? ` ${spec.unit}` : ""}`;
+    const hasCents = ys.every((y) => rows.every((row) => row[y] === null || /\.\d\d$/.test(keyText(row, y))));
+    const text = (value) => `${(hasCents ? cents : full).format(value)}${spec.unit ? ` ${spec.unit}` : ""}`;
     if (!shown.length || !isContinuous) {
       if (canvas) clear();
       area.className = "categories";
