@@ -94,6 +94,7 @@ public class TopicFollower implements AutoCloseable {
     private final String address;
     private final Supplier<Consumer<byte[], byte[]>> consumers;
     private final Thread thread;
+    private final FollowerLag lag = new FollowerLag(System::nanoTime);
     private final Map<String, RecordSink> sinks = new ConcurrentHashMap<>();
     private final Queue<Waiter> asked = new ConcurrentLinkedQueue<>();
     private final Queue<String> unfollowed = new ConcurrentLinkedQueue<>();
@@ -148,6 +149,11 @@ public class TopicFollower implements AutoCloseable {
         unfollowed.add(topic);
         topicsChanged = true;
         wake();
+    }
+
+    /** For how long the oldest unread record of a topic has been known. */
+    public Duration lag(String topic) {
+        return lag.of(topic);
     }
 
     /** What keeps the follower from reading, or null when it reads. */
@@ -274,6 +280,7 @@ public class TopicFollower implements AutoCloseable {
             } else {
                 deliver(from);
             }
+            lag.update(from);
             problem = connected(from) ? null : "no connection to the broker at " + address;
             completeWaiters(from);
         } catch (WakeupException e) {

@@ -14,15 +14,18 @@ import io.millrace.serve.table.TableRecord;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Hidden columns, NULL keys and read points, as a client of the SQL port sees them. */
 class ReadPointsTest {
-    private final ServedTables tables = Shop.tables();
+    private final Map<String, Duration> lags = new ConcurrentHashMap<>();
+    private final ServedTables tables = Shop.tables(lags);
     private final SqlEndpoint endpoint =
             new SqlEndpoint(HttpAddress.onThisMachine(0), tables, 128 << 20, SqlEndpoint::isFromHere);
 
@@ -53,6 +56,20 @@ class ReadPointsTest {
             assertThat(Shop.rows(connection, "FETCH 1 FROM c"))
                     .containsExactly(snapshot.get(1).replace("snapshot", "delete"));
         }
+    }
+
+    @Test
+    void aTableThatIsBehindItsTopicIsStale() {
+        ServedTable slow = Shop.table(tables, "slow", "k INT");
+        lags.put(slow.descriptor().topic(), Duration.ofSeconds(11));
+        lags.put(Shop.table(tables, "quick", "k INT").descriptor().topic(), Duration.ofSeconds(9));
+        assertThat(endpoint.queries()
+                        .answer("SELECT count(*) FROM slow, quick", 1, false)
+                        .warnings())
+                .isEqualTo(tables.staleness(slow))
+                .singleElement()
+                .asString()
+                .startsWith("Table slow is stale: this server is more than 10 seconds behind");
     }
 
     @Test

@@ -69,7 +69,17 @@ public final class Shop {
     private Shop() {}
 
     public static ServedTables tables() {
+        return tables(Map.of());
+    }
+
+    /** @param lags by topic */
+    static ServedTables tables(Map<String, Duration> lags) {
         return new ServedTables(new TableTopics() {
+            @Override
+            public Duration lag(String topic) {
+                return lags.getOrDefault(topic, Duration.ZERO);
+            }
+
             @Override
             public void follow(ServedTable table) {
                 table.loaded();

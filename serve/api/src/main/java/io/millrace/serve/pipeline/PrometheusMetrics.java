@@ -184,6 +184,11 @@ public final class PrometheusMetrics {
         ServedTable.Counts counts = table.counts();
         gauge("millrace.table.rows", "Rows of a served table", tags, (double) counts.rows());
         gauge("millrace.table.bytes", "Encoded bytes of a served table's rows", tags, (double) counts.bytes());
+        gauge(
+                "millrace.table.lag.seconds",
+                "How far a served table is behind its own topic",
+                tags,
+                table.lag().toMillis() / 1e3);
         counter("millrace.table.changes", "Changes of a served table", tags, counts.changes());
         String help = "Records of the table's topic that are not valid rows";
         counter("millrace.table.malformed.records", help, tags, counts.malformedRecords());

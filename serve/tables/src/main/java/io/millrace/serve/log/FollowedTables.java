@@ -294,6 +294,11 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
         }
     }
 
+    @Override
+    public Duration lag(String topic) {
+        return follower.lag(topic);
+    }
+
     /** Writes the last checkpoints. */
     @Override
     public void close() {

@@ -168,6 +168,11 @@ public final class ServedTable {
         return descriptor;
     }
 
+    /** How far it is behind its own topic. The lag of its pipeline comes on top. */
+    public Duration lag() {
+        return topics.lag(descriptor.topic());
+    }
+
     /**
      * Takes one record of the topic. A record that is no row of this table is counted, never thrown: one bad producer
      * must not stop the others.

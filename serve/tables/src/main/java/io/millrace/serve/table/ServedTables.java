@@ -21,6 +21,7 @@ public final class ServedTables {
 
     private static final Duration ENDS_PATIENCE = Duration.ofSeconds(5);
     private static final Duration CURRENT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration MAX_LAG = Duration.ofSeconds(10);
 
     private final ConcurrentSkipListMap<String, ServedTable> tables = new ConcurrentSkipListMap<>();
     private final TableTopics topics;
@@ -40,12 +41,29 @@ public final class ServedTables {
 
     /** The moments at which one statement reads these tables; see {@link ReadPoints#read}. */
     public ReadPoint read(List<ServedTable> wanted, boolean includeAcknowledged) {
-        return wanted.isEmpty() ? new ReadPoint(Map.of(), List.of()) : readPoints.read(wanted, includeAcknowledged);
+        if (wanted.isEmpty()) {
+            return new ReadPoint(Map.of(), List.of());
+        }
+        ReadPoint point = readPoints.read(wanted, includeAcknowledged);
+        return new ReadPoint(point.moments(), withLagWarnings(point.warnings(), wanted));
     }
 
     /** See {@link ReadPoints#staleness}. */
     public List<String> staleness(ServedTable table) {
-        return readPoints.staleness(table.descriptor());
+        return withLagWarnings(readPoints.staleness(table.descriptor()), List.of(table));
+    }
+
+    /** The text has no current figure, since streams repeat a warning whenever it changes. */
+    private static List<String> withLagWarnings(List<String> warnings, List<ServedTable> wanted) {
+        List<String> all = new ArrayList<>(warnings);
+        for (ServedTable table : wanted) {
+            if (table.lag().compareTo(MAX_LAG) > 0) {
+                all.add("Table " + table.descriptor().name() + " is stale: this server is more than "
+                        + MAX_LAG.toSeconds() + " seconds behind in applying its changes. If that lasts, give it more"
+                        + " CPU or memory, or combine changes with mini-batches.");
+            }
+        }
+        return all;
     }
 
     /** The default {@link ReadPoints}: the tables as they are now, on request with everything that is committed to their topics. */

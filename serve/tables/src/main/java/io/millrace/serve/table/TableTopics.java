@@ -25,4 +25,9 @@ public interface TableTopics {
     /** The end of each partition of a topic, none if there is no such topic; null if the log does not say in time. */
     @Nullable
     Map<Integer, Long> ends(String topic, Duration timeout);
+
+    /** How far the reading of a topic is behind its end. */
+    default Duration lag(String topic) {
+        return Duration.ZERO;
+    }
 }
