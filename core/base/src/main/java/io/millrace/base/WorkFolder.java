@@ -45,10 +45,12 @@ public final class WorkFolder {
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
         try {
             Path folder = Files.createTempDirectory(temporary, PREFIX);
-            FileLock lock = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE).lock();
+            FileLock lock = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
+                    .lock();
             Files.createDirectory(folder.resolve(UNPACKED));
             claim = new Claim(folder, lock);
-            Runtime.getRuntime().addShutdownHook(Threads.nonDaemon("work-folder", () -> FileTrees.deleteQuietly(folder)));
+            Runtime.getRuntime()
+                    .addShutdownHook(Threads.nonDaemon("work-folder", () -> FileTrees.deleteQuietly(folder)));
             for (Path entry : list(temporary)) {
                 if (entry.getFileName().toString().startsWith(PREFIX) && !entry.equals(folder)) {
                     removeIfAbandoned(entry, folder);
@@ -92,7 +94,8 @@ public final class WorkFolder {
     /** The lock shows whether its process lives. A process ID would not, since containers may share the directory. */
     private static void removeIfAbandoned(Path folder, Path own) {
         try {
-            if (!Files.exists(folder.resolve(UNPACKED)) || !Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own))) {
+            if (!Files.exists(folder.resolve(UNPACKED))
+                    || !Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own))) {
                 return;
             }
             try (FileChannel channel = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.WRITE)) {
