@@ -73,8 +73,9 @@ class TemporaryFilesTest {
     }
 
     private CommandProcess start(Class<?> main) throws IOException {
-        return CommandProcess.start(
-                Files.createTempDirectory(output, "process"), main, List.of("-Djava.io.tmpdir=" + temporary));
+        // A plan from the cache that other tests share would keep the planner from loading.
+        List<String> options = List.of("-Djava.io.tmpdir=" + temporary, "-Dmillrace.cache=" + output.resolve("cache"));
+        return CommandProcess.start(Files.createTempDirectory(output, "process"), main, options);
     }
 
     private List<String> names() throws IOException {
