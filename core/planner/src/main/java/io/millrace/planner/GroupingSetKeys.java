@@ -108,7 +108,7 @@ final class GroupingSetKeys {
         return target.getClass().getMethod(method).invoke(target);
     }
 
-    private static LinkageError otherPlanner(ReflectiveOperationException cause) {
+    static LinkageError otherPlanner(ReflectiveOperationException cause) {
         return new LinkageError("Flink's planner is not that of Flink 2.3", cause);
     }
 }

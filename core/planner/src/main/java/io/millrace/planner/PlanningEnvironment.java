@@ -110,6 +110,7 @@ final class PlanningEnvironment {
         if (!hasGroupingSets && GroupingSetKeys.isNeededFor(statement)) {
             hasGroupingSets = true;
             GroupingSetKeys.correct(environment);
+            EmptyGroupingSets.correct(environment);
         }
         return files.declare(statement);
     }

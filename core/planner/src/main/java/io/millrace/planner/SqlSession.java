@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TableResult;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
+import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.types.Row;
 
 /**
@@ -230,7 +231,7 @@ public final class SqlSession {
             OuterOrder outer = OuterOrder.of(flink, query);
             Table taken = isSorted ? outer.query() : query;
             // Not a temporary table: a plan holds only the name of one, so it could not be loaded elsewhere.
-            flink.createTable(path, CollectTableFactory.table(taken.getResolvedSchema(), collection));
+            flink.createTable(path, CollectTableFactory.table(nullable(taken.getResolvedSchema()), collection));
             String json = untilNow(PlanNumbering.fromOne(
                     JoinOrder.plan(flink, environment.configuration(), () -> taken.insertInto(path)
                             .compilePlan())));
@@ -246,6 +247,15 @@ public final class SqlSession {
         } finally {
             flink.dropTable(path, true);
         }
+    }
+
+    /** A result has no constraints: the grand total of no rows is NULL even where Flink has derived {@code NOT NULL}. */
+    private static ResolvedSchema nullable(ResolvedSchema schema) {
+        return ResolvedSchema.physical(
+                schema.getColumnNames(),
+                schema.getColumnDataTypes().stream()
+                        .map(type -> type.nullable())
+                        .toList());
     }
 
     /** A served table is a table: a query gives what is in it, and does not wait for what may come. */
