@@ -9,6 +9,12 @@ import java.util.stream.Collectors;
  * so that runs can be compared by their final tables.
  */
 final class QueryGenerator {
+    /**
+     * Follows every total. Over no rows, SQL and the engine give one row and Flink gives none, so Flink cannot judge that case;
+     * {@code RandomQueriesTest} compares it with DuckDB.
+     */
+    private static final String ONLY_WITH_ROWS = " HAVING COUNT(*) > 0";
+
     private final Choices choices;
     private final List<StreamTable> tables;
     private final boolean isLate;
@@ -124,7 +130,7 @@ final class QueryGenerator {
         List<String> list = new ArrayList<>(names(keys));
         aggregates(input, columns, list);
         String sql = "SELECT " + String.join(", ", list) + " FROM (" + input.sql() + ")"
-                + (keys.isEmpty() ? "" : " GROUP BY " + String.join(", ", names(keys)));
+                + (keys.isEmpty() ? ONLY_WITH_ROWS : " GROUP BY " + String.join(", ", names(keys)));
         if (!keys.isEmpty() && choices.chance(20)) {
             sql += " HAVING COUNT(*) > 1";
         }
@@ -201,7 +207,7 @@ final class QueryGenerator {
                 ? keys.stream().map(key -> "(" + key.name() + ")").collect(Collectors.joining(", ")) + ", ()"
                 : String.join(", ", names(keys));
         String sql = "SELECT " + String.join(", ", list) + " FROM (" + input.sql() + ") GROUP BY " + function + " ("
-                + sets + ")";
+                + sets + ")" + ONLY_WITH_ROWS;
         return new Relation(sql, columns, null, false, false);
     }
 
