@@ -42,6 +42,7 @@ class AvroDifferentialTest {
     private static final long FIRST_SEED = Long.getLong("oracle.from", 0);
     private static final int TYPES = Integer.getInteger("avro.types", 25);
     private static final int ROWS = 8;
+    private static final long SEED_WITH_FEW_REFUSALS = 728162542;
     private static final String REFUSED = "refused";
 
     @ParameterizedTest
@@ -73,12 +74,16 @@ class AvroDifferentialTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {11, 12, 13, 14})
+    @ValueSource(longs = {11, 12, 13, 14, SEED_WITH_FEW_REFUSALS})
     void readsOtherSchemasAsFlinkDoes(long seed) throws Exception {
         RandomRows random = new RandomRows(FIRST_SEED + seed);
-        int read = 0;
+        int accepted = 0;
         int refused = 0;
-        for (int t = 0; t < TYPES; t++) {
+        // How many types are incompatible depends on the seed, so types are drawn until both outcomes were compared.
+        for (int t = 0; t < TYPES || refused < TYPES * ROWS / 20 || accepted < TYPES * ROWS / 2; t++) {
+            assertThat(t)
+                    .as("types drawn for %d accepted and %d refused events", accepted, refused)
+                    .isLessThan(Math.max(500, 4 * TYPES));
             RowType written = random.rowType();
             RowType type = random.evolved(written);
             AvroRowDataSerializationSchema flinkWriter = new AvroRowDataSerializationSchema(written);
@@ -88,10 +93,9 @@ class AvroDifferentialTest {
                 String found = resolve(written, type, event);
                 assertThat(found).as("%s read as %s", written, type).isEqualTo(flink(written, type, event));
                 refused += found.equals(REFUSED) ? 1 : 0;
-                read++;
+                accepted += found.equals(REFUSED) ? 0 : 1;
             }
         }
-        assertThat(refused).isBetween(read / 20, read / 2);
     }
 
     private static String resolve(RowType written, RowType type, byte[] event) {
