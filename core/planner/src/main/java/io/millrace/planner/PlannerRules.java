@@ -2,12 +2,19 @@ package io.millrace.planner;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.plan.json.CompiledPlanJson;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.CompiledPlan;
 import org.apache.flink.table.api.PlannerConfig;
 import org.apache.flink.table.api.TableEnvironment;
+import org.apache.flink.table.api.config.OptimizerConfigOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +50,44 @@ final class PlannerRules {
             plan = plan(environment, Pattern.compile(COLUMNS_BEFORE_COMPARISON), compile);
         }
         Pattern rules = doubtful(plan);
-        return rules == null ? plan : plan(environment, rules, compile);
+        plan = rules == null ? plan : plan(environment, rules, compile);
+        return sharesGroupingSets(plan) ? withoutReuse(environment, rules, compile) : plan;
+    }
+
+    /** Whether several aggregates read the same copies of rows. The engine cannot then give each its grand total of no rows. */
+    private static boolean sharesGroupingSets(String planJson) {
+        if (!planJson.contains(GROUPING_SETS)) {
+            return false;
+        }
+        CompiledPlanJson plan = CompiledPlanJson.parse(planJson);
+        List<Integer> read = plan.nodes().stream()
+                .filter(node -> node.has("aggCalls"))
+                .flatMap(aggregate -> plan.inputs(aggregate).stream())
+                .flatMap(input -> expandsBefore(plan, input))
+                .toList();
+        return Set.copyOf(read).size() < read.size();
+    }
+
+    private static Stream<Integer> expandsBefore(CompiledPlanJson plan, JsonNode node) {
+        if (CompiledPlanJson.type(node).matches("stream-exec-(exchange|calc)")) {
+            return plan.inputs(node).stream().flatMap(input -> expandsBefore(plan, input));
+        }
+        return CompiledPlanJson.type(node).equals("stream-exec-expand")
+                ? Stream.of(node.path("id").asInt())
+                : Stream.empty();
+    }
+
+    private static String withoutReuse(
+            TableEnvironment environment, @Nullable Pattern rules, Supplier<CompiledPlan> compile) {
+        Configuration settings = environment.getConfig().getConfiguration();
+        ConfigOption<Boolean> reuse = OptimizerConfigOptions.TABLE_OPTIMIZER_REUSE_SUB_PLAN_ENABLED;
+        Optional<Boolean> usual = settings.getOptional(reuse);
+        settings.set(reuse, false);
+        try {
+            return plan(environment, rules, compile);
+        } finally {
+            usual.ifPresentOrElse(value -> settings.set(reuse, value), () -> settings.removeConfig(reuse));
+        }
     }
 
     private static String plan(

@@ -15,6 +15,13 @@ final class StatementText {
 
     /** @param statement a query, an insert, or what defines a view or table by a query */
     static String of(TableEnvironmentInternal environment, SqlStatement statement) {
+        SqlStatement nullable = GrandTotalArguments.nullable(statement);
+        // An error has to be reported for the text that the user wrote.
+        return rewritten(
+                environment, !nullable.equals(statement) && isValid(environment, nullable) ? nullable : statement);
+    }
+
+    private static String rewritten(TableEnvironmentInternal environment, SqlStatement statement) {
         List<SqlToken> tokens = statement.tokens();
         int from = startOfQuery(statement);
         boolean hasQualify = tokens.stream().anyMatch(token -> token.isWord("QUALIFY"));
@@ -23,7 +30,7 @@ final class StatementText {
         }
         Optional<SqlStatement> comparable = withComparableDates(environment, statement);
         if (comparable.isPresent()) {
-            return of(environment, comparable.get());
+            return rewritten(environment, comparable.get());
         } else if (!hasQualify && !hasSubqueryAndGroups(tokens)) {
             return statement.text();
         }
