@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,29 @@ public final class SpillingMap implements AutoCloseable {
                 action.accept(Arrays.copyOfRange(entry.key(), 1, entry.key().length), entry.value());
             }
         });
+    }
+
+    /** An action on an entry that may block. */
+    public interface BlockingAction {
+        void accept(byte[] key, byte[] value) throws InterruptedException;
+    }
+
+    /** Like {@link #forEach}. */
+    public void forEachInterruptibly(BlockingAction action) throws InterruptedException {
+        try {
+            forEach((key, value) -> {
+                try {
+                    action.accept(key, value);
+                } catch (InterruptedException e) {
+                    throw new CompletionException(e);
+                }
+            });
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof InterruptedException interrupted) {
+                throw interrupted;
+            }
+            throw e;
+        }
     }
 
     /** Behind a zero byte, so that a scan has an end. */

@@ -127,10 +127,30 @@ public final class MariaDbServer implements AutoCloseable {
 
     /** Shuts the server down, and starts it again. */
     public void restartCleanly() throws Exception {
-        execute("SHUTDOWN");
-        process.awaitEnd();
+        shutDown();
         process.start();
         awaitAnswer();
+    }
+
+    /** Takes a snapshot of the server's files, for which it restarts. */
+    public void takeSnapshot() throws Exception {
+        shutDown();
+        process.saveData();
+        process.start();
+        awaitAnswer();
+    }
+
+    /** Restarts the server from the snapshot, which is used up. */
+    public void restoreSnapshot() throws Exception {
+        shutDown();
+        process.restoreData();
+        process.start();
+        awaitAnswer();
+    }
+
+    private void shutDown() throws Exception {
+        execute("SHUTDOWN");
+        process.awaitEnd();
     }
 
     @Override

@@ -99,14 +99,34 @@ public final class PostgresServer implements AutoCloseable {
 
     /** Shuts the server down as {@code pg_ctl restart} does, and starts it again. */
     public void restartCleanly() throws Exception {
+        shutDown();
+        process.start();
+        awaitAnswer();
+    }
+
+    /** Takes a snapshot of the server's files, for which it restarts. */
+    public void takeSnapshot() throws Exception {
+        shutDown();
+        process.saveData();
+        process.start();
+        awaitAnswer();
+    }
+
+    /** Restarts the server from the snapshot, which is used up. */
+    public void restoreSnapshot() throws Exception {
+        shutDown();
+        process.restoreData();
+        process.start();
+        awaitAnswer();
+    }
+
+    private void shutDown() throws Exception {
         ServerProcess.run(List.of(
                 programs.resolve("pg_ctl").toString(),
                 "stop",
                 "--no-wait",
                 "--pgdata=" + process.folder().resolve("data")));
         process.awaitEnd();
-        process.start();
-        awaitAnswer();
     }
 
     @Override

@@ -126,6 +126,21 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
+    /** Copies the folder {@code data} of a stopped server, as a snapshot of its volume would. */
+    void saveData() throws Exception {
+        run(List.of(
+                "cp",
+                "-a",
+                folder.resolve("data").toString(),
+                folder.resolve("snapshot").toString()));
+    }
+
+    /** Puts back what {@link #saveData} has copied. */
+    void restoreData() throws IOException {
+        FileTrees.delete(folder.resolve("data"));
+        Files.move(folder.resolve("snapshot"), folder.resolve("data"));
+    }
+
     /** Waits for a server that was asked to shut down. */
     public void awaitEnd() throws Exception {
         Await.until(command.get(0) + " shuts down", () -> !process.isAlive());

@@ -88,4 +88,24 @@ public interface FeedStream {
 
     /** The keys whose newest record is a row with matching headers. It reads the whole topic. */
     List<byte[]> keysWhere(String topic, Predicate<Map<String, String>> headers) throws InterruptedException;
+
+    /** Takes keys one at a time, and may write to the stream. */
+    interface KeyAction {
+        void accept(byte[] key) throws InterruptedException;
+    }
+
+    /** Like {@link #keysBefore}, for more keys than fit into memory. */
+    default void forEachKeyBefore(String topic, String end, KeyAction action) throws InterruptedException {
+        for (byte[] key : keysBefore(topic, end)) {
+            action.accept(key);
+        }
+    }
+
+    /** Like {@link #keysWhere}, for more keys than fit into memory. */
+    default void forEachKeyWhere(String topic, Predicate<Map<String, String>> headers, KeyAction action)
+            throws InterruptedException {
+        for (byte[] key : keysWhere(topic, headers)) {
+            action.accept(key);
+        }
+    }
 }

@@ -7,8 +7,10 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -23,14 +25,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class BinlogCursor implements LogCursor {
     private static final String APPLIED = "millrace_applied";
-    private static final String GTIDS = "gtids";
+    static final String GTIDS = "gtids";
     private static final Set<String> RESUMING_FIELDS = Set.of("file", "pos", GTIDS, "server_id", "ts_sec");
     private static final Set<String> TRANSACTION_STARTS = Set.of("Gtid", "Anonymous_Gtid", "Gtid_tagged_log_event");
     private static final Pattern MARIADB_GTID = Pattern.compile("\\d+-\\d+-\\d+");
     private static final int OFFSET_BITS = 40;
     private static final int MAX_LISTED_EVENTS = 1_000;
 
+    private static final long SAMPLE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final CatalogConnection connection;
+    private final BinlogHistory history;
 
     // Run state.
     private @Nullable Map<String, Object> offset;
@@ -48,8 +53,20 @@ final class BinlogCursor implements LogCursor {
     /** The offset of the previous record, if that was a heartbeat. */
     private @Nullable Map<String, ?> lastHeartbeat;
 
-    BinlogCursor(CatalogConnection connection, @Nullable Map<String, Object> offset) {
+    /** See {@link BinlogHistory}. */
+    private @Nullable String sample;
+
+    private long sampleDueNanos = System.nanoTime();
+
+    /** The offset at the end of the newest transaction, until that is sampled. */
+    private @Nullable Map<String, ?> unsampled;
+
+    private @Nullable Object sampledFile;
+
+    BinlogCursor(CatalogConnection connection, @Nullable Map<String, Object> offset) throws SQLException {
         this.connection = connection;
+        this.history = new BinlogHistory(connection);
+        this.sample = history.sampleOf(offset);
         this.offset = offset;
         this.applied = offset == null ? null : offset.get(APPLIED);
     }
@@ -77,6 +94,7 @@ final class BinlogCursor implements LogCursor {
                 return true;
             }
             case END -> {
+                unsampled = at;
                 moveTo(at, null, value.getString("id"));
                 return true;
             }
@@ -97,7 +115,8 @@ final class BinlogCursor implements LogCursor {
         return false;
     }
 
-    private void moveTo(Map<String, ?> at, @Nullable String completedGtid, @Nullable Object appliedTransaction) {
+    private void moveTo(Map<String, ?> at, @Nullable String completedGtid, @Nullable Object appliedTransaction)
+            throws SQLException {
         Map<String, Object> next = new TreeMap<>(at);
         next.keySet().retainAll(RESUMING_FIELDS);
         if (completedGtid != null) {
@@ -106,9 +125,32 @@ final class BinlogCursor implements LogCursor {
         if (appliedTransaction != null) {
             next.put(APPLIED, appliedTransaction);
         }
+        updateSample(at);
+        if (sample != null) {
+            next.put(BinlogHistory.SAMPLE, sample);
+        }
         offset = next;
         position = positionOf(String.valueOf(at.get("file")), number(at, "pos"));
         isInTransaction = false;
+    }
+
+    /** The first and the last transaction of a file are always sampled, and the others at intervals. */
+    private void updateSample(Map<String, ?> at) throws SQLException {
+        Map<String, ?> transaction = unsampled;
+        Object file = at.get("file");
+        boolean isDue = System.nanoTime() - sampleDueNanos >= 0;
+        String taken;
+        if (transaction != null && (isDue || !Objects.equals(file, sampledFile))) {
+            sampledFile = transaction.get("file");
+            taken = history.sample(String.valueOf(sampledFile), number(transaction, "pos"));
+        } else if (sample == null && isDue) {
+            taken = history.sample(String.valueOf(file), BinlogHistory.FILE_START);
+        } else {
+            return;
+        }
+        sample = taken == null ? sample : taken;
+        unsampled = null;
+        sampleDueNanos = System.nanoTime() + SAMPLE_INTERVAL_NANOS;
     }
 
     private static String withGtid(String gtids, String gtid) {

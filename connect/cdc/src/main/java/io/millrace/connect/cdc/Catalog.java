@@ -69,6 +69,20 @@ interface Catalog extends AutoCloseable {
     @Nullable
     String whyLost(Map<String, Object> offset);
 
+    /**
+     * Why the log is not the continuation of the one that an offset is from, as after a restore; null if it is. Called before the log is
+     * read, while no other connection reads it.
+     */
+    @Nullable
+    String whyDiverged(Map<String, Object> offset) throws SQLException;
+
+    /** Why the server leaves changes out of its log at present, without a trace; null if it does not. {@link #refresh} has a finding then. */
+    @Nullable
+    String whyUnlogged();
+
+    /** Whether writing to a table can change others, through a view or a trigger. Only asked about statements in a binary log. */
+    boolean writesIndirectly(String table) throws SQLException;
+
     /** Lets go of the log that a stream without an offset would read first. */
     void discardLog(boolean isObsolete) throws SQLException;
 
@@ -87,7 +101,7 @@ interface Catalog extends AutoCloseable {
     /** Ids of the open transactions whose changes of these tables may be missing from the log. */
     Set<String> writers(List<SourceTable> tables) throws SQLException;
 
-    LogCursor cursor(@Nullable Map<String, Object> offset);
+    LogCursor cursor(@Nullable Map<String, Object> offset) throws SQLException;
 
     /**
      * A position behind every transaction that has committed, which a {@link LogCursor} will reach even if the database stays quiet.

@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -61,6 +62,18 @@ final class CatalogConnection implements AutoCloseable {
                     rows.add(row(result));
                 }
                 return rows;
+            }
+        }
+    }
+
+    /** For a query that may take longer than {@link #TIMEOUT_MILLIS}. */
+    List<Row> slowRows(Duration timeout, String sql, String... parameters) throws SQLException {
+        connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
+        try {
+            return rows(sql, parameters);
+        } finally {
+            if (!connection.isClosed()) {
+                connection.setNetworkTimeout(Runnable::run, TIMEOUT_MILLIS);
             }
         }
     }

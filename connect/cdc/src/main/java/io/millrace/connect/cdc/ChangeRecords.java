@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.debezium.time.Interval;
 import io.debezium.time.MicroDuration;
 import io.millrace.base.Json;
+import io.millrace.connect.cdc.SourceTable.RowIdentity;
 import io.millrace.connect.feed.FeedEvent;
 import io.millrace.connect.feed.FeedStream;
 import io.millrace.data.Limits;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TimeZone;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -102,10 +104,51 @@ final class ChangeRecords {
         return events;
     }
 
+    /** Like {@link #events}, for a table whose key is not unique within a transaction. */
+    void count(StreamTable table, Struct change, RowIdentity identity, NetChanges net)
+            throws IOException, SQLException {
+        Struct after = change.getStruct("after");
+        // PostgreSQL leaves the old row out of an update that keeps the replica identity.
+        Struct before =
+                change.get("before") == null && change.getString("op").equals("u") ? after : change.getStruct("before");
+        List<FeedEvent> events = events(table, change);
+        ObjectNode oldKey = before == null ? null : key(table, before);
+        if (before != null && oldKey != null) {
+            net.add(
+                    rowId(table, change, before, identity),
+                    -1,
+                    describe(table, change, JSON.writeValueAsBytes(oldKey), null));
+        }
+        for (FeedEvent event : events) {
+            if (after != null && event.value() != null) {
+                net.add(rowId(table, change, after, identity), 1, event);
+            }
+        }
+    }
+
+    /** Tells apart the rows that have one key: it is the same when a row is added and when it is removed. */
+    private String rowId(StreamTable table, Struct change, Struct row, RowIdentity identity) throws IOException {
+        String name = table(change.getStruct("source"));
+        if (identity.isDeclaredKey()) {
+            return name;
+        }
+        ObjectNode values = JSON.createObjectNode();
+        for (Field column : row.schema().fields()) {
+            if (identity.columns().isEmpty() || identity.columns().contains(column.name())) {
+                values.set(column.name(), value(table, row, column));
+            }
+        }
+        return name + " " + UUID.nameUUIDFromBytes(JSON.writeValueAsBytes(values));
+    }
+
     private FeedEvent event(StreamTable table, Struct change, byte[] key, byte @Nullable [] row) {
         if (recent != null) {
             recent.put(table.topic, key, row);
         }
+        return describe(table, change, key, row);
+    }
+
+    private static FeedEvent describe(StreamTable table, Struct change, byte[] key, byte @Nullable [] row) {
         Struct source = change.getStruct("source");
         Map<String, String> headers = new HashMap<>();
         METADATA.forEach((name, header) -> {

@@ -1,6 +1,8 @@
 package io.millrace.connect.cdc;
 
+import io.millrace.connect.cdc.StreamTable.Phase;
 import io.millrace.connect.feed.FeedEvent;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * Turns Debezium's records into events of the tables that they belong to. It notices first where the log no longer tells everything: by
  * DDL in it, and by rows of a new form. So a renamed column never reaches a pipeline as NULL.
  */
-final class ChangeRouter {
+final class ChangeRouter implements AutoCloseable {
     private final StreamState state;
     private final TableChecks checks;
+    private final Catalog catalog;
     private final List<StreamTable> tables;
     private final ChangeRecords form;
 
@@ -26,10 +29,14 @@ final class ChangeRouter {
 
     private final Map<String, List<StreamTable>> byName = new HashMap<>();
 
+    /** For the tables whose key is not unique within a transaction. */
+    private final Map<StreamTable, NetChanges> netChanges = new HashMap<>();
+
     ChangeRouter(
             StreamState state, TableChecks checks, Catalog catalog, List<StreamTable> tables, @Nullable Fill fill) {
         this.state = state;
         this.checks = checks;
+        this.catalog = catalog;
         this.tables = tables;
         this.form = new ChangeRecords(catalog, fill == null);
         this.fill = fill;
@@ -69,21 +76,76 @@ final class ChangeRouter {
     @SuppressWarnings("ReferenceEquality") // comparing the fields would cost as much as converting the row
     private void applyRow(StreamTable table, String name, Struct change) throws Exception {
         Struct row = change.getStruct(change.get("after") == null ? "before" : "after");
-        if (row != null && table.rowSchemas.put(fill == null ? name : "fill " + name, row.schema()) != row.schema()) {
+        Schema before = row == null ? null : table.rowSchemas.put(fill == null ? name : "fill " + name, row.schema());
+        if (row != null && before != row.schema()) {
             form.forgetRows();
+            if (before != null
+                    && hasNetChanges(table)
+                    && !before.fields().equals(row.schema().fields())) {
+                checks.startOver(table, "its columns changed within a transaction, and its key is not unique");
+            }
             checks.inspect(table);
             if (isActive(table)) {
                 checkColumns(table, name, row.schema(), change.getString("op").equals("r"));
             }
         }
-        if (isActive(table)) {
+        if (!isActive(table)) {
+            return;
+        }
+        if ((table.mayShareKeys() || hasNetChanges(table))
+                && !change.getString("op").equals("r")) {
+            NetChanges net = netChanges.computeIfAbsent(table, added -> new NetChanges(table.name()));
+            form.count(table, change, table.rowIdentity(name), net);
+        } else {
             for (FeedEvent event : form.events(table, change)) {
                 add(table, name, event);
             }
         }
     }
 
-    private void add(StreamTable table, String name, FeedEvent event) throws InterruptedException {
+    private boolean hasNetChanges(StreamTable table) {
+        NetChanges net = netChanges.get(table);
+        return net != null && !net.isEmpty();
+    }
+
+    /** To be called at each boundary of the log, before it is committed. */
+    void endTransaction() throws InterruptedException {
+        for (StreamTable table : netChanges.keySet()) {
+            addNetChanges(table);
+        }
+    }
+
+    private void addNetChanges(StreamTable table) throws InterruptedException {
+        NetChanges net = netChanges.get(table);
+        if (net != null && !net.isEmpty()) {
+            net.drainTo(event -> {
+                if (isActive(table)) {
+                    add(table, null, event);
+                }
+            });
+        }
+    }
+
+    /** Has the tables copied again whose changes the log has in another form than rows. */
+    void applyUnread(List<UnreadChange> changes) throws SQLException {
+        for (UnreadChange change : changes) {
+            Set<String> names = change.tables();
+            boolean changesAny = names == null;
+            for (String name : names != null && change.isStatement() ? names : Set.<String>of()) {
+                changesAny |= catalog.writesIndirectly(name);
+            }
+            for (StreamTable table : tables) {
+                // A waiting table is not active, but its horizon has to move behind the change.
+                boolean isRead =
+                        isActive(table) || (fill == null && table.isStreamed && table.phase() == Phase.WAITING);
+                if (isRead && (changesAny || (names != null && names.stream().anyMatch(table::matches)))) {
+                    checks.startOver(table, change.reason());
+                }
+            }
+        }
+    }
+
+    private void add(StreamTable table, @Nullable String name, FeedEvent event) throws InterruptedException {
         if (fill == null) {
             table.addChange(event);
         } else {
@@ -127,10 +189,12 @@ final class ChangeRouter {
     /** Deletes the rows of one table; the topic may have those of others too. */
     private void truncate(StreamTable table, String name, long timeMillis) throws InterruptedException {
         form.forgetRows();
+        addNetChanges(table);
         state.write(true);
-        for (byte[] key : state.log.keysWhere(table.topic, headers -> name.equals(ChangeRecords.table(headers)))) {
-            add(table, name, new FeedEvent(key, null, timeMillis, Map.of()));
-        }
+        state.log.forEachKeyWhere(
+                table.topic,
+                headers -> name.equals(ChangeRecords.table(headers)),
+                key -> add(table, name, new FeedEvent(key, null, timeMillis, Map.of())));
         if (fill == null) {
             table.markTruncated(name);
         }
@@ -159,13 +223,19 @@ final class ChangeRouter {
         state.storeNextOffset();
         for (StreamTable table : tables) {
             if (isActive(table) && ddl.tables().stream().anyMatch(table::matches)) {
-                Set<String> removed = ddl.removedColumns();
-                table.forget(column -> removed.stream().anyMatch(column::equalsIgnoreCase));
+                Set<String> replaced = ddl.replacedColumns();
+                table.forget(column -> replaced.stream().anyMatch(column::equalsIgnoreCase));
                 if (ddl.replacesRows() && table.selection.copies()) {
                     checks.startOver(table, "its table in the database, or a partition, was replaced");
                 }
                 checks.inspect(table);
             }
         }
+    }
+
+    @Override
+    public void close() {
+        netChanges.values().forEach(NetChanges::close);
+        netChanges.clear();
     }
 }

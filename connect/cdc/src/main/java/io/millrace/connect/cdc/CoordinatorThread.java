@@ -34,7 +34,7 @@ final class CoordinatorThread {
         }
     }
 
-    private static @Nullable Object field(Object owner, String name) throws ReflectiveOperationException {
+    static @Nullable Object field(Object owner, String name) throws ReflectiveOperationException {
         for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 if (field.getName().equals(name)) {

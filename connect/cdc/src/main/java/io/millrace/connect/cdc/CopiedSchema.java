@@ -23,9 +23,14 @@ import org.jspecify.annotations.Nullable;
  * @param tables the {@link SourceTable#id} by name
  * @param partitions their ids
  * @param columns those that all rows have correctly, each with a digest of its signatures in all tables
+ * @param storage by column, as of the last inspection; null in what earlier releases stored
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
-record CopiedSchema(Map<String, String> tables, Set<String> partitions, Map<String, String> columns) {
+record CopiedSchema(
+        Map<String, String> tables,
+        Set<String> partitions,
+        Map<String, String> columns,
+        @Nullable Map<String, ColumnStorage> storage) {
     private static final int DIGEST_LENGTH = 8;
 
     /** @param reason why all rows have to be copied again; null if they need not be */
@@ -42,18 +47,20 @@ record CopiedSchema(Map<String, String> tables, Set<String> partitions, Map<Stri
     }
 
     private static CopiedSchema of(List<SourceTable> now, Predicate<Column> isCopied) {
-        return new CopiedSchema(ids(now), Set.copyOf(partitions(now).keySet()), digests(now, isCopied));
+        return new CopiedSchema(ids(now), Set.copyOf(partitions(now).keySet()), digests(now, isCopied), storage(now));
     }
 
     /** The same, after the tables have moved to another publication. */
     CopiedSchema withIdsOf(List<SourceTable> now) {
-        return new CopiedSchema(ids(now), partitions, columns);
+        return new CopiedSchema(ids(now), partitions, columns, storage);
     }
 
     /** Takes note of what has changed in the catalog. */
     Update update(List<SourceTable> now, Catalog catalog) throws SQLException {
         Map<String, String> digests = digests(now, column -> true);
-        CopiedSchema valid = without(column -> !Objects.equals(columns.get(column), digests.get(column)));
+        Map<String, ColumnStorage> stored = storage(now);
+        CopiedSchema valid = without(column ->
+                !Objects.equals(columns.get(column), digests.get(column)) || isRewritten(column, stored.get(column)));
         if (!ids(now).equals(tables)) {
             return new Update(
                     valid,
@@ -70,7 +77,12 @@ record CopiedSchema(Map<String, String> tables, Set<String> partitions, Map<Stri
                 return new Update(valid, "the new partition " + partition.getValue() + " has rows");
             }
         }
-        return new Update(new CopiedSchema(tables, Set.copyOf(present.keySet()), valid.columns), null);
+        return new Update(new CopiedSchema(tables, Set.copyOf(present.keySet()), valid.columns, stored), null);
+    }
+
+    private boolean isRewritten(String column, @Nullable ColumnStorage now) {
+        ColumnStorage before = storage == null ? null : storage.get(column);
+        return before != null && now != null && !now.keepsValuesOf(before);
     }
 
     /** Those of the columns that rows in the topic may lack, or have with outdated values. */
@@ -84,7 +96,7 @@ record CopiedSchema(Map<String, String> tables, Set<String> partitions, Map<Stri
         }
         Map<String, String> kept = new TreeMap<>(columns);
         kept.keySet().removeIf(names);
-        return new CopiedSchema(tables, partitions, kept);
+        return new CopiedSchema(tables, partitions, kept, storage);
     }
 
     private static Map<String, String> ids(List<SourceTable> now) {
@@ -108,11 +120,25 @@ record CopiedSchema(Map<String, String> tables, Set<String> partitions, Map<Stri
                         .computeIfAbsent(column.name(), name -> new TreeSet<>())
                         .add(column.signature()));
         Map<String, String> digests = new HashMap<>();
-        signatures.forEach((name, all) -> digests.put(
-                name,
-                UUID.nameUUIDFromBytes(String.join("\n", all).getBytes(StandardCharsets.UTF_8))
-                        .toString()
-                        .substring(0, DIGEST_LENGTH)));
+        signatures.forEach((name, all) -> digests.put(name, digest(String.join("\n", all))));
         return digests;
+    }
+
+    private static Map<String, ColumnStorage> storage(List<SourceTable> now) {
+        Map<String, ColumnStorage> all = new TreeMap<>();
+        for (SourceTable table : now) {
+            for (Column column : table.columns()) {
+                if (column.storage() != null) {
+                    all.merge(column.name(), column.storage(), ColumnStorage::combine);
+                }
+            }
+        }
+        return all;
+    }
+
+    static String digest(String text) {
+        return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .substring(0, DIGEST_LENGTH);
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.connect.cdc;
 
 import io.millrace.connect.cdc.StreamTable.Phase;
-import io.millrace.connect.feed.FeedEvent;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.sql.SQLException;
@@ -146,20 +145,21 @@ final class DatabaseStream implements AutoCloseable {
         state.storeNextOffset();
         state.write(false);
         checks.require(catalog.awaitRelease());
+        String diverged = state.offset == null ? null : catalog.whyDiverged(state.offset);
+        if (diverged != null) {
+            throw new LogLostException(diverged);
+        }
+        LogCursor cursor = catalog.cursor(state.offset);
         tables.forEach(table -> table.isStreamed = true);
         DebeziumReader reader = new DebeziumReader(database.connector(), config, state.offset, hasRecords::release);
         state.onStored(reader::acknowledge);
-        log = new Log(
-                config,
-                tables,
-                reader,
-                catalog.cursor(state.offset),
-                new ChangeRouter(state, checks, catalog, tables, null));
+        log = new Log(config, tables, reader, cursor, new ChangeRouter(state, checks, catalog, tables, null));
     }
 
     private void stopLog() {
         if (log != null) {
             log.reader().close();
+            log.router().close();
         }
         log = null;
         hasConnected = false;
@@ -188,6 +188,7 @@ final class DatabaseStream implements AutoCloseable {
         } else if (hasConnected && database.hasFastHeartbeats() && System.nanoTime() - heardNanos > SILENCE_NANOS) {
             throw new MillraceException(ErrorCode.UNAVAILABLE, "the database has sent nothing for a minute");
         }
+        running.router().applyUnread(running.reader().takeUnread());
         LogCursor cursor = running.cursor();
         for (SourceRecord record : records) {
             RecordKind kind = RecordKind.of(record);
@@ -195,6 +196,7 @@ final class DatabaseStream implements AutoCloseable {
                 state.lag.onChange(ChangeRecords.timeMillis((Struct) record.value()));
             }
             if (cursor.advance(record, kind)) {
+                running.router().endTransaction();
                 state.commit(cursor.offset());
                 passHorizons(running.tables(), cursor.position());
             } else if (!cursor.isReplaying()) {
@@ -230,10 +232,7 @@ final class DatabaseStream implements AutoCloseable {
     private void beginCopy(StreamTable table) throws InterruptedException {
         if (table.hasOutdatedKeys) {
             // Deleting the old form of a key after its new form was written would delete the row.
-            for (byte[] key : state.log.keysWhere(table.topic, headers -> true)) {
-                table.addFilled(null, new FeedEvent(key, null, System.currentTimeMillis(), Map.of()));
-                state.limitMemory(table);
-            }
+            state.log.forEachKeyWhere(table.topic, headers -> true, key -> state.deleteUncopied(table, key));
             table.hasOutdatedKeys = false;
         }
         table.enter(Phase.COPYING);

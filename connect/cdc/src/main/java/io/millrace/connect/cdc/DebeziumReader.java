@@ -6,8 +6,10 @@ import io.millrace.connect.plugin.PluginSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -22,6 +24,7 @@ final class DebeziumReader implements AutoCloseable {
 
     private static final long OFFER_MILLIS = 100;
     private static final long STOP_MILLIS = 4_000;
+    private static final int MAX_UNREAD = 10_000;
 
     /** Counts instances: Debezium waits for a minute if its metrics have the names of another one's. */
     private static final AtomicInteger INSTANCES = new AtomicInteger();
@@ -31,6 +34,7 @@ final class DebeziumReader implements AutoCloseable {
     private final Thread thread;
     private final BlockingQueue<List<SourceRecord>> batches = new ArrayBlockingQueue<>(1);
     private final AtomicReference<@Nullable Map<String, Object>> safeOffset = new AtomicReference<>();
+    private final Set<UnreadChange> unread = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Throwable failure;
     private volatile boolean isStopped;
 
@@ -57,6 +61,15 @@ final class DebeziumReader implements AutoCloseable {
     }
 
     private void run(DebeziumConnector.Found connector, @Nullable Map<String, Object> start) {
+        boolean isDone = false;
+        while (!isDone && !isStopped && failure == null) {
+            isDone = runTask(connector, start);
+        }
+    }
+
+    /** Returns false if the task was stopped before its first record, because it began to read before its log could be watched. */
+    private boolean runTask(DebeziumConnector.Found connector, @Nullable Map<String, Object> start) {
+        boolean isWatched = false;
         CoordinatorThread coordinator = null;
         try {
             PluginOffsets offsets = PluginOffsets.of(null);
@@ -65,7 +78,11 @@ final class DebeziumReader implements AutoCloseable {
             }
             try (PluginSource source = new PluginSource(connector.classes(), connector.name(), config, offsets)) {
                 try {
-                    read(source, offsets);
+                    isWatched = !"no_data".equals(config.get("snapshot.mode"))
+                            || new BinlogWatch(this::onUnread).attachTo(source.task());
+                    if (isWatched) {
+                        read(source, offsets);
+                    }
                 } catch (Exception e) {
                     fail(e); // before the slow stop
                 }
@@ -78,6 +95,19 @@ final class DebeziumReader implements AutoCloseable {
                 coordinator.end();
             }
         }
+        return isWatched;
+    }
+
+    /** Equal changes are merged. A flood of different ones, while the stream is busy, is replaced by one for all tables. */
+    private void onUnread(UnreadChange change) {
+        unread.add(unread.size() < MAX_UNREAD ? change : new UnreadChange(change.reason(), null, false));
+    }
+
+    /** The changes that Debezium has skipped: at least those of the transactions whose end {@link #take} has returned. */
+    List<UnreadChange> takeUnread() {
+        List<UnreadChange> taken = List.copyOf(unread);
+        taken.forEach(unread::remove);
+        return taken;
     }
 
     private void read(PluginSource source, PluginOffsets offsets) throws Exception {

@@ -1,7 +1,6 @@
 package io.millrace.connect.cdc;
 
 import io.millrace.connect.cdc.StreamTable.Phase;
-import io.millrace.connect.feed.FeedEvent;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -125,11 +124,15 @@ final class Fill implements AutoCloseable {
     void apply(List<SourceRecord> records) throws Exception {
         Map<String, Struct> lastRows = new HashMap<>();
         boolean isComplete = false;
+        router.applyUnread(reader.takeUnread());
         for (SourceRecord record : records) {
             RecordKind kind = RecordKind.of(record);
-            isComplete = drain == null
-                    ? kind == RecordKind.COPY_END
-                    : drain.cursor().advance(record, kind) && drain.cursor().position() >= drain.until();
+            if (drain == null) {
+                isComplete = kind == RecordKind.COPY_END;
+            } else if (drain.cursor().advance(record, kind)) {
+                router.endTransaction();
+                isComplete = drain.cursor().position() >= drain.until();
+            }
             if (isComplete) {
                 break;
             } else if (drain == null || !drain.cursor().isReplaying()) {
@@ -172,10 +175,7 @@ final class Fill implements AutoCloseable {
         StreamTable.Copy copy = table.copy;
         if (copy != null) {
             state.write(false);
-            for (byte[] key : state.log.keysBefore(table.topic, copy.start())) {
-                table.addFilled(null, new FeedEvent(key, null, System.currentTimeMillis(), Map.of()));
-                state.limitMemory(table);
-            }
+            state.log.forEachKeyBefore(table.topic, copy.start(), key -> state.deleteUncopied(table, key));
         }
         table.fillFailures = 0;
         table.enter(Phase.CATCHING_UP);
@@ -186,6 +186,7 @@ final class Fill implements AutoCloseable {
     public void close() throws SQLException {
         tables().forEach(table -> table.setFill(null));
         reader.stop();
+        router.close();
         if (drain != null) {
             reader.close();
             drain.catalog().close();

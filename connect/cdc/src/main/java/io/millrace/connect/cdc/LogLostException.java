@@ -8,6 +8,9 @@ import org.jspecify.annotations.Nullable;
 final class LogLostException extends Exception {
     private static final long serialVersionUID = 1;
 
+    static final String DIVERGED =
+            "the database's log is not the continuation of the one that was read, as after a restore or a failover";
+
     /** Parts of the messages of Debezium and the servers, with what they mean. */
     private static final Map<Pattern, String> SIGNS = Map.of(
             Pattern.compile(

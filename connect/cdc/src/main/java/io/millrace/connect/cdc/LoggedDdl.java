@@ -23,10 +23,11 @@ record LoggedDdl(List<String> tables, String sql) {
 
     private static final Pattern REPLACES_ROWS = Pattern.compile(
             "\\b(DROP\\s+TABLES?|RENAME\\s+(?!COLUMN|INDEX|KEY)\\S+|CREATE\\s+(OR\\s+REPLACE\\s+)?TABLE(?!\\s+IF\\s)|ALTER\\s+IGNORE"
-                    + "|(DROP|TRUNCATE|EXCHANGE|CONVERT)\\s+(PARTITION|TABLE)|(IMPORT|DISCARD)\\s+(PARTITION|TABLESPACE))",
+                    + "|(DROP|TRUNCATE|EXCHANGE|CONVERT)\\s+(PARTITION|TABLE)|CONVERT\\s+TO|(IMPORT|DISCARD)\\s+(PARTITION|TABLESPACE))",
             Pattern.CASE_INSENSITIVE);
-    private static final Pattern REMOVES_COLUMN = Pattern.compile(
-            "\\b(?:DROP|CHANGE|RENAME)\\s+(?:COLUMN\\s+)?(?:IF\\s+EXISTS\\s+)?([^\\s,;]+)", Pattern.CASE_INSENSITIVE);
+    private static final Pattern REPLACES_COLUMN = Pattern.compile(
+            "\\b(?:DROP|CHANGE|MODIFY|RENAME)\\s+(?:COLUMN\\s+)?(?:IF\\s+EXISTS\\s+)?([^\\s,;]+)",
+            Pattern.CASE_INSENSITIVE);
 
     private static final Pattern DEFINES_TABLE = Pattern.compile(
             "\\s*(?:CREATE|ALTER)\\s+(?:(?:OR\\s+REPLACE|ONLINE|IGNORE)\\s+)*TABLE\\s+(?:IF\\s+EXISTS\\s+)?(?!IF\\s)"
@@ -75,17 +76,22 @@ record LoggedDdl(List<String> tables, String sql) {
     }
 
     static LoggedDdl of(List<String> tables, String statement) {
-        return new LoggedDdl(tables, IGNORED.matcher(statement).replaceAll(" "));
+        return new LoggedDdl(tables, bare(statement));
     }
 
-    /** Whether rows come or go by it. */
+    /** A statement without its comments, strings and quotes. */
+    static String bare(String statement) {
+        return IGNORED.matcher(statement).replaceAll(" ");
+    }
+
+    /** Whether rows come or go by it, or all their texts are converted. */
     boolean replacesRows() {
         return REPLACES_ROWS.matcher(sql).find();
     }
 
-    /** The columns that it drops or renames. */
-    Set<String> removedColumns() {
-        return REMOVES_COLUMN
+    /** The columns that it drops, renames or redefines. A new definition can cut, round or renumber values. */
+    Set<String> replacedColumns() {
+        return REPLACES_COLUMN
                 .matcher(sql)
                 .results()
                 .map(match -> match.group(1))

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.connect.cdc.SourceTable.Column;
 import io.millrace.connect.cdc.SourceTable.Kind;
+import io.millrace.connect.cdc.SourceTable.RowIdentity;
 import io.millrace.connect.feed.FeedStream;
 import io.millrace.dataflow.TableDefinition;
 import java.sql.Connection;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +35,7 @@ final class MysqlCatalog implements Catalog {
 
     private static final String VARIABLES = """
             SHOW GLOBAL VARIABLES WHERE Variable_name IN ('log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_value_options',
-                'log_bin_compress', 'innodb_native_foreign_keys', 'time_zone')""";
+                'log_bin_compress', 'innodb_native_foreign_keys', 'time_zone', 'log_slave_updates', 'log_replica_updates', 'wsrep_on')""";
     private static final String TABLES = """
             SELECT table_name AS name, table_type AS type FROM information_schema.tables WHERE table_schema = ? ORDER BY 1""";
     private static final String COLUMNS = """
@@ -45,6 +47,13 @@ final class MysqlCatalog implements Catalog {
               ON k.constraint_name = r.constraint_name AND k.referenced_table_name IS NOT NULL
             WHERE r.constraint_schema = ? AND r.table_name = ? AND k.table_schema = ? AND k.table_name = ?""";
 
+    private static final String UNIQUE_KEYS = """
+            SELECT index_name AS name, column_name AS part FROM information_schema.statistics
+            WHERE table_schema = ? AND table_name = ? AND non_unique = 0""";
+    private static final String INDIRECT = """
+            SELECT CONCAT(table_schema, '.', table_name) AS name FROM information_schema.tables WHERE table_type = 'VIEW'
+            UNION ALL SELECT CONCAT(event_object_schema, '.', event_object_table) FROM information_schema.triggers""";
+
     private final Map<String, String> config;
     private final CatalogConnection connection;
 
@@ -54,6 +63,10 @@ final class MysqlCatalog implements Catalog {
     private boolean hidesCascades;
     private boolean isMaria;
     private @Nullable ZoneId zone;
+    private List<Finding> unlogged = List.of();
+
+    /** The views, and the tables with triggers; null until they are asked for. */
+    private @Nullable Set<String> indirect;
 
     MysqlCatalog(Map<String, String> config, Connection connection) throws SQLException {
         this.config = config;
@@ -86,7 +99,9 @@ final class MysqlCatalog implements Catalog {
                 .map(row -> row.text("name"))
                 .toList();
         tablesByDatabase.clear();
-        return checkLog(variables);
+        indirect = null;
+        unlogged = checkLogging(variables);
+        return Stream.concat(unlogged.stream(), checkFormat(variables).stream()).toList();
     }
 
     @Override
@@ -105,7 +120,7 @@ final class MysqlCatalog implements Catalog {
                 }
                 existing.add(name);
                 if (pattern.matches(name)) {
-                    tables.add(describe(database, row, findings));
+                    tables.add(describe(database, row, selection, findings));
                 }
             }
         }
@@ -149,13 +164,36 @@ final class MysqlCatalog implements Catalog {
         return settings;
     }
 
-    private static List<Finding> checkLog(Map<String, String> variables) {
-        List<Finding> findings = new ArrayList<>();
+    private List<Finding> checkLogging(Map<String, String> variables) throws SQLException {
         if (!"ON".equals(variables.get("log_bin"))) {
-            findings.add(Finding.inDatabase(
+            return List.of(Finding.inDatabase(
                     "the server writes no binary log",
                     "Set log_bin, server_id and binlog_format = ROW in its configuration file, and restart it."));
         }
+        String setting = variables.containsKey("log_replica_updates") ? "log_replica_updates" : "log_slave_updates";
+        if ("OFF".equals(variables.get(setting)) && ("ON".equals(variables.get("wsrep_on")) || isReplicating())) {
+            return List.of(Finding.inDatabase(
+                    "the server is a replica and " + setting + " is OFF, so its binary log lacks what it replicates",
+                    "Set " + setting + " = ON in its configuration file and restart it, or read from the primary."));
+        }
+        return List.of();
+    }
+
+    /** MariaDB shows the status of its replication only with a further privilege, but the number of applying threads to every user. */
+    private boolean isReplicating() throws SQLException {
+        if (isMaria) {
+            return connection.rows("SHOW GLOBAL STATUS LIKE 'Slaves_running'").stream()
+                    .anyMatch(row -> row.number("value") > 0);
+        }
+        List<Row> channels = rowsOfEither("SHOW REPLICA STATUS", "SHOW SLAVE STATUS");
+        return channels != null
+                && channels.stream()
+                        .anyMatch(row -> row.text("replica_sql_running").equals("Yes")
+                                || row.text("slave_sql_running").equals("Yes"));
+    }
+
+    private static List<Finding> checkFormat(Map<String, String> variables) {
+        List<Finding> findings = new ArrayList<>();
         for (List<String> wanted : List.of(
                 List.of("binlog_format", "ROW"),
                 List.of("binlog_row_image", "FULL"),
@@ -172,13 +210,19 @@ final class MysqlCatalog implements Catalog {
         return findings;
     }
 
-    private SourceTable describe(String database, Row row, List<Finding> findings) throws SQLException {
+    private SourceTable describe(String database, Row row, Selection selection, List<Finding> findings)
+            throws SQLException {
         String name = row.text("name");
         List<Column> columns = connection.rows(COLUMNS, database, name).stream()
                 .map(this::column)
                 .toList();
-        SourceTable table =
-                new SourceTable(database + "." + name, quoted(database) + "." + quoted(name), "", Map.of(), columns);
+        SourceTable table = new SourceTable(
+                database + "." + name,
+                quoted(database) + "." + quoted(name),
+                "",
+                Map.of(),
+                columns,
+                rowIdentity(database, name, selection));
         if (row.text("type").equals("SYSTEM VERSIONED")) {
             findings.add(Finding.inDatabase(
                     table.name()
@@ -196,6 +240,15 @@ final class MysqlCatalog implements Catalog {
             }
         }
         return table;
+    }
+
+    /** Unique keys are checked row by row. */
+    private RowIdentity rowIdentity(String database, String table, Selection selection) throws SQLException {
+        Map<String, Boolean> isDeclared = new HashMap<>();
+        for (Row row : connection.rows(UNIQUE_KEYS, database, table)) {
+            isDeclared.merge(row.text("name"), selection.key().contains(row.text("part")), Boolean::logicalAnd);
+        }
+        return isDeclared.containsValue(true) ? RowIdentity.DECLARED_KEY : new RowIdentity(false, List.of());
     }
 
     private Column column(Row row) {
@@ -228,7 +281,7 @@ final class MysqlCatalog implements Catalog {
                 kind + (isWidened ? "" : " " + row.text("type")) + (kind == Kind.INSTANT ? " " + zoneOrUtc() : "");
         boolean isAsBefore = (kind != Kind.INSTANT || zoneOrUtc().equals(ZoneOffset.UTC))
                 && !MysqlValues.hadOtherForm(row.text("type"));
-        return new Column(row.text("name"), row.text("type"), kind, signature, isAsBefore, null);
+        return new Column(row.text("name"), row.text("type"), kind, signature, null, isAsBefore, null);
     }
 
     private ZoneId zoneOrUtc() {
@@ -347,16 +400,20 @@ final class MysqlCatalog implements Catalog {
 
     /** Null if the user may not see it. MySQL 8.2 renamed the statement. */
     private @Nullable Row logStatus() throws SQLException {
-        List<Row> rows;
+        List<Row> rows = rowsOfEither("SHOW MASTER STATUS", "SHOW BINARY LOG STATUS");
+        return rows == null || rows.isEmpty() ? null : rows.get(0);
+    }
+
+    /** Runs the second statement if the server does not know the first. */
+    private @Nullable List<Row> rowsOfEither(String sql, String otherSql) throws SQLException {
         try {
-            rows = rowsIfAllowed("SHOW MASTER STATUS");
+            return rowsIfAllowed(sql);
         } catch (SQLException e) {
             if (e.getErrorCode() != SYNTAX_ERROR) {
                 throw e;
             }
-            rows = rowsIfAllowed("SHOW BINARY LOG STATUS");
+            return rowsIfAllowed(otherSql);
         }
-        return rows == null || rows.isEmpty() ? null : rows.get(0);
     }
 
     private @Nullable List<Row> rowsIfAllowed(String sql) throws SQLException {
@@ -374,6 +431,26 @@ final class MysqlCatalog implements Catalog {
     @Override
     public @Nullable String whyLost(Map<String, Object> offset) {
         return null;
+    }
+
+    @Override
+    public @Nullable String whyDiverged(Map<String, Object> offset) throws SQLException {
+        return new BinlogHistory(connection).contains(offset) ? null : LogLostException.DIVERGED;
+    }
+
+    @Override
+    public @Nullable String whyUnlogged() {
+        return unlogged.isEmpty() ? null : unlogged.get(0).problem();
+    }
+
+    @Override
+    public boolean writesIndirectly(String table) throws SQLException {
+        if (indirect == null) {
+            indirect = connection.rows(INDIRECT).stream()
+                    .map(row -> row.text("name").toLowerCase(Locale.ROOT))
+                    .collect(Collectors.toSet());
+        }
+        return indirect.contains(table.toLowerCase(Locale.ROOT));
     }
 
     @Override
@@ -400,7 +477,7 @@ final class MysqlCatalog implements Catalog {
     }
 
     @Override
-    public LogCursor cursor(@Nullable Map<String, Object> offset) {
+    public LogCursor cursor(@Nullable Map<String, Object> offset) throws SQLException {
         return new BinlogCursor(connection, offset);
     }
 

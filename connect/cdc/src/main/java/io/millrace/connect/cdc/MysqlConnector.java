@@ -66,6 +66,10 @@ public final class MysqlConnector extends DatabaseConnector {
         config.put(DatabaseOptions.HISTORY_SETTING, FedOptions.topic(options) + ".schema");
         DefaultBroker.bootstrapServers(options.table().options())
                 .ifPresent(servers -> config.put("schema.history.internal.kafka.bootstrap.servers", servers));
+        DefaultBroker.login(options.table().options()).forEach((name, value) -> {
+            config.put("schema.history.internal.producer." + name, value);
+            config.put("schema.history.internal.consumer." + name, value);
+        });
         return DatabaseOptions.read(options, PORT, config);
     }
 

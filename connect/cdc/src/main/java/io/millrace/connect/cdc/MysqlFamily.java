@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
 
@@ -82,8 +83,10 @@ final class MysqlFamily implements DebeziumConnector {
             throw new MillraceException(
                     ErrorCode.NOT_FOUND,
                     "the MySQL driver is not installed",
-                    "Put mysql-connector-j-9.7.0.jar (Maven: com.mysql:mysql-connector-j) into the folder lib/ beside your SQL;"
-                            + " it is under the GPL, so Millrace does not include it.",
+                    "Put mysql-connector-j-9.7.0.jar (Maven: com.mysql:mysql-connector-j) into "
+                            + Path.of("lib").toAbsolutePath()
+                            + " and restart Millrace, which reads lib/ of its working directory and of its installation."
+                            + " The driver is under the GPL, so it is not included.",
                     e);
         }
         return new ClassesAgain(MYSQL, users);

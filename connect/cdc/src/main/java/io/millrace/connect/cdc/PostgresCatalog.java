@@ -51,6 +51,7 @@ final class PostgresCatalog implements Catalog {
     private final Map<String, String> config;
     private final CatalogConnection connection;
     private @Nullable ReplicationSlot slot;
+    private boolean isLogCompared;
 
     // As of the last refresh.
     private Row server = new Row(Map.of());
@@ -132,6 +133,10 @@ final class PostgresCatalog implements Catalog {
 
     @Override
     public List<Finding> refresh() throws SQLException {
+        if (server.values().isEmpty()) {
+            // The planner overestimates the recursive queries, and would compile them at each inspection.
+            connection.execute("SET jit = off");
+        }
         server = connection.only(SERVER);
         List<Finding> findings = new ArrayList<>();
         if (!server.text("wal_level").equals("logical")) {
@@ -203,7 +208,8 @@ final class PostgresCatalog implements Catalog {
                 table.partitions(),
                 table.columns().stream()
                         .map(column -> PostgresTables.column(table, column, published, hasNumericIntervals))
-                        .toList());
+                        .toList(),
+                table.rowIdentity());
     }
 
     @Override
@@ -247,6 +253,27 @@ final class PostgresCatalog implements Catalog {
     public @Nullable String whyLost(Map<String, Object> offset) {
         String ofSlot = slot().whyLost(offset);
         return ofSlot == null && lacksPublication() ? "its publication was dropped" : ofSlot;
+    }
+
+    /** A server cannot go back in time without ending this connection, so its log is compared once. */
+    @Override
+    public @Nullable String whyDiverged(Map<String, Object> offset) throws SQLException {
+        if (!isLogCompared && !new WalHistory(connection, config, server.number("version")).contains(offset)) {
+            return LogLostException.DIVERGED;
+        }
+        isLogCompared = true;
+        return null;
+    }
+
+    /** A slot cannot exist unless {@code wal_level} is {@code logical}. */
+    @Override
+    public @Nullable String whyUnlogged() {
+        return null;
+    }
+
+    @Override
+    public boolean writesIndirectly(String table) {
+        return false;
     }
 
     /** A slot cannot decode changes from before its publication was created. */

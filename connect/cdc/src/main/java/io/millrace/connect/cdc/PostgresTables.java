@@ -3,6 +3,7 @@ package io.millrace.connect.cdc;
 import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.connect.cdc.SourceTable.Column;
 import io.millrace.connect.cdc.SourceTable.Kind;
+import io.millrace.connect.cdc.SourceTable.RowIdentity;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,13 +48,38 @@ final class PostgresTables {
             FROM tree JOIN pg_class c USING (oid) JOIN pg_namespace n ON n.oid = c.relnamespace
             ORDER BY depth, 2""";
 
+    /**
+     * The file is read by the same query as the columns, so that a rewrite shows in both at once. Types from 16384 on are user-defined, and
+     * may have an enum inside a domain, an array, a range or a composite type.
+     */
     private static final String COLUMNS = """
             SELECT a.attname, a.attnum, format_type(a.atttypid, a.atttypmod) AS type, a.attgenerated <> '' AS is_generated,
-                   b.typname, b.typcategory, t.typtype = 'd' AS is_domain
-            FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid
+                   b.typname, b.typcategory, t.typtype = 'd' AS is_domain, c.relfilenode, a.xmin,
+                   CASE WHEN a.atttypid >= 16384 THEN (
+                       WITH RECURSIVE used (oid) AS (
+                           SELECT a.atttypid
+                           UNION SELECT part FROM used JOIN pg_type u USING (oid), LATERAL (
+                               SELECT u.typbasetype UNION ALL SELECT u.typelem
+                               UNION ALL SELECT r.rngsubtype FROM pg_range r WHERE r.rngtypid = u.oid
+                               UNION ALL SELECT f.atttypid FROM pg_attribute f WHERE f.attrelid = u.typrelid AND f.attnum > 0) parts (part)
+                           WHERE part >= 16384)
+                       SELECT string_agg(label, chr(1)) FROM (
+                           SELECT e.oid || ' ' || e.enumlabel FROM used JOIN pg_enum e ON e.enumtypid = used.oid
+                           UNION ALL SELECT u.oid || ' ' || string_agg(f.attnum::text, ' ' ORDER BY f.attnum)
+                           FROM used JOIN pg_type u USING (oid) JOIN pg_attribute f ON f.attrelid = u.typrelid
+                           WHERE f.attnum > 0 AND NOT f.attisdropped GROUP BY u.oid) labels (label)) END AS labels
+            FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid JOIN pg_type t ON t.oid = a.atttypid
                  JOIN pg_type b ON b.oid = CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.oid END
             WHERE a.attrelid = ?::oid AND a.attnum > 0 AND NOT a.attisdropped
             ORDER BY a.attnum""";
+
+    /** The unique indexes that are checked row by row, with the primary key first. */
+    private static final String UNIQUE_KEYS = """
+            SELECT (SELECT string_agg(a.attname, chr(1)) FROM pg_attribute a
+                    WHERE a.attrelid = i.indrelid AND a.attnum = ANY ((i.indkey::int2[])[0:i.indnkeyatts - 1])) AS columns
+            FROM pg_index i
+            WHERE i.indrelid = ?::oid AND i.indisunique AND i.indisvalid AND i.indimmediate AND i.indpred IS NULL AND i.indexprs IS NULL
+            ORDER BY i.indisprimary DESC""";
 
     private final CatalogConnection connection;
     private final Selection selection;
@@ -66,7 +92,12 @@ final class PostgresTables {
      *
      * @param breaksWrites whether the application's updates and deletes fail while it is published
      */
-    record Table(Row root, Map<String, String> partitions, List<Row> columns, boolean breaksWrites) {
+    record Table(
+            Row root,
+            Map<String, String> partitions,
+            List<Row> columns,
+            RowIdentity rowIdentity,
+            boolean breaksWrites) {
         String oid() {
             return root.text("oid");
         }
@@ -139,7 +170,22 @@ final class PostgresTables {
                 partitions.put(child.text("relfilenode"), child.text("sql_name"));
             }
         }
-        tables.add(new Table(root, partitions, columns, breaksWrites));
+        tables.add(new Table(root, partitions, columns, rowIdentity(root), breaksWrites));
+    }
+
+    private RowIdentity rowIdentity(Row root) throws SQLException {
+        List<List<String>> keys = connection.rows(UNIQUE_KEYS, root.text("oid")).stream()
+                .map(key -> names(key.text("columns")))
+                .toList();
+        if (keys.stream().anyMatch(selection.key()::containsAll)) {
+            return RowIdentity.DECLARED_KEY;
+        }
+        boolean isPartitioned = root.text("relkind").equals("p");
+        return new RowIdentity(false, isPartitioned && !keys.isEmpty() ? keys.get(0) : names(root.text("identity")));
+    }
+
+    private static List<String> names(String list) {
+        return list.isEmpty() ? List.of() : List.of(list.split(SEPARATOR));
     }
 
     private void checkAccess(Row table) {
@@ -235,12 +281,16 @@ final class PostgresTables {
                     "the publication leaves out column " + name + " of " + table.name(),
                     "Publish all columns: ALTER PUBLICATION ... SET TABLE " + table.sqlName() + ";");
         }
-        // Widening an integer or a varchar changes no value.
+        // Widening an integer or a varchar changes no value, unless it rewrites the table.
         boolean isWidened = Set.of("int2", "int4", "int8", "text", "varchar").contains(base);
         String signature = row.text("attnum") + " " + kind + (isWidened ? "" : " " + row.text("type"));
         boolean isAsBefore =
                 isInterval ? hasNumericIntervals : !PostgresValues.wasUnsupported(base, row.text("typcategory"));
-        return new Column(name, row.text("type"), kind, signature, isAsBefore, unreadable);
+        ColumnStorage storage = new ColumnStorage(
+                row.text("relfilenode"),
+                row.text("xmin"),
+                names(row.text("labels")).stream().map(CopiedSchema::digest).collect(Collectors.toSet()));
+        return new Column(name, row.text("type"), kind, signature, storage, isAsBefore, unreadable);
     }
 
     private static Kind kind(Row column) {

@@ -14,7 +14,23 @@ import org.jspecify.annotations.Nullable;
  * @param partitions the names for statements, by an id that changes when a partition is replaced or truncated; empty if the log tells of
  *     that
  */
-record SourceTable(String name, String sqlName, String id, Map<String, String> partitions, List<Column> columns) {
+record SourceTable(
+        String name,
+        String sqlName,
+        String id,
+        Map<String, String> partitions,
+        List<Column> columns,
+        RowIdentity rowIdentity) {
+
+    /**
+     * How the log tells the table's rows apart.
+     *
+     * @param isDeclaredKey whether the database keeps the declared key unique after each single change
+     * @param columns if it does not, those by which a change names the old row; empty for all
+     */
+    record RowIdentity(boolean isDeclaredKey, List<String> columns) {
+        static final RowIdentity DECLARED_KEY = new RowIdentity(true, List.of());
+    }
     /** How the values of a column appear in the feed's topic. */
     enum Kind {
         BOOLEAN,
@@ -36,6 +52,7 @@ record SourceTable(String name, String sqlName, String id, Map<String, String> p
      *
      * @param type in the database's words
      * @param signature changes when rows that were read before no longer have the column's values
+     * @param storage null if the log tells of the statements that rewrite its values
      * @param isAsInEarlierReleases whether releases that stored no signatures wrote its values in the same form
      * @param unreadable why a table must not declare it; null if it may
      */
@@ -44,6 +61,7 @@ record SourceTable(String name, String sqlName, String id, Map<String, String> p
             String type,
             Kind kind,
             String signature,
+            @Nullable ColumnStorage storage,
             boolean isAsInEarlierReleases,
             @Nullable Finding unreadable) {}
 

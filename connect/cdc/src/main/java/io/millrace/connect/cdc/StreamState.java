@@ -151,6 +151,12 @@ final class StreamState {
         tables.values().forEach(StreamTable::commit);
     }
 
+    /** Deletes a key on behalf of a copy, unless the log has changed it since. */
+    void deleteUncopied(StreamTable table, byte[] key) throws InterruptedException {
+        table.addFilled(null, new FeedEvent(key, null, System.currentTimeMillis(), Map.of()));
+        limitMemory(table);
+    }
+
     /** Writes all events if those of a table take too much memory. */
     void limitMemory(StreamTable table) throws InterruptedException {
         if (table.pendingBytes() * tables.size() > MAX_PENDING_BYTES

@@ -2,6 +2,7 @@ package io.millrace.connect.cdc;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.millrace.connect.cdc.Catalog.Inspection;
+import io.millrace.connect.cdc.SourceTable.RowIdentity;
 import io.millrace.connect.feed.FeedEvent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -182,6 +183,22 @@ final class StreamTable {
         return Objects.requireNonNull(inspection).tables().stream()
                 .map(SourceTable::name)
                 .toList();
+    }
+
+    /** Whether two rows can have the same key within a transaction; see {@link NetChanges}. */
+    boolean mayShareKeys() {
+        List<SourceTable> sources = inspection == null ? List.of() : inspection.tables();
+        return sources.size() > 1
+                || (sources.size() == 1 && !sources.get(0).rowIdentity().isDeclaredKey());
+    }
+
+    RowIdentity rowIdentity(String table) {
+        for (SourceTable source : Objects.requireNonNull(inspection).tables()) {
+            if (source.name().equals(table)) {
+                return source.rowIdentity();
+            }
+        }
+        return RowIdentity.DECLARED_KEY; // it no longer exists, so a copy follows
     }
 
     boolean isCopiedAtEachStart() {

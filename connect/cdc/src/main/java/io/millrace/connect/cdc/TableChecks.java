@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +77,9 @@ final class TableChecks {
             chooseLog();
         }
         List<Finding> ofServer = catalog.refresh();
-        String lost = state.offset == null || !ofServer.isEmpty() ? null : catalog.whyLost(state.offset);
+        String lost = state.offset == null
+                ? null
+                : ofServer.isEmpty() ? catalog.whyLost(state.offset) : catalog.whyUnlogged();
         if (lost != null) {
             throw new LogLostException(lost);
         }
@@ -250,6 +253,9 @@ final class TableChecks {
             String lost = findings.isEmpty()
                     ? old.whyLost(Objects.requireNonNull(former.offset()))
                     : findings.get(0).problem();
+            if (lost == null && old.awaitRelease().isEmpty()) {
+                lost = old.whyDiverged(Objects.requireNonNull(former.offset()));
+            }
             return lost != null ? lost : whyOutdated(table, old.inspect(table.selection), old);
         }
     }
@@ -281,12 +287,13 @@ final class TableChecks {
     /** In earlier releases, tables of one name shared a topic whatever they read. */
     private boolean hasForeignRows(StreamTable table) throws InterruptedException {
         String name = database.config().get("database.dbname");
-        return !state.log
-                .keysWhere(
-                        table.topic,
-                        headers -> !table.matches(ChangeRecords.table(headers))
-                                || (name != null && !name.equals(headers.get(ChangeRecords.DATABASE))))
-                .isEmpty();
+        AtomicBoolean isFound = new AtomicBoolean();
+        state.log.forEachKeyWhere(
+                table.topic,
+                headers -> !table.matches(ChangeRecords.table(headers))
+                        || (name != null && !name.equals(headers.get(ChangeRecords.DATABASE))),
+                key -> isFound.set(true));
+        return isFound.get();
     }
 
     /** Has a table copied again, or tells its readers that it has missed changes if it has no copies. */

@@ -30,7 +30,7 @@ final class WalCursor implements LogCursor {
     @Override
     public boolean advance(SourceRecord record, RecordKind kind) throws SQLException {
         if (offset == null && !record.sourceOffset().isEmpty()) {
-            moveTo(slot.confirmedPosition()); // Debezium has just created the slot
+            moveTo(slot.confirmedPosition(), null); // Debezium has just created the slot
         }
         if (kind == RecordKind.HEARTBEAT) {
             if (!isInTransaction && awaited > position && !slot.canMark()) {
@@ -43,7 +43,7 @@ final class WalCursor implements LogCursor {
                 && record.sourceOffset().get("lsn_commit") instanceof Long lsn
                 && "COMMIT".equals(record.sourceOffset().get("messageType"))) {
             isInTransaction = false;
-            moveTo(lsn);
+            moveTo(lsn, record.sourceOffset().get("ts_usec"));
             return true;
         }
         isInTransaction |= kind == RecordKind.BEGIN || kind == RecordKind.ROW || kind == RecordKind.TRUNCATE;
@@ -51,8 +51,10 @@ final class WalCursor implements LogCursor {
     }
 
     /** Without {@code lsn_proc}, Debezium does not search for its last change, and the server starts with the next commit. */
-    private void moveTo(long lsn) {
-        offset = Map.of("lsn", lsn, "lsn_commit", lsn);
+    private void moveTo(long lsn, @Nullable Object commitMicros) {
+        offset = commitMicros == null
+                ? Map.of("lsn", lsn, "lsn_commit", lsn)
+                : Map.of("lsn", lsn, "lsn_commit", lsn, WalHistory.COMMIT_TIME, commitMicros);
         position = Math.max(position, lsn);
     }
 

@@ -171,6 +171,40 @@ abstract class BinaryLogCases {
     }
 
     @Test
+    void changesThatAreNotLoggedAsRowsLeadToACopy() throws Exception {
+        database.execute("CREATE TABLE told (id INT PRIMARY KEY, v VARCHAR(9)); INSERT INTO told VALUES (1, 'a')");
+        try (DeclaredTable told = declare("told", "id INT, v STRING", Map.of())) {
+            told.await("1, a");
+            database.execute("SET SESSION binlog_format = STATEMENT; UPDATE told SET v = 'changed'");
+            told.await("1, changed");
+            database.execute("SET sql_mode = ''; ALTER TABLE told MODIFY v VARCHAR(2)");
+            told.await("1, ch");
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void aRestoredDatabaseIsCopiedAgainAndOneThatRestartedIsNot() throws Exception {
+        database.execute("CREATE TABLE undone (id INT PRIMARY KEY); INSERT INTO undone VALUES (1)");
+        try (DeclaredTable undone = declare("undone", "id INT", Map.of())) {
+            undone.await("1");
+            undone.awaitProblem(problem -> problem == null);
+        }
+        database.takeSnapshot();
+        try (DeclaredTable undone = declare("undone", "id INT", Map.of())) {
+            undone.awaitProblem(problem -> problem == null);
+            database.execute("INSERT INTO undone VALUES (2)");
+            undone.await("1", "2");
+            assertThat(undone.history()).as("no second copy").hasSize(2);
+        }
+        database.restoreSnapshot();
+        database.execute("INSERT INTO undone VALUES (3); INSERT INTO undone VALUES (4)");
+        try (DeclaredTable undone = declare("undone", "id INT", Map.of())) {
+            undone.await("1", "3", "4");
+        }
+    }
+
+    @Test
     void whatTheServerLacksIsNamedWithItsStatement() throws Exception {
         database.execute("CREATE TABLE plain (id INT PRIMARY KEY); CREATE USER guest@'%' IDENTIFIED BY 'guest';"
                 + " GRANT SELECT ON plain TO guest@'%'; SET GLOBAL binlog_row_image = 'MINIMAL'");

@@ -6,6 +6,7 @@ import io.millrace.testkit.Await;
 import io.millrace.testkit.MariaDbServer;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** MariaDB. */
@@ -41,6 +42,35 @@ class MariaDbCdcTest extends BinaryLogCases {
                 return String.valueOf(late.problem()).contains("more than a minute behind");
             });
             late.awaitProblem(problem -> problem == null);
+        }
+    }
+
+    /** The thread that applies changes runs without a primary, and a session that does not log stands in for it. */
+    @Test
+    @Tag("extended")
+    void aReplicaThatDoesNotLogIsRefusedAndThenCopiedAgain() throws Exception {
+        database.execute("CREATE TABLE mirrored (id INT PRIMARY KEY); INSERT INTO mirrored VALUES (1)");
+        try (DeclaredTable mirrored = declare("mirrored", "id INT", Map.of())) {
+            mirrored.await("1");
+            database.execute("CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = " + database.port()
+                    + "; START SLAVE SQL_THREAD; SET sql_log_bin = 0; INSERT INTO mirrored VALUES (2)");
+            assertThat(mirrored.awaitRefusal()).contains("log_slave_updates");
+        } finally {
+            database.execute("STOP SLAVE; RESET SLAVE ALL");
+        }
+        try (DeclaredTable mirrored = declare("mirrored", "id INT", Map.of())) {
+            mirrored.await("1", "2");
+        }
+    }
+
+    @Test
+    void rowsOfATableWithoutAKeyMayShareOneWithinATransaction() throws Exception {
+        database.execute("CREATE TABLE ranks (id INT); INSERT INTO ranks VALUES (1), (2), (3)");
+        try (DeclaredTable ranks = declare("ranks", "id INT", Map.of())) {
+            ranks.await("1", "2", "3");
+            ranks.awaitProblem(problem -> problem == null);
+            database.execute("UPDATE ranks SET id = id + 1");
+            ranks.await("2", "3", "4");
         }
     }
 

@@ -342,6 +342,71 @@ class PostgresCdcTest {
     }
 
     @Test
+    void migrationsThatRewriteValuesLeadToACopyAndOthersDoNot() throws Exception {
+        postgres.execute("""
+                CREATE TYPE stage AS ENUM ('new', 'payed'); CREATE DOMAIN stages AS stage[];
+                CREATE TABLE prices (id INT PRIMARY KEY, v INT, s stage, past stages); INSERT INTO prices VALUES (1, 12, 'payed', '{new}')""");
+        try (DeclaredTable prices = declare("prices", "id INT, v BIGINT, s STRING")) {
+            prices.await("1, 12, payed");
+            postgres.execute("VACUUM FULL prices");
+            postgres.execute("ALTER TYPE stage ADD VALUE 'sent' BEFORE 'new'");
+            postgres.execute("INSERT INTO prices VALUES (2, 3, 'sent')");
+            prices.await("1, 12, payed", "2, 3, sent");
+            prices.awaitProblem(problem -> problem == null);
+            assertThat(prices.history()).as("no second copy").hasSize(2);
+            postgres.execute("ALTER TABLE prices ALTER v TYPE INT USING v * 100");
+            prices.await("1, 1200, payed", "2, 300, sent");
+            postgres.execute("ALTER TYPE stage RENAME VALUE 'payed' TO 'paid'");
+            prices.await("1, 1200, paid", "2, 300, sent");
+        }
+    }
+
+    /** The same statements follow the snapshot twice, so the new log has commits at or near the positions of the old one. */
+    @Test
+    @Tag("extended")
+    void aRestoredDatabaseIsCopiedAgainAndOneThatCrashedIsNot() throws Exception {
+        postgres.execute("CREATE TABLE undone (id INT PRIMARY KEY); INSERT INTO undone VALUES (1)");
+        try (DeclaredTable undone = declare("undone", "id INT")) {
+            undone.await("1");
+            postgres.execute("INSERT INTO undone VALUES (2)");
+            undone.await("1", "2");
+        }
+        postgres.restart(); // the slot forgets what was confirmed
+        postgres.takeSnapshot();
+        try (DeclaredTable undone = declare("undone", "id INT")) {
+            undone.awaitProblem(problem -> problem == null);
+            postgres.execute("INSERT INTO undone VALUES (3)");
+            undone.await("1", "2", "3");
+            assertThat(undone.history()).as("no second copy").hasSize(3);
+        }
+        postgres.restoreSnapshot();
+        postgres.execute("INSERT INTO undone VALUES (4)");
+        postgres.execute("CREATE TABLE filler AS SELECT generate_series(1, 20000)");
+        try (DeclaredTable undone = declare("undone", "id INT")) {
+            undone.await("1", "2", "4");
+        }
+    }
+
+    @Test
+    void rowsMayShareAKeyWithinATransaction() throws Exception {
+        postgres.execute("""
+                CREATE TABLE places (id INT PRIMARY KEY DEFERRABLE, v TEXT); ALTER TABLE places REPLICA IDENTITY FULL;
+                INSERT INTO places VALUES (1, 'a'), (2, 'a'), (3, 'c');
+                CREATE TABLE places_old (id INT PRIMARY KEY, v TEXT); INSERT INTO places_old VALUES (9, 'z')""");
+        try (DeclaredTable places = declare("places", "id INT, v STRING", Map.of("table-name", "places|places_old"))) {
+            places.await("1, a", "2, a", "3, c", "9, z");
+            places.awaitProblem(problem -> problem == null);
+            postgres.execute("UPDATE places SET id = id + 1");
+            places.await("2, a", "3, a", "4, c", "9, z");
+            postgres.execute("""
+                    SET CONSTRAINTS ALL DEFERRED;
+                    INSERT INTO places VALUES (2, 'new'), (3, 'brief'); DELETE FROM places WHERE (id, v) IN ((2, 'a'), (3, 'brief'));
+                    INSERT INTO places_old VALUES (4, 'moved'); DELETE FROM places WHERE id = 4; UPDATE places_old SET v = 'y' WHERE id = 9""");
+            places.await("2, new", "3, a", "4, moved", "9, y");
+        }
+    }
+
+    @Test
     void aTableThatIsCopiedAgainIsUnhealthyUntilTheCopyIsDelivered() throws Exception {
         postgres.execute("CREATE TABLE swapped (id INT PRIMARY KEY); INSERT INTO swapped VALUES (1)");
         try (DeclaredTable swapped = declare("swapped", "id INT")) {

@@ -42,11 +42,26 @@ class StreamStateTest {
                                         true),
                                 StreamTable.Phase.COPYING,
                                 new CopiedSchema(
-                                        Map.of("public.orders", "16384/16402"), Set.of(), Map.of("id", "5f0c2b9e")),
+                                        Map.of("public.orders", "16384/16402"),
+                                        Set.of(),
+                                        Map.of("id", "5f0c2b9e"),
+                                        null),
                                 new StreamTable.Copy("0:0", Map.of("public.orders", List.of("'4711'")), true),
                                 new StreamTable.Former(Map.of("slot.name", "millrace_orders"), Map.of("lsn", 7L)),
                                 false,
                                 null)));
+    }
+
+    @Test
+    void theStorageOfColumnsIsRead() {
+        String tables = TABLES.replace("\"partitions\":[]", """
+                "partitions":[],"storage":{"id":{"file":"16384","definition":"731","labels":["0cc175b9"]}}""");
+
+        assertThat(StreamState.tablesOf(new FeedStream.Stored(null, tables))
+                        .tables()
+                        .values())
+                .extracting(table -> table.schema().storage())
+                .containsExactly(Map.of("id", new ColumnStorage("16384", "731", Set.of("0cc175b9"))));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.data.BrokerLogins;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions;
@@ -15,5 +17,17 @@ public final class DefaultBroker {
     public static Optional<String> bootstrapServers(Map<String, String> options) {
         String given = options.get(KafkaConnectorOptions.PROPS_BOOTSTRAP_SERVERS.key());
         return Optional.ofNullable(given != null ? given : System.getProperty(PROPERTY));
+    }
+
+    /** The settings with which a table logs in at its broker, by Kafka's names, for clients that a library creates. */
+    public static Map<String, String> login(Map<String, String> options) {
+        Map<String, String> all = new HashMap<>(options);
+        all.replaceAll((name, value) -> KafkaClasses.ofKafka(value));
+        bootstrapServers(options)
+                .ifPresent(servers -> all.put(KafkaConnectorOptions.PROPS_BOOTSTRAP_SERVERS.key(), servers));
+        Map<String, String> login =
+                new HashMap<>(ClientProperties.under(all, "millrace").given());
+        login.keySet().removeIf(name -> !BrokerLogins.isOfLogin(name));
+        return login;
     }
 }

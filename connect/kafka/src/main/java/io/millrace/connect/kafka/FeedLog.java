@@ -6,6 +6,7 @@ import io.millrace.connect.feed.FeedReader;
 import io.millrace.connect.feed.FeedStream;
 import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.InternalTopics;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -111,21 +112,39 @@ final class FeedLog implements FeedOutput, AutoCloseable {
         if (wholeFrom == null) {
             throw new IllegalStateException("nothing was begun");
         }
-        delete(writer.keysBefore(topic.name(), wholeFrom));
+        Deletions deletions = new Deletions();
+        writer.forEachKeyBefore(topic.name(), wholeFrom, deletions);
+        deletions.flush();
         wholeFrom = null;
     }
 
     @Override
     public int deleteWhere(Predicate<Map<String, String>> headers) throws InterruptedException {
-        List<byte[]> keys = writer.keysWhere(topic.name(), headers);
-        delete(keys);
-        return keys.size();
+        Deletions deletions = new Deletions();
+        writer.forEachKeyWhere(topic.name(), headers, deletions);
+        deletions.flush();
+        return deletions.count;
     }
 
-    private void delete(List<byte[]> keys) throws InterruptedException {
-        for (int done = 0; done < keys.size(); done += DELETED_AT_ONCE) {
-            List<byte[]> part = keys.subList(done, Math.min(keys.size(), done + DELETED_AT_ONCE));
-            write(part.stream().map(FeedWriter::deletion).toList(), null);
+    /** Deletes keys in batches. */
+    private final class Deletions implements FeedStream.KeyAction {
+        private final List<FeedEvent> batch = new ArrayList<>();
+        private int count;
+
+        @Override
+        public void accept(byte[] key) throws InterruptedException {
+            batch.add(FeedWriter.deletion(key));
+            count++;
+            if (batch.size() == DELETED_AT_ONCE) {
+                flush();
+            }
+        }
+
+        void flush() throws InterruptedException {
+            if (!batch.isEmpty()) {
+                write(List.copyOf(batch), null);
+                batch.clear();
+            }
         }
     }
 

@@ -1,12 +1,15 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.connect.feed.FeedEvent;
+import io.millrace.connect.feed.FeedStream.KeyAction;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.InternalTopics;
+import io.millrace.spill.MemoryBudget;
+import io.millrace.spill.SpillingMap;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -206,19 +209,20 @@ final class FeedWriter implements AutoCloseable {
     }
 
     /** The keys whose newest record is a row before an {@link #endText}. */
-    List<byte[]> keysBefore(String topic, String end) throws InterruptedException {
+    void forEachKeyBefore(String topic, String end, KeyAction action) throws InterruptedException {
         Map<Integer, Long> ends = Stream.of(end.split(","))
                 .map(partition -> partition.split(":"))
                 .collect(Collectors.toMap(
                         partition -> Integer.parseInt(partition[0]), partition -> Long.parseLong(partition[1])));
-        return ends.values().stream().allMatch(offset -> offset == 0)
-                ? List.of()
-                : keysOf(topic, row -> row.offset() < ends.getOrDefault(row.partition(), 0L));
+        if (ends.values().stream().anyMatch(offset -> offset > 0)) {
+            forEachKey(topic, action, row -> row.offset() < ends.getOrDefault(row.partition(), 0L));
+        }
     }
 
     /** The keys whose newest record is a row with matching headers. */
-    List<byte[]> keysWhere(String topic, Predicate<Map<String, String>> headers) throws InterruptedException {
-        return keysOf(topic, row -> {
+    void forEachKeyWhere(String topic, Predicate<Map<String, String>> headers, KeyAction action)
+            throws InterruptedException {
+        forEachKey(topic, action, row -> {
             Map<String, String> texts = new HashMap<>();
             row.headers()
                     .forEach(header -> texts.put(header.key(), new String(header.value(), StandardCharsets.UTF_8)));
@@ -226,16 +230,35 @@ final class FeedWriter implements AutoCloseable {
         });
     }
 
-    @SuppressWarnings("ByteBufferBackingArray") // each wraps a whole key
-    private List<byte[]> keysOf(String topic, Predicate<ConsumerRecord<byte[], byte[]>> condition)
+    /** The whole topic is read before the first action, into a map that moves to disk if it is large. */
+    private void forEachKey(String topic, KeyAction action, Predicate<ConsumerRecord<byte[], byte[]>> condition)
             throws InterruptedException {
         awaitOwnWrites();
-        Map<ByteBuffer, Boolean> matches =
-                retries.retry(() -> CompactedTopic.readAll(properties.clients(), topic, condition::test));
-        return matches.entrySet().stream()
-                .filter(Map.Entry::getValue)
-                .map(key -> key.getKey().array())
-                .toList();
+        MemoryBudget.Owner owner = new MemoryBudget.Owner(MemoryBudget.Kind.TABLE, table, "keys of its feed");
+        try (SpillingMap matches = new SpillingMap(MemoryBudget.ofProcess(), owner)) {
+            CompactedTopic.Listener listener = new CompactedTopic.Listener() {
+                @Override
+                public void accept(ConsumerRecord<byte[], byte[]> row) {
+                    matches.put(row.key(), new byte[] {(byte) (row.value() != null && condition.test(row) ? 1 : 0)});
+                }
+
+                @Override
+                public void reset() {
+                    matches.clear();
+                }
+            };
+            try (CompactedTopic rows = CompactedTopic.committed(properties.clients(), topic)) {
+                var unused = retries.retry(() -> {
+                    rows.readToEnd(listener);
+                    return true;
+                });
+            }
+            matches.forEachInterruptibly((key, isMatch) -> {
+                if (isMatch[0] == 1) {
+                    action.accept(key);
+                }
+            });
+        }
     }
 
     /**

@@ -4,6 +4,7 @@ import io.millrace.connect.feed.FeedEvent;
 import io.millrace.connect.feed.FeedStream;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -230,11 +231,26 @@ final class StreamLog implements FeedStream {
 
     @Override
     public List<byte[]> keysBefore(String topic, String end) throws InterruptedException {
-        return writer.keysBefore(topic, end);
+        List<byte[]> keys = new ArrayList<>();
+        forEachKeyBefore(topic, end, keys::add);
+        return keys;
     }
 
     @Override
     public List<byte[]> keysWhere(String topic, Predicate<Map<String, String>> headers) throws InterruptedException {
-        return writer.keysWhere(topic, headers);
+        List<byte[]> keys = new ArrayList<>();
+        forEachKeyWhere(topic, headers, keys::add);
+        return keys;
+    }
+
+    @Override
+    public void forEachKeyBefore(String topic, String end, KeyAction action) throws InterruptedException {
+        writer.forEachKeyBefore(topic, end, action);
+    }
+
+    @Override
+    public void forEachKeyWhere(String topic, Predicate<Map<String, String>> headers, KeyAction action)
+            throws InterruptedException {
+        writer.forEachKeyWhere(topic, headers, action);
     }
 }
