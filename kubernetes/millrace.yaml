@@ -106,6 +106,7 @@ spec:
             - --outside-name=millrace.millrace.svc
             - --allow-host=millrace.millrace,millrace.millrace.svc
             - --secure=/etc/millrace/secure
+            - --no-local-trust
           image: "millrace:0.1.0-SNAPSHOT"
           securityContext:
             allowPrivilegeEscalation: false

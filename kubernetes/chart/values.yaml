@@ -5,6 +5,8 @@ image:
 
 # SQL by the name of its pipeline: --set-file pipelines.revenue=shop/revenue.sql. A change takes effect without a restart.
 pipelines: {}
+# Dashboards by their name: --set-file dashboards.sales=shop/dashboards/sales.yaml.
+dashboards: {}
 # What millrace.yaml takes, such as {sync: true, set: {REGION: eu}}. Addresses and ports are the chart's.
 settings: {}
 # For ${env:NAME} in the SQL, in the form that containers take.

@@ -60,6 +60,7 @@ They are compared as they were written, because Kubernetes stores a size such as
 - --allow-host={{ concat (list $name (print $name ".svc")) $.Values.security.hosts | join "," }}
 {{- if $.Values.security.secret }}
 - --secure=/etc/millrace/secure
+- --no-local-trust # the proxy of a service mesh passes connections on from a loopback address
 {{- else if $.Values.security.insecure }}
 - --insecure
 {{- else }}

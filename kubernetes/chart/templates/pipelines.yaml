@@ -9,6 +9,18 @@ data:
   {{- range $name, $sql := .Values.pipelines }}
   {{- dict (print $name ".sql") $sql | toYaml | nindent 2 }}
   {{- end }}
+{{- with .Values.dashboards }}
+---
+apiVersion: v1
+kind: ConfigMap # of their own, since a ConfigMap has no subfolders
+metadata:
+  name: {{ $.Release.Name }}-dashboards
+  {{- include "millrace.metadata" (list $ dict) | nindent 2 }}
+data:
+  {{- range $name, $text := . }}
+  {{- dict (print $name ".yaml") $text | toYaml | nindent 2 }}
+  {{- end }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -52,9 +64,15 @@ spec:
           volumeMounts:
             - {name: sql, mountPath: /data}
             - {name: state, mountPath: /data/.millrace}
+            {{- if .Values.dashboards }}
+            - {name: dashboards, mountPath: /data/dashboards}
+            {{- end }}
             {{- include "millrace.mounts" (list . $login) | nindent 12 }}
       volumes:
         - {name: sql, configMap: {name: {{ .Release.Name }}}}
+        {{- if .Values.dashboards }}
+        - {name: dashboards, configMap: {name: {{ .Release.Name }}-dashboards}}
+        {{- end }}
         {{- include "millrace.volumes" (list . $login) | nindent 8 }}
   volumeClaimTemplates:
     - apiVersion: v1

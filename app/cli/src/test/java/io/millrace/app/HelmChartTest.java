@@ -33,6 +33,7 @@ class HelmChartTest {
                     + "keda.consumers[0].deployment=mailer,keda.consumers[0].group=g,keda.consumers[0].topic=t,keda.consumers[0].min=0,"
                     + "serviceAccountName=shop,podLabels.team=sales,podAnnotations.owner=ops,podManagementPolicy=Parallel,"
                     + "createServiceAccount=true,commonLabels.tier=data,commonAnnotations.contact=ops,"
+                    + "dashboards.sales=title: Sales,"
                     + "env[0].name=A,env[0].value=b,storage.className=fast,security.hosts[0]=shop.example.com";
 
     /** Prints the kind of each object, and what is wrong with it. */
@@ -58,6 +59,7 @@ class HelmChartTest {
         assertThat(schemas.run(VALIDATE, objects.toString()).lines())
                 .containsExactlyInAnyOrder(
                         "ServiceAccount",
+                        "ConfigMap",
                         "ConfigMap",
                         "StatefulSet",
                         "Service",
@@ -95,8 +97,12 @@ class HelmChartTest {
     }
 
     @Test
-    void podsGetTheirIdentity() throws Exception {
+    void podsGetTheirIdentityAndDashboardsAndTrustNoAddress() throws Exception {
         ArrayNode objects = render(EVERYTHING);
+        assertThat(objects.findValues("args"))
+                .allMatch(arguments -> arguments.toString().contains("--no-local-trust"));
+        assertThat(objects.findValuesAsText("sales.yaml")).containsExactly("title: Sales");
+        assertThat(objects.findValuesAsText("mountPath")).contains("/data/dashboards");
         assertThat(objects.findValues("template")).hasSize(2).allSatisfy(pod -> {
             assertThat(pod.at("/spec/serviceAccountName").asText()).isEqualTo("shop");
             assertThat(pod.at("/metadata/labels/team").asText()).isEqualTo("sales");

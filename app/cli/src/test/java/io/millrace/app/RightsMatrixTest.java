@@ -138,7 +138,8 @@ class RightsMatrixTest {
                         PipelineStatus.State.FAILED,
                         new PipelineStatus.Problem("'" + SECRET + "' is not a valid INT", null, 0, null));
         server = keep(ServeServer.start(
-                ServeOptions.of(broker.bootstrapServers()).withAddress(address), () -> List.of(failed)));
+                ServeOptions.of(broker.bootstrapServers()).withAddress(address),
+                () -> List.of(failed, pipeline("hr", "pay", "wages"), pipeline("totals", "wages", "bonuses"))));
         server.answerSql(keep(SqlEndpoint.open(address, server.tables())).queries());
         DuckDatabase database = keep(new DuckDatabase(server.tables(), 128 << 20, new Pace(server.tables())));
         sqlPort =
@@ -261,6 +262,31 @@ class RightsMatrixTest {
     }
 
     @Test
+    void aRestrictedTableIsNotNamedToOthers(@TempDir Path project) throws Exception {
+        Files.writeString(
+                Files.createDirectories(project.resolve("dashboards")).resolve("pay.yaml"),
+                "panels: [{title: Pay, type: table, sql: TABLE wages}]");
+        var node = new ProjectOutline.Node("wages", "wages", ProjectOutline.Kind.TABLE, null, List.of("hr"), List.of());
+        server.showProject(new ShownProject(
+                new DashboardFolder(project),
+                () -> new ProjectOutline(List.of(node), List.of()),
+                ShownProject.Writers.OPERATORS));
+        Map<String, Route> routes = new LinkedHashMap<>(Map.of("the page's status", event("/api/live", "status")));
+        Stream.of("project", "dashboards", "pipelines", "pipelines/totals", "topics")
+                .forEach(path -> routes.put(path, get("/api/" + path)));
+        routes.put("metrics", get("/metrics"));
+
+        SoftAssertions all = new SoftAssertions();
+        for (Map.Entry<String, Route> route : routes.entrySet()) {
+            all.assertThat(route.getValue().read("ann")).as(route.getKey()).contains("wages");
+            all.assertThat(route.getValue().read("rita")).as(route.getKey()).doesNotContain("wages", "\"hr\"");
+        }
+        all.assertAll();
+        assertThat(get("/api/pipelines").read("rita")).contains("totals");
+        assertThat(get("/api/pipelines/hr").read("rita")).doesNotContain("nodes");
+    }
+
+    @Test
     void aRevocationReachesOpenConnectionsAndStreams() throws Exception {
         try (Connection db = connect("rita");
                 PreparedStatement lookUp = db.prepareStatement("SELECT wage FROM bonuses WHERE id = 1");
@@ -283,6 +309,25 @@ class RightsMatrixTest {
             });
             ended.get();
         }
+    }
+
+    private static PipelineStatus pipeline(String name, String from, String to) {
+        return new PipelineStatus(
+                name,
+                PipelineStatus.Engine.NATIVE,
+                PipelineStatus.State.RUNNING,
+                null,
+                0,
+                List.of(
+                        new PipelineStatus.Node("1", from, PipelineStatus.Kind.SOURCE, true, 0, 0, 0, 0, 0),
+                        new PipelineStatus.Node("2", to, PipelineStatus.Kind.SINK, true, 0, 0, 0, 0, 0)),
+                List.of(new PipelineStatus.Edge("1", "2", 0)),
+                List.of(new PipelineStatus.Split("1", ServedFormat.topic(from), "0", 0L, null, 0)),
+                null,
+                null,
+                0,
+                0,
+                0);
     }
 
     private static <T extends AutoCloseable> T keep(T part) {

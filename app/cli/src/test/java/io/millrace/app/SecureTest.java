@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.app.service.FolderClaim;
 import io.millrace.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
@@ -303,6 +305,37 @@ class SecureTest {
             Files.delete(sql);
             Await.until(
                     "the table is gone", () -> answer(api + "tables/levels", "").statusCode() == 404);
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void withoutLocalTrustCommandsUseATokenAndPipelinesReachTheRegistry(@TempDir Path project) throws Exception {
+        Files.writeString(project.resolve("hubs.sql"), "CREATE TABLE hubs (code STRING PRIMARY KEY);");
+        String[] arguments = ("up --no-local-trust --port=0 --registry-port=0 --sql-port=0 --broker-port=0"
+                        + " --outside-port=0 --secure=" + access)
+                .split(" ");
+        try (CommandProcess strict = CommandProcess.start(project, arguments)) {
+            Await.until(
+                    "it is up",
+                    () -> strict.err().contains("Ctrl-C") || !strict.process().isAlive());
+
+            assertThat(answer(found("Page and API: (\\S+)", strict.err()) + "/api/tables", "")
+                            .statusCode())
+                    .isEqualTo(403);
+            assertThat(answer(found("Schema registry: (\\S+)", strict.err()) + "/subjects", "")
+                            .statusCode())
+                    .isEqualTo(403);
+            assertThat(answer(FolderClaim.registry(project) + "/subjects", "").statusCode())
+                    .isEqualTo(200);
+            assertThat(Files.getPosixFilePermissions(project.resolve(".millrace/up.token")))
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+            Await.until("a write is accepted", () -> CommandRun.of(
+                            "sql", "--project", project.toString(), "DELETE FROM hubs")
+                    .out()
+                    .contains("DELETE 0"));
+            CommandRun status = CommandRun.of("status", "--folder", project.toString());
+            assertThat(status.exitCode()).as(status.err()).isZero();
         }
     }
 

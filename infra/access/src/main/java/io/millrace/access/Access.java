@@ -22,6 +22,7 @@ public final class Access {
     private final Sessions sessions;
     private final ServerKeys keys;
     private final SSLContext tls;
+    private final LocalToken localToken = new LocalToken();
     private volatile boolean guardsBroker;
 
     private Access(Path folder) throws IOException, GeneralSecurityException {
@@ -68,6 +69,10 @@ public final class Access {
     /** Whether the broker's principals are these users; otherwise its ACLs were written for somebody else's. */
     public boolean guardsBroker() {
         return guardsBroker;
+    }
+
+    public LocalToken localToken() {
+        return localToken;
     }
 
     public Sessions sessions() {

@@ -48,12 +48,12 @@ public final class SqlEndpoint implements AutoCloseable {
     public static SqlEndpoint open(
             HttpAddress address, ServedTables tables, @Nullable ProjectEdits edits, @Nullable BrokerAcls acls) {
         return new SqlEndpoint(
-                address, tables, Runtime.getRuntime().maxMemory() / 4, SqlEndpoint::isFromHere, edits, acls);
-    }
-
-    static boolean isFromHere(Socket socket) {
-        return socket.getInetAddress().isLoopbackAddress()
-                || socket.getInetAddress().equals(socket.getLocalAddress());
+                address,
+                tables,
+                Runtime.getRuntime().maxMemory() / 4,
+                socket -> address.trusts(socket.getInetAddress()),
+                edits,
+                acls);
     }
 
     public int port() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.access.Access;
 import io.millrace.access.AccessFolder;
+import io.millrace.access.LocalToken;
 import io.millrace.access.Role;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.sql.edit.ProjectEdits;
@@ -116,15 +117,30 @@ class DoorTest {
     }
 
     @Test
-    void anAddressOfAnotherMachineIsNotTakenForThisOne() throws Exception {
-        InetAddress other = InetAddress.getByAddress(new byte[] {(byte) 192, 0, 2, 1});
-        try (Socket neverConnected = new Socket() {
-            @Override
-            public InetAddress getInetAddress() {
-                return other;
-            }
-        }) {
-            assertThat(SqlEndpoint.isFromHere(neverConnected)).isFalse();
+    void withoutLocalTrustACommandNeedsTheToken() throws Exception {
+        AccessFolder users = new AccessFolder(folder);
+        users.certify(List.of("127.0.0.1"), Instant.now());
+        users.addUser("ann", Role.READ, "");
+        Access access = Access.open(folder);
+        String login = "sslmode=disable&user=" + LocalToken.SQL_USER.replace(' ', '+') + "&password=";
+
+        try (SqlEndpoint strict =
+                        SqlEndpoint.open(new HttpAddress("127.0.0.1", 0, Set.of(), access, false, false), Shop.TABLES);
+                Connection command =
+                        Shop.connect(strict, login + access.localToken().text())) {
+            assertThat(rows(command, LOOK_UP)).containsExactly("Ann");
+            assertThatThrownBy(() -> Shop.connect(strict, login + "wrong")).hasMessageContaining("the token is not");
+            assertThatThrownBy(() -> Shop.connect(strict, "sslmode=disable")).hasMessageContaining("TLS only");
+        }
+    }
+
+    @Test
+    void onlyLocalhostIsTrusted() throws Exception {
+        HttpAddress address = HttpAddress.onThisMachine(0);
+        for (String client : List.of("127.0.0.1", "::1", "127.0.0.6", "192.0.2.1")) {
+            assertThat(address.trusts(InetAddress.getByName(client)))
+                    .as(client)
+                    .isEqualTo(client.equals("127.0.0.1") || client.equals("::1"));
         }
     }
 

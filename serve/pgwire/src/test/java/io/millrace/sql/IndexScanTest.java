@@ -36,7 +36,7 @@ class IndexScanTest {
 
     private final ServedTables tables = Shop.tables();
     private final SqlEndpoint endpoint =
-            new SqlEndpoint(HttpAddress.onThisMachine(0), tables, 128 << 20, SqlEndpoint::isFromHere);
+            new SqlEndpoint(HttpAddress.onThisMachine(0), tables, 128 << 20, socket -> true);
     private final ServedTable plain = tables.register(TableDescriptor.keyed("plain", COLUMNS, List.of("id"), "plain"));
     private final ServedTable indexed =
             tables.register(TableDescriptor.keyed("indexed", COLUMNS, List.of("id"), "indexed")

@@ -27,7 +27,7 @@ class ReadPointsTest {
     private final Map<String, Duration> lags = new ConcurrentHashMap<>();
     private final ServedTables tables = Shop.tables(lags);
     private final SqlEndpoint endpoint =
-            new SqlEndpoint(HttpAddress.onThisMachine(0), tables, 128 << 20, SqlEndpoint::isFromHere);
+            new SqlEndpoint(HttpAddress.onThisMachine(0), tables, 128 << 20, socket -> true);
 
     @AfterEach
     void close() {

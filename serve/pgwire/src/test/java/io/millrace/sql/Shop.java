@@ -71,7 +71,7 @@ public final class Shop {
     /** Opens on first use. A class that uses it calls {@link #closeEndpoint} after its tests. */
     static synchronized SqlEndpoint endpoint() {
         if (endpoint == null) {
-            endpoint = new SqlEndpoint(HttpAddress.onThisMachine(0), TABLES, 128 << 20, SqlEndpoint::isFromHere);
+            endpoint = new SqlEndpoint(HttpAddress.onThisMachine(0), TABLES, 128 << 20, socket -> true);
         }
         return endpoint;
     }

@@ -51,6 +51,11 @@ final class PageOptions {
     private boolean isInsecure;
 
     @Option(
+            names = "--no-local-trust",
+            description = "Require a login from this machine too, as behind a proxy or in a service mesh.")
+    private boolean distrustsLocal;
+
+    @Option(
             names = "--outside-name",
             paramLabel = "NAME",
             description =
@@ -63,7 +68,7 @@ final class PageOptions {
      * @throws MillraceException if other machines would come in without a login, and nobody has said that they may
      */
     HttpAddress address(Path project) {
-        return new HttpAddress(host, port, allowedHosts, access(project));
+        return new HttpAddress(host, port, allowedHosts, access(project), false, !distrustsLocal);
     }
 
     /** Where users and certificates are, if there are any. */
@@ -75,8 +80,12 @@ final class PageOptions {
         if (secure != null && isInsecure) {
             throw new MillraceException(ErrorCode.USAGE, "--secure and --insecure cannot be combined", null, null);
         }
+        if (distrustsLocal && isInsecure) {
+            throw new MillraceException(
+                    ErrorCode.USAGE, "--no-local-trust and --insecure cannot be combined", null, null);
+        }
         AccessFolder folder = new AccessFolder(secureFolder(project));
-        if (isInsecure || (secure == null && !isBeyondThisMachine())) {
+        if (isInsecure || (secure == null && !distrustsLocal && !isBeyondThisMachine())) {
             return null;
         }
         if (!folder.isComplete()) {
@@ -85,7 +94,9 @@ final class PageOptions {
             throw new MillraceException(
                     ErrorCode.USAGE,
                     secure == null
-                            ? "--host " + host + " would admit everyone who can reach this machine"
+                            ? distrustsLocal
+                                    ? "--no-local-trust needs users and a certificate"
+                                    : "--host " + host + " would admit everyone who can reach this machine"
                             : "There are no users and no certificate in " + secure,
                     "'" + ("millrace secure " + where).strip()
                             + "' creates users and a certificate; --insecure runs without them.",

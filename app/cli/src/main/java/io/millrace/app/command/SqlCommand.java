@@ -113,7 +113,10 @@ final class SqlCommand implements Callable<Integer> {
         try (StatementSession session =
                 new StatementSession(log, engine, format, project, variables(scripts), terminal)) {
             if (!log.isGiven() && engine.engine() == EngineChoice.AUTO) {
-                session.runner().askRunning(() -> FolderClaim.find(project).map(FolderClaim.Place::sql));
+                session.runner()
+                        .askRunning(
+                                () -> FolderClaim.find(project).map(FolderClaim.Place::sql),
+                                () -> FolderClaim.token(project));
             }
             if (!texts.isEmpty()) {
                 session.run(runner -> {

@@ -41,7 +41,7 @@ final class StandbyOptions {
     /** Clients know the ports that the other process has, which are not the usual ones if those were taken. */
     void inheritPorts(FolderClaim.Place other) {
         inherit("--port", other.url());
-        inherit("--registry-port", other.registry());
+        inherit("--registry-port", other.publicRegistry() != null ? other.publicRegistry() : other.registry());
         inherit("--sql-port", other.sql());
     }
 

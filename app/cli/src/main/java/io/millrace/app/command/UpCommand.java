@@ -240,7 +240,7 @@ final class UpCommand implements Callable<Integer> {
             try {
                 serving.showSchemas(schemas.url());
                 service.alertWith(alerts.start(serving, page.forOthers(folder, serving.url())));
-                announce(claim, serving, kafka, schemas, sql);
+                announce(claim, address, serving, kafka, schemas, sql);
                 service.keepRemovedState(removedStateRetention);
                 if (waitsForApply) {
                     service.waitForApply();
@@ -293,16 +293,28 @@ final class UpCommand implements Callable<Integer> {
     }
 
     private void announce(
-            @Nullable FolderClaim claim, Serving serving, KafkaLog kafka, SchemaRegistry schemas, SqlService sql)
+            @Nullable FolderClaim claim,
+            HttpAddress address,
+            Serving serving,
+            KafkaLog kafka,
+            SchemaRegistry schemas,
+            SqlService sql)
             throws IOException {
         if (claim != null) {
+            claim.shareToken(
+                    address.asksOwnMachine()
+                            ? Objects.requireNonNull(address.access())
+                                    .localToken()
+                                    .text()
+                            : null);
             claim.announce(new FolderClaim.Place(
                     ProcessHandle.current().pid(),
                     serving.url(),
                     kafka.bootstrapServers(),
                     schemas.url(),
                     log.loginFile(),
-                    sql.url()));
+                    sql.url(),
+                    schemas.publicUrl()));
         }
     }
 
@@ -358,7 +370,7 @@ final class UpCommand implements Callable<Integer> {
 
     private static String address(Serving serving, KafkaLog kafka, SchemaRegistry schemas) {
         return "Broker: " + kafka.bootstrapServers() + "   Page and API: " + serving.url() + "   Schema registry: "
-                + schemas.url();
+                + Objects.requireNonNullElse(schemas.publicUrl(), schemas.url());
     }
 
     private static String forOthers(String url, KafkaLog kafka, boolean isSecured) {

@@ -1,6 +1,7 @@
 package io.millrace.app.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.access.LocalToken;
 import io.millrace.base.HttpClients;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
@@ -25,9 +26,12 @@ final class ServiceClient implements PipelineAccess {
     private static final Duration ANSWER_LIMIT = Duration.ofMinutes(2);
 
     private final URI address;
+    private final @Nullable String token;
     private @Nullable HttpClient http;
 
-    ServiceClient(URI address) {
+    /** @param token see {@link LocalToken}; null for none */
+    ServiceClient(URI address, @Nullable String token) {
+        this.token = token;
         this.address = address;
     }
 
@@ -59,9 +63,8 @@ final class ServiceClient implements PipelineAccess {
     /** Waits as long as it takes. */
     JsonNode plan(@Nullable String draft, boolean comparesRows) throws InterruptedException {
         String path = "/api/plan?diff=" + comparesRows + (draft == null ? "" : "&draft=" + encoded(draft));
-        return send(HttpRequest.newBuilder(address.resolve(path))
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .build());
+        return send(
+                untimedRequest(path).POST(HttpRequest.BodyPublishers.noBody()).build());
     }
 
     /** Null if the server is of a release without a memory budget. */
@@ -92,10 +95,9 @@ final class ServiceClient implements PipelineAccess {
 
     /** Waits as long as it takes. */
     JsonNode backUp(@Nullable String request) throws InterruptedException {
-        return send(
-                HttpRequest.newBuilder(address.resolve("/api/backups" + (request == null ? "" : "?request=" + request)))
-                        .POST(HttpRequest.BodyPublishers.noBody())
-                        .build());
+        return send(untimedRequest("/api/backups" + (request == null ? "" : "?request=" + request))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build());
     }
 
     /** The state of the configured backups; null if there are none, or the server does not know of backups. */
@@ -113,7 +115,12 @@ final class ServiceClient implements PipelineAccess {
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(address.resolve(path)).timeout(ANSWER_LIMIT);
+        return untimedRequest(path).timeout(ANSWER_LIMIT);
+    }
+
+    private HttpRequest.Builder untimedRequest(String path) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve(path));
+        return token == null ? request : request.header(LocalToken.HEADER, token);
     }
 
     /** Not with {@link HttpClient}, which sets up TLS for any address: that takes longer than all the rest of {@code status}. */
@@ -127,6 +134,9 @@ final class ServiceClient implements PipelineAccess {
                     (HttpURLConnection) address.resolve(path).toURL().openConnection();
             connection.setInstanceFollowRedirects(false);
             connection.setRequestProperty("Accept", "application/json");
+            if (token != null) {
+                connection.setRequestProperty(LocalToken.HEADER, token);
+            }
             connection.setConnectTimeout((int) CONNECT_LIMIT.toMillis());
             connection.setReadTimeout((int) ANSWER_LIMIT.toMillis());
             int status = connection.getResponseCode();

@@ -37,14 +37,10 @@ public final class ServiceOptions {
      * @throws MillraceException if there is neither
      */
     PipelineAccess access() {
-        if (url != null) {
-            return new ServiceClient(address(url));
-        }
-        if (place().isEmpty() && DeployedPipelines.areIn(folder.path())) {
+        if (url == null && place().isEmpty() && DeployedPipelines.areIn(folder.path())) {
             return new DeployedAccess(folder.path());
         }
-        return new ServiceClient(
-                URI.create(place().orElseThrow(this::nothingRuns).url()));
+        return server();
     }
 
     /** Whether there is a server to ask. */
@@ -110,7 +106,11 @@ public final class ServiceOptions {
 
     /** @throws MillraceException if no {@code millrace up} runs */
     ServiceClient server() {
-        return new ServiceClient(address(
-                url != null ? url : place().orElseThrow(this::nothingRuns).url()));
+        if (url != null) {
+            return new ServiceClient(address(url), null);
+        }
+        return new ServiceClient(
+                address(place().orElseThrow(this::nothingRuns).url()),
+                FolderClaim.token(folder.path()).orElse(null));
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.app.mcp;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.access.LocalToken;
 import io.millrace.app.service.FolderClaim;
 import io.millrace.base.HttpClients;
 import io.millrace.base.Json;
@@ -17,6 +18,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +34,12 @@ public final class ApiClient {
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
 
     private final Supplier<URI> address;
+    private final Supplier<Optional<String>> token;
     private final @Nullable Login login;
     private final HttpClient http;
 
-    private ApiClient(Supplier<URI> address, @Nullable Login login) {
+    private ApiClient(Supplier<URI> address, Supplier<Optional<String>> token, @Nullable Login login) {
+        this.token = token;
         this.address = address;
         this.login = login;
         this.http = HttpClients.create(CONNECT_TIMEOUT, login == null ? null : login.tls());
@@ -46,7 +50,7 @@ public final class ApiClient {
 
     /** A client of the server that runs a folder at the time of each request; it may start later, or move to another port. */
     public static ApiClient ofFolder(Path folder, @Nullable Login login) {
-        return new ApiClient(() -> addressOf(folder, login != null), login);
+        return new ApiClient(() -> addressOf(folder, login != null), () -> FolderClaim.token(folder), login);
     }
 
     /** Looking for the server tries a file lock, which two threads of a process must not do at once. */
@@ -78,7 +82,7 @@ public final class ApiClient {
                     "Use https:// and the same port.",
                     null);
         }
-        return new ApiClient(() -> url, login);
+        return new ApiClient(() -> url, Optional::empty, login);
     }
 
     static String encode(String text) {
@@ -119,7 +123,11 @@ public final class ApiClient {
         HttpRequest.Builder request = HttpRequest.newBuilder(address.get().resolve(path))
                 .header("Accept", "application/json")
                 .timeout(RESPONSE_TIMEOUT);
-        return login == null ? request : request.header("Authorization", login.authorization());
+        if (login != null) {
+            return request.header("Authorization", login.authorization());
+        }
+        token.get().ifPresent(text -> request.header(LocalToken.HEADER, text));
+        return request;
     }
 
     private ObjectNode send(HttpRequest.Builder builder) {

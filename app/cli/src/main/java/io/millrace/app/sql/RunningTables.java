@@ -1,5 +1,6 @@
 package io.millrace.app.sql;
 
+import io.millrace.access.LocalToken;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.SqlStatement;
@@ -33,6 +34,7 @@ final class RunningTables {
     private static final Pattern SUBSCRIBE = Pattern.compile("(?i)subscribe\\b");
 
     private final Supplier<Optional<String>> url;
+    private final Supplier<Optional<String>> token;
     private final ProjectScripts project;
     private final Set<String> ownNames = new HashSet<>();
     private final ResultFormat format;
@@ -44,9 +46,15 @@ final class RunningTables {
     private volatile boolean isCanceled;
     private volatile @Nullable Statement current;
 
-    RunningTables(Supplier<Optional<String>> url, ProjectScripts project, ResultFormat format, PrintStream out) {
+    RunningTables(
+            Supplier<Optional<String>> url,
+            Supplier<Optional<String>> token,
+            ProjectScripts project,
+            ResultFormat format,
+            PrintStream out) {
         this.project = project;
         this.url = url;
+        this.token = token;
         this.format = format;
         this.out = out;
     }
@@ -121,8 +129,10 @@ final class RunningTables {
         }
     }
 
-    private static Connection connect(String place) throws SQLException {
-        return driver().connect("jdbc:" + place + "?sslmode=disable&preferQueryMode=simple", new Properties());
+    private Connection connect(String place) throws SQLException {
+        Properties login = new Properties();
+        token.get().ifPresent(text -> login.putAll(Map.of("user", LocalToken.SQL_USER, "password", text)));
+        return driver().connect("jdbc:" + place + "?sslmode=disable&preferQueryMode=simple", login);
     }
 
     /** {@link java.sql.DriverManager} would initialize the drivers of all other databases too. */

@@ -91,7 +91,7 @@ public final class StatementRunner implements AutoCloseable {
         this.out = out;
         this.terminal = terminal;
         this.project = project;
-        this.running = new RunningTables(Optional::empty, project, options.format(), out);
+        this.running = new RunningTables(Optional::empty, Optional::empty, project, options.format(), out);
         this.queries = new QueryCache(runtime.plannerOptions());
         this.planner = new PlannerThread(() -> {
             SqlSession session = new SqlSession(queries.sessionOptions());
@@ -104,9 +104,10 @@ public final class StatementRunner implements AutoCloseable {
      * Leaves queries over served tables to a running {@code millrace up}.
      *
      * @param url of its SQL port; empty while none runs
+     * @param token by which commands log in there; empty if they need not
      */
-    public void askRunning(Supplier<Optional<String>> url) {
-        running = new RunningTables(url, project, options.format(), out);
+    public void askRunning(Supplier<Optional<String>> url, Supplier<Optional<String>> token) {
+        running = new RunningTables(url, token, project, options.format(), out);
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.millrace.serve.http;
 
 import io.millrace.access.Access;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -12,13 +14,22 @@ import org.jspecify.annotations.Nullable;
  * @param allowedHosts names by which the server may be called beside its own, such as that of a proxy before it
  * @param access who may come in from other machines, by TLS and a login; null: everybody who reaches the address
  * @param isShared whether to listen beside the process of Millrace that has the port, which is about to end
+ * @param trustsLocal whether clients from 127.0.0.1 and ::1 need no login
  */
 public record HttpAddress(
         String host,
         int port,
         Set<String> allowedHosts,
         @Nullable Access access,
-        boolean isShared) {
+        boolean isShared,
+        boolean trustsLocal) {
+
+    private static final Set<String> LOCALHOST_IS_REACHED = Set.of("127.0.0.1", "::1", "localhost", "0.0.0.0", "::");
+
+    public HttpAddress(String host, int port, Set<String> allowedHosts, @Nullable Access access, boolean isShared) {
+        this(host, port, allowedHosts, access, isShared, true);
+    }
+
     public HttpAddress(String host, int port, Set<String> allowedHosts, @Nullable Access access) {
         this(host, port, allowedHosts, access, false);
     }
@@ -35,10 +46,26 @@ public record HttpAddress(
     }
 
     public HttpAddress shared() {
-        return new HttpAddress(host, port, allowedHosts, access, true);
+        return new HttpAddress(host, port, allowedHosts, access, true, trustsLocal);
     }
 
     public HttpAddress withPort(int newPort) {
-        return new HttpAddress(host, newPort, allowedHosts, access);
+        return new HttpAddress(host, newPort, allowedHosts, access, false, trustsLocal);
+    }
+
+    /** Whether a client needs no login at a server that has logins. */
+    public boolean trusts(InetAddress client) {
+        return trustsLocal && isLocalhost(client);
+    }
+
+    /** Whether programs of this machine need a login, when they connect to {@link HttpListener#url}. */
+    public boolean asksOwnMachine() {
+        return access != null && !(trustsLocal && LOCALHOST_IS_REACHED.contains(host));
+    }
+
+    /** Not the rest of 127.0.0.0/8: the proxy of a service mesh passes on other machines' connections from there. */
+    static boolean isLocalhost(InetAddress address) {
+        return address.isLoopbackAddress()
+                && (address instanceof Inet6Address || address.getHostAddress().equals("127.0.0.1"));
     }
 }

@@ -122,7 +122,7 @@ public final class HttpListener implements AutoCloseable {
         Javalin javalin = Javalin.create(config -> configure(config, name, threads));
         OriginGuard origins = new OriginGuard(address.host(), address.allowedHosts());
         Access access = address.access();
-        LoginGuard logins = access == null ? null : new LoginGuard(access, rights);
+        LoginGuard logins = access == null ? null : new LoginGuard(address, access, rights);
         javalin.before(context -> {
             context.header("Content-Security-Policy", CONTENT_POLICY);
             context.header("X-Content-Type-Options", "nosniff");

@@ -4,6 +4,7 @@ import io.javalin.http.Context;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Whether a request is from this machine, and not from a proxy here that speaks for somebody elsewhere. */
 final class LocalRequests {
@@ -13,14 +14,14 @@ final class LocalRequests {
     private LocalRequests() {}
 
     static boolean isLocal(Context context) {
-        String from = context.req().getRemoteAddr();
-        boolean isHere = isLoopback(from) || from.equals(context.req().getLocalAddr());
+        boolean isHere = comesFrom(context, HttpAddress::isLocalhost)
+                || context.req().getRemoteAddr().equals(context.req().getLocalAddr());
         return isHere && SIGNS_OF_A_PROXY.stream().allMatch(name -> context.header(name) == null);
     }
 
-    private static boolean isLoopback(String address) {
+    static boolean comesFrom(Context context, Predicate<InetAddress> addresses) {
         try {
-            return InetAddress.getByName(address).isLoopbackAddress();
+            return addresses.test(InetAddress.getByName(context.req().getRemoteAddr()));
         } catch (UnknownHostException e) {
             return false;
         }

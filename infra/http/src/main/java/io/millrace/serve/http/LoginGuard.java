@@ -4,6 +4,7 @@ import io.javalin.Javalin;
 import io.javalin.http.Context;
 import io.javalin.http.HttpStatus;
 import io.millrace.access.Access;
+import io.millrace.access.LocalToken;
 import io.millrace.access.Rights;
 import io.millrace.access.Role;
 import io.millrace.access.User;
@@ -15,19 +16,23 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets in who has logged in, over TLS, and may do what is asked for. Whoever comes by plain HTTP from this machine is asked nothing:
- * so its programs and the command line work as they do without logins.
+ * Lets in who has logged in, over TLS, and may do what is asked for. Plain HTTP is for this machine: a client needs a
+ * trusted address or the {@link LocalToken}, and then has every right.
  */
 final class LoginGuard {
 
     private static final String BASIC = "basic ";
     private static final String BEARER = "bearer ";
 
+    private final HttpAddress address;
+    private final LocalToken token;
     private final Users users;
     private final Rights.OfPaths rights;
     private final LoginPage page;
 
-    LoginGuard(Access access, Rights.OfPaths rights) {
+    LoginGuard(HttpAddress address, Access access, Rights.OfPaths rights) {
+        this.address = address;
+        this.token = access.localToken();
         this.users = access.users();
         this.rights = rights;
         this.page = new LoginPage(access);
@@ -36,14 +41,14 @@ final class LoginGuard {
     /** The form to log in by. */
     void addTo(Javalin javalin) {
         page.addTo(javalin);
-        javalin.after(LoginGuard::keepDetailsFromStrangers);
+        javalin.after(this::keepDetailsFromStrangers);
     }
 
     /** @throws ApiException if the request is to go no further */
     void check(Context context) {
         boolean isOpen = Rights.isOpen(context.path());
         if (!context.req().isSecure()) {
-            if (!LocalRequests.isLocal(context) && !Rights.isHealth(context.path())) {
+            if (!isTrusted(context) && !Rights.isHealth(context.path())) {
                 refusePlain(context);
             }
             return;
@@ -58,6 +63,12 @@ final class LoginGuard {
         } else {
             require(user.get(), rights.needed(context.method().name(), context.path()));
         }
+    }
+
+    private boolean isTrusted(Context context) {
+        return LocalRequests.isLocal(context)
+                && (LocalRequests.comesFrom(context, address::trusts)
+                        || token.matches(context.header(LocalToken.HEADER)));
     }
 
     private static void require(User user, Role needed) {
@@ -83,7 +94,10 @@ final class LoginGuard {
             return;
         }
         throw new ApiException(
-                403, "needs_tls", "Connections from other machines must use TLS.", "Use https:// and the same port.");
+                403,
+                "needs_tls",
+                "Connections from other machines must use TLS. With --no-local-trust, so must those from this one.",
+                "Use https:// and the same port. Run commands as the owner of the project, in its folder and without --url.");
     }
 
     private static void refuseStranger(Context context) {
@@ -131,9 +145,8 @@ final class LoginGuard {
     }
 
     /** Load balancers need to know that something is wrong, not what. */
-    private static void keepDetailsFromStrangers(Context context) {
-        boolean isStranger =
-                Caller.of(context).user() == null && (context.req().isSecure() || !LocalRequests.isLocal(context));
+    private void keepDetailsFromStrangers(Context context) {
+        boolean isStranger = Caller.of(context).user() == null && (context.req().isSecure() || !isTrusted(context));
         if (isStranger && Rights.isHealth(context.path())) {
             context.result("");
         }

@@ -3,6 +3,7 @@ package io.millrace.app.pipeline;
 import io.millrace.planner.PlannedScript;
 import io.millrace.registry.http.RegistryOptions;
 import io.millrace.registry.http.RegistryServer;
+import io.millrace.serve.http.HttpAddress;
 import org.jspecify.annotations.Nullable;
 
 /** The schema registry that tables ask: one that somebody else runs, or one in this process, over the same log. */
@@ -13,7 +14,15 @@ public final class SchemaRegistry implements AutoCloseable {
     private final String url;
     private final @Nullable RegistryServer server;
 
+    /** For clients with a login, where {@link #server} is for this machine only. */
+    private final @Nullable RegistryServer publicServer;
+
     private SchemaRegistry(String url, @Nullable RegistryServer server) {
+        this(url, server, null);
+    }
+
+    private SchemaRegistry(String url, @Nullable RegistryServer server, @Nullable RegistryServer publicServer) {
+        this.publicServer = publicServer;
         this.url = url;
         this.server = server;
     }
@@ -30,7 +39,18 @@ public final class SchemaRegistry implements AutoCloseable {
             terminal.say("Port " + options.address().port() + " is taken; the schema registry is on port "
                     + server.port() + " instead.");
         }
-        return new SchemaRegistry(server.url(), server);
+        if (!options.address().asksOwnMachine()) {
+            return new SchemaRegistry(server.url(), server);
+        }
+        // Pipelines have no login. Like the broker, the registry has a port for them that is bound to 127.0.0.1.
+        try {
+            RegistryServer own =
+                    RegistryServer.start(new RegistryOptions(HttpAddress.onThisMachine(0), options.bootstrapServers()));
+            return new SchemaRegistry(own.url(), own, server);
+        } catch (RuntimeException e) {
+            server.close();
+            throw e;
+        }
     }
 
     /** Whoever listens on the standard port, else one in this process. */
@@ -55,8 +75,16 @@ public final class SchemaRegistry implements AutoCloseable {
         return url;
     }
 
+    /** The address for clients with a login; null if it is the {@link #url}. */
+    public @Nullable String publicUrl() {
+        return publicServer == null ? null : publicServer.url();
+    }
+
     @Override
     public void close() {
+        if (publicServer != null) {
+            publicServer.close();
+        }
         if (server != null) {
             server.close();
         }

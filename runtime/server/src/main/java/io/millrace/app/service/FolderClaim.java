@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * .millrace/up.lock   locked while the process lives, however it ends
  * .millrace/up.json   where it is, see {@link Place}
+ * .millrace/up.token  the secret for its commands, if it does not trust their address; only the owner can read it
  * .millrace/up.log    what it has said, see {@link Journal}
  * </pre>
  */
@@ -36,6 +37,7 @@ public final class FolderClaim implements AutoCloseable {
     private static final String FOLDER = ".millrace";
     private static final String LOCK_FILE = "up.lock";
     private static final String PLACE_FILE = "up.json";
+    private static final String TOKEN_FILE = "up.token";
     private static final String JOURNAL_FILE = "up.log";
     private static final int LOCK_ATTEMPTS = 5;
     private static final long LOCK_PAUSE_NANOS = 50_000_000;
@@ -54,6 +56,7 @@ public final class FolderClaim implements AutoCloseable {
      * @param registry its schema registry; null if an earlier release runs there
      * @param brokerConfig the file with its login at the broker; null if it needs none
      * @param sql its port for clients of PostgreSQL, as a URL; null if an earlier release runs there
+     * @param publicRegistry the registry's address for clients with a login, if it is another one; else null
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -63,7 +66,19 @@ public final class FolderClaim implements AutoCloseable {
             String broker,
             @Nullable String registry,
             @Nullable String brokerConfig,
-            @Nullable String sql) {}
+            @Nullable String sql,
+            @Nullable String publicRegistry) {
+
+        public Place(
+                long pid,
+                String url,
+                String broker,
+                @Nullable String registry,
+                @Nullable String brokerConfig,
+                @Nullable String sql) {
+            this(pid, url, broker, registry, brokerConfig, sql, null);
+        }
+    }
 
     private FolderClaim(Path marks, FileChannel lock) {
         this.marks = marks;
@@ -174,6 +189,26 @@ public final class FolderClaim implements AutoCloseable {
         AtomicFile.write(marks.resolve(PLACE_FILE), Json.mapper().writeValueAsBytes(place));
     }
 
+    /** Lets the owner's commands log in; call it before {@link #announce}. Null if they need not. */
+    public void shareToken(@Nullable String token) throws IOException {
+        if (token == null) {
+            Files.deleteIfExists(marks.resolve(TOKEN_FILE));
+        } else {
+            AtomicFile.writeOwnerOnly(marks.resolve(TOKEN_FILE), token);
+        }
+    }
+
+    /** The token of the process that {@link #find} finds; empty if it needs none, or this user may not read it. */
+    public static Optional<String> token(Path folder) {
+        return nearest(folder, PLACE_FILE).map(found -> {
+            try {
+                return Files.readString(marks(found).resolve(TOKEN_FILE));
+            } catch (IOException e) {
+                return null;
+            }
+        });
+    }
+
     /** Where to write down what is said. */
     public Path journal() {
         return marks.resolve(JOURNAL_FILE);
@@ -254,7 +289,8 @@ public final class FolderClaim implements AutoCloseable {
                     place.path("broker").asText(),
                     place.path("registry").textValue(),
                     place.path("brokerConfig").textValue(),
-                    place.path("sql").textValue()));
+                    place.path("sql").textValue(),
+                    place.path("publicRegistry").textValue()));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -264,6 +300,7 @@ public final class FolderClaim implements AutoCloseable {
     public void close() {
         try {
             Files.deleteIfExists(marks.resolve(PLACE_FILE));
+            Files.deleteIfExists(marks.resolve(TOKEN_FILE));
         } catch (IOException e) {
             // What is left behind says nothing without the lock.
         }

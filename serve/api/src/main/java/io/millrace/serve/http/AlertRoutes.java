@@ -69,7 +69,10 @@ final class AlertRoutes {
                 Route.delete("/api/silences/{id}", this::endSilence),
                 Route.get(
                         "/api/objectives",
-                        context -> JsonResponses.answer(context, Map.of("objectives", alerting.objectives()))));
+                        context -> JsonResponses.answer(
+                                context,
+                                rights.withholdNames(
+                                        rights.of(context), Map.of("objectives", alerting.objectives())))));
     }
 
     private void list(Context context) {

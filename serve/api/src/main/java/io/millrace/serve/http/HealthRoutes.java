@@ -7,6 +7,7 @@ import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineView;
 import io.millrace.serve.pipeline.StatusSampler;
+import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableState;
 import java.util.ArrayList;
@@ -119,7 +120,9 @@ final class HealthRoutes {
         Health health = new Health(worst.status(), worst.problem(), server, troubled);
         boolean mayQuoteData = !troubled.isEmpty() || project.problem() != null;
         context.status(503);
-        JsonResponses.answer(context, mayQuoteData ? TopicRights.withholdProblems(rights.of(context), health) : health);
+        UserRights user = rights.of(context);
+        JsonResponses.answer(
+                context, mayQuoteData ? rights.withholdProblems(user, health) : rights.withholdNames(user, health));
     }
 
     private static Finding worstOf(List<Troubled> troubled) {

@@ -67,7 +67,8 @@ public final class HttpApi implements AutoCloseable {
     /** Starts on the port, or on any free one when it is taken. */
     public static HttpApi start(HttpAddress address, Parts parts, Limits limits) {
         StreamSlots slots = new StreamSlots(limits.streams());
-        List<Route> routes = routes(parts, limits, slots, new TopicRights(address.access(), parts.acls()));
+        List<Route> routes = routes(
+                parts, limits, slots, new TopicRights(address.access(), parts.acls(), parts.tables(), parts.sampler()));
         return new HttpApi(slots, HttpServer.start(address, limits.streams(), routes), routes);
     }
 
@@ -100,8 +101,10 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new TopicRoutes(parts.writer(), rights, limits.maxBodyBytes(), limits.maxEventBytes()).routes());
         routes.addAll(new PipelineRoutes(parts.sampler(), parts.follower(), parts.deadLetters(), rights, metrics(parts))
                 .routes());
-        routes.add(
-                Route.get("/api/memory", context -> JsonResponses.answer(context, memory.apply(rights.of(context)))));
+        routes.add(Route.get(
+                "/api/memory",
+                context -> JsonResponses.answer(
+                        context, rights.withholdNames(rights.of(context), memory.apply(rights.of(context))))));
         routes.addAll(new AlertRoutes(parts.alerting(), parts.tables(), rights).routes());
         routes.addAll(new BrowseRoutes(parts.browsing(), parts.writer(), tables, rights).routes());
         routes.addAll(new LetterRoutes(parts.browsing(), parts.writer(), rights, limits.maxEventBytes()).routes());

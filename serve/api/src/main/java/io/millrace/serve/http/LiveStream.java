@@ -159,9 +159,10 @@ final class LiveStream {
                 histories.put(
                         view.summary().name(), sampler.history(view.summary().name()));
             }
+            histories.keySet().removeIf(rights.hiddenFrom(user)::hidesPipeline);
             events.event("history", JsonResponses.bytes(histories));
         }
-        Object status = TopicRights.withholdProblems(
+        Object status = rights.withholdProblems(
                 user,
                 new Status(
                         sample.atMillis(),

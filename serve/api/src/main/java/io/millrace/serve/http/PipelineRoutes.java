@@ -48,7 +48,8 @@ final class PipelineRoutes {
                 Route.get("/api/pipelines/{name}/watermarks", this::watermarks),
                 Route.get("/api/dead-letters", this::deadLetters),
                 Route.get("/metrics", context -> context.contentType("text/plain; version=0.0.4; charset=utf-8")
-                        .result(metrics.get().scrape())));
+                        .result(rights.hiddenFrom(rights.of(context))
+                                .removeFromMetrics(metrics.get().scrape()))));
     }
 
     record PipelineList(long sampledAtMillis, List<PipelineView> pipelines) {}
@@ -63,13 +64,20 @@ final class PipelineRoutes {
     }
 
     private void pipeline(Context context) {
+        PipelineView view = find(context);
+        answer(context, new PipelineDetail(view, sampler.history(view.summary().name())));
+    }
+
+    private PipelineView find(Context context) {
         String name = context.pathParam("name");
-        PipelineView view = sampler.pipeline(name).orElseThrow(() -> unknown(name, sampler));
-        answer(context, new PipelineDetail(view, sampler.history(name)));
+        HiddenNames hidden = rights.hiddenFrom(rights.of(context));
+        return sampler.pipeline(name)
+                .filter(view -> !hidden.hidesPipeline(name))
+                .orElseThrow(() -> unknown(name, sampler, hidden));
     }
 
     private void answer(Context context, Object aboutPipelines) {
-        JsonResponses.answer(context, TopicRights.withholdProblems(rights.of(context), aboutPipelines));
+        JsonResponses.answer(context, rights.withholdProblems(rights.of(context), aboutPipelines));
     }
 
     /** The letters that a user may read. */
@@ -81,14 +89,17 @@ final class PipelineRoutes {
     }
 
     private void watermarks(Context context) {
-        String name = context.pathParam("name");
-        JsonResponses.answer(
-                context, WatermarkReport.of(sampler.pipeline(name).orElseThrow(() -> unknown(name, sampler))));
+        JsonResponses.answer(context, rights.withholdNames(rights.of(context), WatermarkReport.of(find(context))));
     }
 
     static ApiException unknown(String name, StatusSampler sampler) {
+        return unknown(name, sampler, HiddenNames.NONE);
+    }
+
+    private static ApiException unknown(String name, StatusSampler sampler, HiddenNames hidden) {
         List<String> names = sampler.newest().pipelines().stream()
                 .map(known -> known.summary().name())
+                .filter(known -> !hidden.hidesPipeline(known))
                 .toList();
         return ApiException.unknown("pipeline", name, names, "GET /api/pipelines lists the pipelines.");
     }

@@ -43,7 +43,8 @@ final class ProjectRoutes {
     private void graph(Context context) {
         boolean isOperator = isOperator(context);
         boolean hasViews = "true".equals(context.queryParam("views"));
-        ProjectOutline whole = project.get().outline().get();
+        ProjectOutline whole = rights.hiddenFrom(rights.of(context))
+                .removeFrom(project.get().outline().get());
         // The page asks every second, and the graph of a large project has hundreds of kilobytes.
         String tag = '"' + Integer.toHexString(Objects.hash(whole, isOperator, hasViews)) + '"';
         context.header("ETag", tag).header("Cache-Control", "no-store");
@@ -59,7 +60,8 @@ final class ProjectRoutes {
 
     private void dashboards(Context context) {
         DashboardFolder folder = project.get().dashboards();
-        JsonResponses.answer(context, new DashboardList(folder == null ? List.of() : folder.list(), readOnly(context)));
+        DashboardList all = new DashboardList(folder == null ? List.of() : folder.list(), readOnly(context));
+        JsonResponses.answer(context, rights.withholdNames(rights.of(context), all));
     }
 
     private void addPanel(Context context) throws IOException {

@@ -7,9 +7,13 @@ import io.millrace.access.Access;
 import io.millrace.base.Json;
 import io.millrace.serve.alert.Alerting;
 import io.millrace.serve.log.DeadLetters;
+import io.millrace.serve.pipeline.StatusSampler;
 import io.millrace.serve.rights.BrokerAcls;
 import io.millrace.serve.rights.UserRights;
+import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -30,8 +34,12 @@ final class TopicRights {
 
     private final @Nullable Access access;
     private final BrokerAcls acls;
+    private final ServedTables tables;
+    private final StatusSampler sampler;
 
-    TopicRights(@Nullable Access access, BrokerAcls acls) {
+    TopicRights(@Nullable Access access, BrokerAcls acls, ServedTables tables, StatusSampler sampler) {
+        this.tables = tables;
+        this.sampler = sampler;
         this.access = access;
         this.acls = acls;
     }
@@ -77,12 +85,36 @@ final class TopicRights {
         }
     }
 
-    /** An answer about pipelines, without the texts of their problems unless the caller may read all: a failure can quote its event. */
-    static Object withholdProblems(UserRights rights, Object answer) {
+    HiddenNames hiddenFrom(UserRights rights) {
+        if (rights.mayReadAll()) {
+            return HiddenNames.NONE;
+        }
+        List<String> hidden = tables.all().stream()
+                .map(ServedTable::descriptor)
+                .filter(table -> !rights.mayRead(table))
+                .map(TableDescriptor::name)
+                .toList();
+        return new HiddenNames(hidden, sampler.newest().pipelines());
+    }
+
+    /** An answer about the project, without the {@link HiddenNames}. */
+    Object withholdNames(UserRights rights, Object answer) {
+        HiddenNames hidden = hiddenFrom(rights);
+        if (hidden.isEmpty()) {
+            return answer;
+        }
+        JsonNode tree = Json.mapper().valueToTree(answer);
+        hidden.removeFrom(tree);
+        return tree;
+    }
+
+    /** The same, and without the texts of pipelines' problems unless the caller may read all: a failure can quote its event. */
+    Object withholdProblems(UserRights rights, Object answer) {
         if (rights.mayReadAll()) {
             return answer;
         }
         JsonNode tree = Json.mapper().valueToTree(answer);
+        hiddenFrom(rights).removeFrom(tree);
         withholdProblems(tree);
         return tree;
     }

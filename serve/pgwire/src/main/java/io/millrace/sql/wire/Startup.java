@@ -1,6 +1,7 @@
 package io.millrace.sql.wire;
 
 import io.millrace.access.Access;
+import io.millrace.access.LocalToken;
 import io.millrace.access.ScramLogin;
 import io.millrace.access.User;
 import io.millrace.sql.session.Settings;
@@ -80,11 +81,16 @@ final class Startup {
     @Nullable
     User logIn(boolean isFromHere) throws IOException {
         User user = null;
-        if (access != null && !isFromHere) {
+        if (access != null && !isFromHere && userName().equals(LocalToken.SQL_USER)) {
+            if (!access.localToken().matches(ask(SEND_PASSWORD, "").string())) {
+                throw new SqlFailure(
+                        SqlState.BAD_LOGIN, "the token is not that of this server", "Run the command again.");
+            }
+        } else if (access != null && !isFromHere) {
             if (!wire.isEncrypted()) {
                 throw new SqlFailure(
                         SqlState.NEEDS_TLS,
-                        "other machines are answered over TLS only",
+                        "clients that need a login are answered over TLS only",
                         "Connect with sslmode=verify-full and sslrootcert=ca.pem.");
             }
             Optional<ScramLogin> scram = ScramLogin.of(access.users(), userName());
