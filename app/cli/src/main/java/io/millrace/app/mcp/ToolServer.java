@@ -44,7 +44,8 @@ public final class ToolServer {
     /** Returns when the client closes the input. */
     public void serve(String version, InputStream in, OutputStream out) throws InterruptedException {
         McpJsonMapper json = new JacksonMcpJsonMapper(Json.mapper());
-        StdioTransport transport = new StdioTransport(json, in, out);
+        StatelessRequests stateless = new StatelessRequests(in, out, version, INSTRUCTIONS);
+        StdioTransport transport = new StdioTransport(json, stateless.input(), stateless.output());
         McpSyncServer server = McpServer.sync(transport)
                 .jsonMapper(json)
                 .serverInfo("millrace", version)
