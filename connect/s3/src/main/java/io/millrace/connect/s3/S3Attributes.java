@@ -9,9 +9,17 @@ import org.jspecify.annotations.Nullable;
  * What S3 says of an object; of a folder there is nothing to say.
  *
  * @param version tells it from others of that name; null of a folder
+ * @param isArchived whether it has to be restored before it can be read
  */
-record S3Attributes(long size, Instant modified, @Nullable String version) implements BasicFileAttributes {
-    static final S3Attributes FOLDER = new S3Attributes(0, Instant.EPOCH, null);
+record S3Attributes(long size, Instant modified, @Nullable String version, boolean isArchived)
+        implements BasicFileAttributes {
+    static final S3Attributes FOLDER = new S3Attributes(0, Instant.EPOCH, null, false);
+
+    /** @param storageClass null for the standard one */
+    static S3Attributes of(long size, Instant modified, String version, @Nullable String storageClass) {
+        return new S3Attributes(
+                size, modified, version, "GLACIER".equals(storageClass) || "DEEP_ARCHIVE".equals(storageClass));
+    }
 
     @Override
     public FileTime lastModifiedTime() {

@@ -77,6 +77,12 @@ final class S3FileSystem extends FileSystem {
         } catch (AwsServiceException e) {
             if (e.statusCode() == NOT_FOUND) {
                 throw new NoSuchFileException(path.toString());
+            } else if (e.awsErrorDetails() != null
+                    && "InvalidObjectState".equals(e.awsErrorDetails().errorCode())) {
+                throw new FileSystemException(
+                        path.toString(),
+                        null,
+                        "the object is archived; restore it first, as with 'aws s3api restore-object'");
             } else if (e.statusCode() == FORBIDDEN) {
                 throw new AccessDeniedException(path.toString());
             }
@@ -117,7 +123,8 @@ final class S3FileSystem extends FileSystem {
                 HeadObjectResponse head = ask(
                         path,
                         () -> client.headObject(request -> request.bucket(name).key(path.key())));
-                return new S3Attributes(head.contentLength(), head.lastModified(), head.eTag());
+                return S3Attributes.of(
+                        head.contentLength(), head.lastModified(), head.eTag(), head.storageClassAsString());
             } catch (NoSuchFileException e) {
                 // Then it may be a folder.
             } catch (AccessDeniedException e) {
@@ -177,7 +184,11 @@ final class S3FileSystem extends FileSystem {
                                 .filter(each -> each.key().length() > begin) // a folder may be an object of no bytes
                                 .forEach(each -> found.add(folder.found(
                                         each.key().substring(begin),
-                                        new S3Attributes(each.size(), each.lastModified(), each.eTag()))));
+                                        S3Attributes.of(
+                                                each.size(),
+                                                each.lastModified(),
+                                                each.eTag(),
+                                                each.storageClassAsString()))));
                     });
             return found;
         });

@@ -205,8 +205,12 @@ public final class S3Provider extends FileSystemProvider {
     }
 
     @Override
-    public Map<String, Object> readAttributes(Path path, String attributes, LinkOption... options) {
-        throw new UnsupportedOperationException("attributes are read all at once");
+    public Map<String, Object> readAttributes(Path path, String attributes, LinkOption... options) throws IOException {
+        if (attributes.equals("s3:archived")) {
+            return Map.of(
+                    "archived", s3(path).getFileSystem().attributes(s3(path)).isArchived());
+        }
+        throw new UnsupportedOperationException("the basic attributes are read all at once");
     }
 
     @Override

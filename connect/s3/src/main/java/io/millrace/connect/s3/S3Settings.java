@@ -1,5 +1,6 @@
 package io.millrace.connect.s3;
 
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,9 @@ import software.amazon.awssdk.auth.credentials.SystemPropertyCredentialsProvider
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileSupplier;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
 import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
@@ -129,11 +133,20 @@ final class S3Settings {
         if (key != null && secret != null) {
             return StaticCredentialsProvider.create(AwsBasicCredentials.create(key, secret));
         }
+        return credentials(
+                ProfileFileSupplier.defaultSupplier(), ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow());
+    }
+
+    /** Requests are anonymous only if nothing names credentials. Otherwise an expired login would look like a lack of rights. */
+    static AwsCredentialsProvider credentials(Supplier<ProfileFile> profiles, String profile) {
         List<AwsCredentialsProvider> providers = new ArrayList<>(List.of(
                 SystemPropertyCredentialsProvider.create(),
                 EnvironmentVariableCredentialsProvider.create(),
                 WebIdentityTokenFileCredentialsProvider.create(),
-                ProfileCredentialsProvider.create(),
+                ProfileCredentialsProvider.builder()
+                        .profileFile(profiles)
+                        .profileName(profile)
+                        .build(),
                 ContainerCredentialsProvider.create()));
         if ("false".equalsIgnoreCase(variable("AWS_EC2_METADATA_DISABLED"))) {
             providers.add(InstanceProfileCredentialsProvider.create());
@@ -144,7 +157,17 @@ final class S3Settings {
                         variable("AWS_CONTAINER_CREDENTIALS_FULL_URI"))
                 != null;
         AwsCredentialsProvider chain = AwsCredentialsProviderChain.of(providers.toArray(AwsCredentialsProvider[]::new));
-        return hasRole ? chain : orAnonymous(chain);
+        return hasRole || namesCredentials(profiles, profile) ? chain : orAnonymous(chain);
+    }
+
+    private static boolean namesCredentials(Supplier<ProfileFile> profiles, String profile) {
+        try {
+            return profiles.get().profile(profile).stream()
+                    .flatMap(found -> found.properties().keySet().stream())
+                    .anyMatch(property -> property.matches("sso_.*|role_arn|credential_process|login_session"));
+        } catch (IllegalArgumentException | UncheckedIOException e) {
+            return false; // other sources of credentials do not depend on a file that is malformed
+        }
     }
 
     /** For public buckets. As the last link of the chain, the anonymous provider would be kept for good after one failure of the others. */

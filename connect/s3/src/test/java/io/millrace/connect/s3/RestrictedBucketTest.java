@@ -3,6 +3,7 @@ package io.millrace.connect.s3;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -14,11 +15,13 @@ import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.testkit.TestRows;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +42,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.profiles.ProfileFile;
 
 /** A mock of a bucket that may be listed only below {@code team/}, whose one object may not be read, and whose first pages are empty. */
 class RestrictedBucketTest {
@@ -65,7 +70,10 @@ class RestrictedBucketTest {
     private static void answer(HttpExchange exchange) throws IOException {
         String query = Objects.requireNonNullElse(exchange.getRequestURI().getQuery(), "");
         Matcher prefix = Pattern.compile("prefix=(team/[^&]*)").matcher(query);
-        if (!prefix.find()) {
+        if (exchange.getRequestURI().getPath().startsWith("/cold")) {
+            answerOfArchive(exchange, query.contains("list-type"));
+            return;
+        } else if (!prefix.find()) {
             exchange.sendResponseHeaders(403, -1);
             exchange.close();
             return;
@@ -78,6 +86,50 @@ class RestrictedBucketTest {
         exchange.sendResponseHeaders(200, body.length);
         exchange.getResponseBody().write(body);
         exchange.close();
+    }
+
+    private static void answerOfArchive(HttpExchange exchange, boolean isListing) throws IOException {
+        String object =
+                "<Contents><Key>%s</Key><Size>1</Size><ETag>e</ETag><StorageClass>%1$s</StorageClass></Contents>";
+        byte[] body = (isListing
+                        ? "<ListBucketResult>" + object.formatted("GLACIER") + object.formatted("GLACIER_IR")
+                                + "</ListBucketResult>"
+                        : "<Error><Code>InvalidObjectState</Code></Error>")
+                .getBytes(UTF_8);
+        exchange.sendResponseHeaders(isListing ? 200 : 403, body.length);
+        exchange.getResponseBody().write(body);
+        exchange.close();
+    }
+
+    @Test
+    void anArchivedObjectIsKnownAsSuch() throws IOException {
+        try (Stream<Path> listing = Files.list(FileLocation.of("s3://cold/"))) {
+            List<Path> objects = listing.toList();
+            assertThat(Files.getAttribute(objects.get(0), "s3:archived")).isEqualTo(true);
+            assertThat(Files.getAttribute(objects.get(1), "s3:archived")).isEqualTo(false);
+            assertThatThrownBy(() -> Files.readAllBytes(objects.get(0))).hasMessageContaining("is archived");
+        }
+    }
+
+    /** Without a cached token, the SDK asks no server. */
+    @Test
+    void aProfileOfIdentityCenterIsUsedAndItsFailureIsReported() {
+        assumeTrue(System.getenv("AWS_ACCESS_KEY_ID") == null, "these credentials take precedence");
+        ProfileFile file = ProfileFile.builder()
+                .type(ProfileFile.Type.CONFIGURATION)
+                .content(new ByteArrayInputStream("""
+                [profile shop]
+                sso_session = millrace-test
+                sso_account_id = 111122223333
+                sso_role_name = Reader
+                [sso-session millrace-test]
+                sso_region = eu-west-1
+                sso_start_url = https://sso.invalid/start
+                """.getBytes(UTF_8)))
+                .build();
+
+        assertThatThrownBy(S3Settings.credentials(() -> file, "shop")::resolveCredentials)
+                .hasMessageContaining("aws sso login");
     }
 
     @Test

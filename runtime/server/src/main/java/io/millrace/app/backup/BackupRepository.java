@@ -136,9 +136,8 @@ public final class BackupRepository {
                     "The backups in " + location + " are written by another copy of this project",
                     "If this copy replaces it, run 'millrace backup' once; the schedule continues from then on.",
                     null);
-        } else if (!identity.equals(owner)) {
-            Document.write(root.resolve(MARKER), identity);
         }
+        Document.write(root.resolve(MARKER), identity); // each time, so that no lifecycle rule finds it old
     }
 
     private @Nullable Identity owner() throws IOException {

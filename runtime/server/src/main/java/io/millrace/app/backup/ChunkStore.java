@@ -22,13 +22,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * The contents of files, in pieces that are named by their SHA-256. A piece is stored once, so a copy of a file that has grown costs only
  * its end. Pieces never change. Not thread-safe.
+ *
+ * <p>A bucket's lifecycle rules archive and delete objects by their age, whatever refers to them. So a piece that is missing, archived or older
+ * than {@link Storage#MAX_AGE} is written again when a new copy needs it.
  */
 final class ChunkStore {
     private static final int CHUNK_BYTES = 4 << 20;
     private static final Pattern NAME = Pattern.compile("[0-9a-f]{64}");
 
     private final Path folder;
+    /** By name; 0 for a piece that a new copy must not rely on. */
     private @Nullable Map<String, Long> sizes;
+
     private long writtenBytes;
 
     ChunkStore(Path folder) {
@@ -45,7 +50,7 @@ final class ChunkStore {
             Map<String, Long> listed = new HashMap<>();
             for (Map.Entry<String, Path> entry : Storage.list(folder).entrySet()) {
                 if (NAME.matcher(entry.getKey()).matches()) {
-                    listed.put(entry.getKey(), Files.size(entry.getValue()));
+                    listed.put(entry.getKey(), Storage.isFresh(entry.getValue()) ? Files.size(entry.getValue()) : 0);
                 } else if (entry.getKey().matches("\\.[0-9a-f]+\\.tmp")) {
                     Files.deleteIfExists(entry.getValue()); // left by a writer that was killed
                 }
@@ -57,6 +62,7 @@ final class ChunkStore {
 
     /** @param earlier an earlier copy of the same files */
     List<StoredFile> store(List<PinnedFiles.Entry> files, List<StoredFile> earlier) throws IOException {
+        sizes = null;
         Map<String, StoredFile> known = new HashMap<>();
         earlier.forEach(file -> known.put(file.name(), file));
         List<StoredFile> stored = new ArrayList<>();
@@ -75,6 +81,17 @@ final class ChunkStore {
             }
         }
         return stored;
+    }
+
+    /** Whether {@link #store} would write none of the pieces of these files again. */
+    boolean hasAll(List<StoredFile> files) throws IOException {
+        sizes = null;
+        for (StoredFile file : files) {
+            if (!isComplete(file)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private boolean isComplete(StoredFile file) throws IOException {

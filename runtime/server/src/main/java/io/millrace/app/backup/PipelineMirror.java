@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -193,6 +194,27 @@ final class PipelineMirror {
         for (String version : versions) {
             writeTail(version);
         }
+    }
+
+    /** Writes a base if a part of the copy is gone or old, as happens to an idle pipeline under the lifecycle rules of a bucket. */
+    void renew() throws IOException {
+        synchronized (baseLock) {
+            Path base = newestBase == null ? null : list(bases).get(newestBase);
+            if (newestBase != null
+                    && (base == null || !Storage.isFresh(base) || !chunks.hasAll(baseFiles) || lacksTails(base))) {
+                writeBase();
+            }
+        }
+    }
+
+    private boolean lacksTails(Path base) throws IOException {
+        long end;
+        synchronized (tailLock) {
+            end = nextTail;
+        }
+        Set<String> stored = list(tails).keySet();
+        return LongStream.range(Document.read(base, Base.class).firstTail(), end)
+                .anyMatch(number -> !stored.contains(name(number, writer)));
     }
 
     /** A journal that has only grown waits for the next snapshot. */

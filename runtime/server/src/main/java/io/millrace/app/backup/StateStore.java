@@ -26,6 +26,7 @@ public final class StateStore implements StateMirror, AutoCloseable {
     static final String MARKER = "millrace-state-store";
 
     private static final long TICK_MILLIS = 1_000;
+    private static final long RENEWAL_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
     private static final long CLOSE_MILLIS = 2_000;
 
     private final Liveness.Watch liveness = new Liveness.Watch("writes the state store");
@@ -39,6 +40,7 @@ public final class StateStore implements StateMirror, AutoCloseable {
     private final Thread thread = Threads.daemon("state-store", liveness.vital(this::run));
     private final CountDownLatch closed = new CountDownLatch(1);
     private ProcessGauges.@Nullable Registration gauge;
+    private long renewalDueNanos = System.nanoTime() + RENEWAL_INTERVAL_NANOS;
 
     private StateStore(String location, Path root, Path states, String writer, Notices notices) {
         this.location = location;
@@ -82,7 +84,8 @@ public final class StateStore implements StateMirror, AutoCloseable {
             throw new MillraceException(
                     ErrorCode.IO,
                     "The state store " + location + " cannot be used: " + Storage.reason(e),
-                    "Check the location and its permissions; a bucket has to exist.",
+                    "Check the location and its permissions; a bucket has to exist. If a lifecycle rule has archived or deleted"
+                            + " a part, restore that object, or delete the pipeline's folder there to start without its state.",
                     e);
         }
     }
@@ -127,9 +130,16 @@ public final class StateStore implements StateMirror, AutoCloseable {
         } catch (IOException e) {
             // The pipelines report a state folder that cannot be read.
         }
+        boolean renews = System.nanoTime() - renewalDueNanos >= 0;
+        if (renews) {
+            renewalDueNanos = System.nanoTime() + RENEWAL_INTERVAL_NANOS;
+        }
         mirrors.forEach((pipeline, mirror) -> {
             try {
                 mirror.refresh();
+                if (renews || problems.containsKey(pipeline)) {
+                    mirror.renew();
+                }
                 problems.remove(pipeline);
             } catch (IOException | RuntimeException e) {
                 if (problems.put(pipeline, Storage.reason(e)) == null) {

@@ -15,6 +15,8 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -23,6 +25,9 @@ import java.util.stream.Stream;
 
 /** File operations that work both in a local folder and in a bucket. What they create locally, only the owner can read. */
 final class Storage {
+    /** What is still needed at this age is written again, which restarts its age for the lifecycle rules of a bucket. */
+    static final Duration MAX_AGE = Duration.ofDays(7);
+
     private Storage() {}
 
     /** A folder, or a location such as {@code s3://bucket/name}. */
@@ -64,6 +69,12 @@ final class Storage {
             // A folder in a bucket exists only while something is in it.
         }
         return entries;
+    }
+
+    /** Whether a file that was listed is younger than {@link #MAX_AGE}, and not archived. */
+    static boolean isFresh(Path file) throws IOException {
+        return Files.getLastModifiedTime(file).toInstant().isAfter(Instant.now().minus(MAX_AGE))
+                && (FileLocation.isHere(file) || !Boolean.TRUE.equals(Files.getAttribute(file, "s3:archived")));
     }
 
     static String sha256(byte[] bytes, int from, int length) {

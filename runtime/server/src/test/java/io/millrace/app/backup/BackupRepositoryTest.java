@@ -13,7 +13,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +99,27 @@ class BackupRepositoryTest {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(
                         chunks.resolve(files(chunks).get(0)))))
                 .isEqualTo("rw-------");
+    }
+
+    @Test
+    void aNewBackupSurvivesARuleThatExpiresOldPieces() throws IOException {
+        repository.add(project, 2, true);
+        FileTime old = FileTime.from(Instant.now().minus(Storage.MAX_AGE.multipliedBy(2)));
+        Collection<Path> pieces =
+                Storage.list(Path.of(repository.location(), "chunks")).values();
+        for (Path piece : pieces) {
+            Files.setLastModifiedTime(piece, old);
+        }
+
+        repository.add(project, 2, true);
+        for (Path piece : pieces) {
+            if (!Storage.isFresh(piece)) {
+                Files.delete(piece);
+            }
+        }
+
+        assertThat(restore(null, "last").folder().resolve(project.folder().relativize(segment)))
+                .hasSameBinaryContentAs(segment);
     }
 
     @Test

@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StateStoreTest {
     @TempDir
@@ -68,6 +70,40 @@ class StateStoreTest {
         assertThat(mirror("a").fetch(folder.resolve("aside/a"))).contains("Another machine had continued it");
         assertThat(folder.resolve("a/1f/epochs-4")).hasContent("456");
         assertThat(folder.resolve("aside/a/1f/epochs-4")).hasContent("45");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"chunks", "bases", "tails"})
+    void whatTheStoreHasLostIsWrittenAgain(String lost) throws IOException {
+        PipelineMirror first = mirror("a");
+        append("a/1f/lineage", "old");
+        append("a/1f/epochs-1", "1");
+        first.writeBase();
+        append("a/1f/epochs-1", "2");
+        first.writeTail("1f");
+        first.renew();
+        assertThat(folder.resolve("store/tails"))
+                .as("nothing is written without need")
+                .isNotEmptyDirectory();
+
+        FileTrees.delete(folder.resolve("store").resolve(lost));
+        first.renew();
+
+        assertThat(mirror("b").fetch(folder.resolve("aside/b"))).isEmpty();
+        assertThat(folder.resolve("b/1f/epochs-1")).hasContent("12");
+    }
+
+    @Test
+    void aNewBaseDoesNotReferToLostPieces() throws IOException {
+        PipelineMirror first = mirror("a");
+        append("a/1f/lineage", "old");
+        first.writeBase();
+        FileTrees.delete(folder.resolve("store/chunks"));
+        append("a/1f/snapshot-1", "s1");
+        first.refresh();
+
+        assertThat(mirror("b").fetch(folder.resolve("aside/b"))).isEmpty();
+        assertThat(folder.resolve("b/1f/lineage")).hasContent("old");
     }
 
     @Test
