@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
@@ -36,6 +37,7 @@ final class RunningFolder implements AutoCloseable {
 
     private RunningFolder(Path folder, LongPredicate areEnough, String... options) throws Exception {
         System.setProperty("millrace.cache", CommandRun.cache().toString());
+        boolean hasBroker = List.of(options).contains("--broker");
         thread = new Thread(() -> Main.run(Stream.concat(
                         Stream.of(
                                 "up",
@@ -46,6 +48,7 @@ final class RunningFolder implements AutoCloseable {
                                 "--registry-port=0",
                                 "--workers=1"),
                         Stream.of(options))
+                .filter(argument -> !(hasBroker && argument.equals("--broker-port=0")))
                 .toArray(String[]::new)));
         thread.start();
         try {

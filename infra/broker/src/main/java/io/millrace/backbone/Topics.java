@@ -5,8 +5,10 @@ import static io.millrace.backbone.BrokerException.Reason.BROKER_FAILED;
 import static io.millrace.backbone.BrokerException.Reason.TOPIC_MISSING;
 import static io.millrace.backbone.BrokerException.Reason.TOPIC_REFUSED;
 
+import io.millrace.access.Rights;
 import io.millrace.data.NearestName;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.TopicAdmin;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -22,13 +24,16 @@ import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** The topics of a broker, embedded or not. Every call waits for the broker's answer, up to a time limit. */
@@ -71,24 +76,35 @@ public final class Topics implements AutoCloseable {
         Optional<Integer> partitions = spec.partitions() == 0 ? Optional.empty() : Optional.of(spec.partitions());
         NewTopic topic = new NewTopic(spec.name(), partitions, Optional.empty()).configs(spec.config());
         try {
-            await(admin.createTopics(List.of(topic)).values().get(spec.name()));
-            awaitListed(spec.name(), true);
-            return true;
-        } catch (ExecutionException e) {
-            Throwable cause = e.getCause();
-            if (cause instanceof TopicExistsException) {
-                return false;
-            }
-            if (cause instanceof InvalidTopicException
-                    || cause instanceof InvalidPartitionsException
-                    || cause instanceof InvalidConfigurationException) {
-                throw new BrokerException(
-                        TOPIC_REFUSED,
-                        "The broker refuses the topic '" + spec.name() + "': " + cause.getMessage(),
-                        cause);
-            }
-            throw failed("create the topic '" + spec.name() + "'", cause);
+            TopicAdmin topics = new TopicAdmin(admin, timeout);
+            // The settings of other topics are the user's.
+            return Rights.isInternal(spec.name()) ? topics.createIfMissing(topic) : topics.createExactly(topic);
+        } catch (AuthorizationException | AuthenticationException e) {
+            throw failed("create the topic '" + spec.name() + "'", e);
+        } catch (InvalidPartitionsException | InvalidConfigurationException | PolicyViolationException e) {
+            throw new BrokerException(
+                    TOPIC_REFUSED, "The broker refuses the topic '" + spec.name() + "': " + e.getMessage(), e);
+        } catch (KafkaException e) {
+            throw failed("create the topic '" + spec.name() + "'", e);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
         }
+    }
+
+    /** Gives a topic a setting that it has no value of its own for. */
+    public void setIfDefault(String name, String setting, String value) {
+        try {
+            new TopicAdmin(admin, timeout).setIfDefault(name, setting, value);
+        } catch (KafkaException e) {
+            throw failed("set '" + setting + "' of the topic '" + name + "' to " + value, e);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private BrokerException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new BrokerException(BROKER_AWAY, "Interrupted while waiting for " + bootstrapServers + ".", cause);
     }
 
     /** The names of all topics but Kafka's internal ones, sorted. */
@@ -205,8 +221,7 @@ public final class Topics implements AutoCloseable {
         } catch (TimeoutException e) {
             throw away("get an answer", e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BrokerException(BROKER_AWAY, "Interrupted while waiting for " + bootstrapServers + ".", e);
+            throw interrupted(e);
         }
     }
 

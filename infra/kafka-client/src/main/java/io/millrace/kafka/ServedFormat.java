@@ -96,6 +96,15 @@ public final class ServedFormat {
         return new NewTopic(name, partitions, Optional.empty()).configs(config);
     }
 
+    /** The settings for the topic of a table without a key that keeps all its rows. */
+    public static Map<String, String> keepingAllRows() {
+        return Map.of(
+                TopicConfig.CLEANUP_POLICY_CONFIG, "delete",
+                TopicConfig.RETENTION_MS_CONFIG, "-1",
+                TopicConfig.RETENTION_BYTES_CONFIG, "-1",
+                TopicConfig.MAX_MESSAGE_BYTES_CONFIG, MAX_ROW_BYTES);
+    }
+
     /** @param partitions as many as the table's topic has, so that each row keeps its partition when it is copied there */
     public static NewTopic newVersionTopic(String name, int partitions) {
         return new NewTopic(name, Optional.of(partitions), Optional.empty())

@@ -3,30 +3,48 @@ package io.millrace.kafka;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Blocking, idempotent calls that create and delete topics. They throw the broker's own {@link KafkaException}, or Kafka's
  * retriable {@link TimeoutException} if it does not answer in time.
  */
 public final class TopicAdmin {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicAdmin.class);
     private static final long POLL_MILLIS = 20;
+
+    /** The topics whose settings this process has warned of. */
+    private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
 
     private final Admin admin;
     private final Duration timeout;
@@ -47,19 +65,121 @@ public final class TopicAdmin {
     }
 
     /**
-     * Creates the topic unless one of that name exists, whatever its settings.
+     * Creates a topic of Millrace unless one of that name exists, whatever its settings. It leaves out the {@linkplain TopicSettings settings
+     * that only tune it} if the cluster refuses them.
      *
      * @return whether this call created it
      */
     public boolean createIfMissing(NewTopic topic) throws InterruptedException {
+        Map<String, String> wanted = TopicSettings.complete(Objects.requireNonNullElse(topic.configs(), Map.of()));
+        try {
+            return createExactly(with(topic, wanted));
+        } catch (PolicyViolationException | InvalidConfigurationException | InvalidRequestException e) {
+            if (!isRefusalOfSettings(e)) {
+                throw e;
+            }
+            Map<String, String> accepted = TopicSettings.accepted(wanted, tried -> accepts(with(topic, tried)));
+            boolean isCreated = createExactly(with(topic, accepted));
+            LOG.info(
+                    "Topic {} has only the settings {}, because the cluster refuses others: {}",
+                    topic.name(),
+                    accepted,
+                    e.getMessage());
+            return isCreated;
+        }
+    }
+
+    /**
+     * The same with exactly the given settings. An existing topic needs no right to create it.
+     *
+     * @return whether this call created it
+     */
+    public boolean createExactly(NewTopic topic) throws InterruptedException {
         boolean isCreated = true;
         try {
             await(admin.createTopics(List.of(topic)).all());
         } catch (TopicExistsException e) {
             isCreated = false;
+        } catch (AuthorizationException e) {
+            // The broker checks the right before it looks for the topic.
+            if (!names().contains(topic.name())) {
+                throw new TopicAuthorizationException(
+                        "topic '" + topic.name() + "' does not exist or is hidden from the user, who may not create it"
+                                + (topic.configs() == null || topic.configs().isEmpty()
+                                        ? ""
+                                        : " with " + topic.configs()),
+                        Set.of(topic.name()));
+            }
+            warnOfOtherSettings(topic);
+            return false;
         }
         awaitMetadata(names -> names.contains(topic.name()));
         return isCreated;
+    }
+
+    private static NewTopic with(NewTopic topic, Map<String, String> settings) {
+        return new NewTopic(
+                        topic.name(),
+                        Optional.of(topic.numPartitions()).filter(count -> count != -1),
+                        Optional.of(topic.replicationFactor()).filter(count -> count != -1))
+                .configs(settings);
+    }
+
+    /** Kafka's exceptions for logins and rights are kinds of {@link InvalidConfigurationException} too. */
+    private static boolean isRefusalOfSettings(KafkaException failure) {
+        return failure instanceof PolicyViolationException
+                || failure instanceof InvalidRequestException
+                || failure.getClass() == InvalidConfigurationException.class;
+    }
+
+    private boolean accepts(NewTopic topic) throws InterruptedException {
+        try {
+            await(admin.createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(true))
+                    .all());
+            return true;
+        } catch (TopicExistsException e) {
+            return true;
+        } catch (KafkaException e) {
+            if (isRefusalOfSettings(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** An administrator has created the topic, perhaps with the cluster's defaults. */
+    private void warnOfOtherSettings(NewTopic topic) throws InterruptedException {
+        try {
+            Map<String, String> lacking = TopicSettings.lacking(
+                    Objects.requireNonNullElse(topic.configs(), Map.of()), settingsOf(topic.name()));
+            if (!lacking.isEmpty() && WARNED.add(topic.name())) {
+                LOG.warn(
+                        "Topic {} may lose rows, or keep other ones than it should. Have its settings changed to {}.",
+                        topic.name(),
+                        lacking);
+            }
+        } catch (AuthorizationException e) {
+            LOG.debug("The settings of topic {} may not be read.", topic.name());
+        }
+    }
+
+    private Config settingsOf(String topic) throws InterruptedException {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        return await(Objects.requireNonNull(
+                admin.describeConfigs(List.of(resource)).values().get(resource)));
+    }
+
+    /** Gives an existing topic a setting that it has no value of its own for. */
+    public void setIfDefault(String topic, String setting, String value) throws InterruptedException {
+        ConfigEntry entry = settingsOf(topic).get(setting);
+        if (entry != null
+                && entry.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+                && !value.equals(entry.value())) {
+            AlterConfigOp change = new AlterConfigOp(new ConfigEntry(setting, value), AlterConfigOp.OpType.SET);
+            await(admin.incrementalAlterConfigs(
+                            Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(change)))
+                    .all());
+        }
     }
 
     /** Deletes those of the topics that exist. */

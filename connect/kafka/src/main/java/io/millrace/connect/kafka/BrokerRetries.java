@@ -4,6 +4,7 @@ import io.millrace.connect.Patience;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -112,8 +113,9 @@ final class BrokerRetries {
     /** What to change, for refusals that waiting does not mend; null if the message says all there is. */
     static @Nullable String hint(Throwable refusal) {
         if (refusal instanceof TopicAuthorizationException topic) {
+            Set<String> names = topic.unauthorizedTopics();
             return "Allow the user of the table's 'properties.sasl.*' to use "
-                    + String.join(", ", topic.unauthorizedTopics()) + ", or give another user.";
+                    + (names.isEmpty() ? "its topics" : String.join(", ", names)) + ", or give another user.";
         }
         if (refusal instanceof GroupAuthorizationException group) {
             return "Allow the user of the table's 'properties.sasl.*' to use the group '" + group.groupId()

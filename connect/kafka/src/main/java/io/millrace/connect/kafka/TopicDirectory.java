@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -157,15 +156,7 @@ final class TopicDirectory implements AutoCloseable {
 
     /** Gives an existing topic a setting that it has no value of its own for. */
     void setIfDefault(String topic, String setting, String value) throws InterruptedException {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        Config config = topicAdmin.await(
-                admin.describeConfigs(List.of(resource)).values().get(resource));
-        ConfigEntry entry = config.get(setting);
-        if (entry != null && entry.source() != ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
-            AlterConfigOp change = new AlterConfigOp(new ConfigEntry(setting, value), AlterConfigOp.OpType.SET);
-            topicAdmin.await(admin.incrementalAlterConfigs(Map.of(resource, List.of(change)))
-                    .all());
-        }
+        topicAdmin.setIfDefault(topic, setting, value);
     }
 
     /** How long a topic keeps tombstones: {@code Long.MAX_VALUE} without compaction, and Kafka's default if it cannot be asked. */

@@ -3,7 +3,6 @@ package io.millrace.app.service;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.backbone.TopicInfo;
-import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.data.ErrorCode;
@@ -29,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * from the beginning gets an empty topic. Pipelines that read the table notice the new topic, and rebuild their own tables.
  */
 final class AppendOnlyTables {
-    private static final Map<String, String> UNLIMITED = Map.of("cleanup.policy", "delete", "retention.ms", "-1");
-
     private final Project project;
     private final SourceHistory history;
     private final ProjectGraph graph;
@@ -198,7 +195,7 @@ final class AppendOnlyTables {
             if (table.primaryKey().isEmpty() && !table.options().containsKey(ServedOptions.RETENTION.key())) {
                 int partitions = Configuration.fromMap(table.options()).get(ServedOptions.PARTITIONS, 0);
                 try (Topics topics = history.topics(table)) {
-                    topics.create(new TopicSpec(ProjectGraph.topic(table), partitions, UNLIMITED));
+                    UnlimitedTopics.ensure(topics, ProjectGraph.topic(table), partitions);
                 }
             }
         }

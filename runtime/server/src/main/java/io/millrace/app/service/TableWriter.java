@@ -4,6 +4,7 @@ import io.millrace.app.pipeline.Serving;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
+import io.millrace.base.Causes;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.LogEnds;
@@ -48,12 +49,14 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.jspecify.annotations.Nullable;
 
 /** Writes one editable table: each statement is a Kafka transaction, an epoch, and a point on the project's timeline. Thread-safe. */
 final class TableWriter implements ProjectEdits.EditableTable {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long POLL_MILLIS = 20;
+    private static final int ATTEMPTS = 3;
 
     private final String name;
     private final String topic;
@@ -145,13 +148,14 @@ final class TableWriter implements ProjectEdits.EditableTable {
     }
 
     /** Fences any earlier writer of the table, and settles its last transaction. */
-    private void connect() {
+    private Producer<byte[], byte[]> connect() {
         Producer<byte[], byte[]> created = clients.transactional("millrace-edits-" + name, TIMEOUT.multipliedBy(2))
                 .with(ProducerConfig.MAX_BLOCK_MS_CONFIG, TIMEOUT.toMillis())
                 .with(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, TIMEOUT.toMillis())
                 .producer(ProducerProfile.TRANSACTIONAL_SINK);
         producer = created;
         created.initTransactions();
+        return created;
     }
 
     private void disconnect() {
@@ -212,28 +216,22 @@ final class TableWriter implements ProjectEdits.EditableTable {
         Cut cut = nextCut(joined);
         boolean isCommitting = false;
         try {
-            open.beginTransaction();
-            Future<RecordMetadata> last = null;
-            for (int i = 0; i < changes.size(); i++) {
-                ServedFormat.EpochHeader header = i < changes.size() - 1
-                        ? new ServedFormat.EpochHeader(writerId, epoch)
-                        : new ServedFormat.EpochHeader(
-                                writerId,
-                                epoch,
-                                System.currentTimeMillis(),
-                                List.of(new ServedFormat.TopicCount(topic, lastEpoch, changes.size())));
-                String row = changes.get(i).row();
-                last = open.send(new ProducerRecord<>(
-                        topic,
-                        0,
-                        changes.get(i).key().getBytes(StandardCharsets.UTF_8),
-                        row == null ? null : row.getBytes(StandardCharsets.UTF_8),
-                        List.of(header.encode())));
+            Producer<byte[], byte[]> sender = open;
+            long written = -1;
+            for (int attempt = 1; written < 0; attempt++) {
+                try {
+                    written = send(sender, epoch, changes);
+                } catch (ExecutionException | KafkaException e) {
+                    if (attempt == ATTEMPTS || !(Causes.root(e) instanceof InvalidPidMappingException)) {
+                        throw e;
+                    }
+                    // Kafka forgets a transactional id that was idle for a week, and has then accepted nothing.
+                    sender.close(Duration.ZERO);
+                    sender = connect();
+                }
             }
-            open.flush();
-            long written = Objects.requireNonNull(last).get().offset() + 1;
             isCommitting = true;
-            open.commitTransaction();
+            sender.commitTransaction();
             end = written;
             lastEpoch = epoch;
         } catch (ExecutionException | RuntimeException e) {
@@ -247,6 +245,31 @@ final class TableWriter implements ProjectEdits.EditableTable {
                     : new SqlFailure(SqlState.IO_ERROR, "nothing was written: " + e.getMessage());
         }
         publish(joined, cut);
+    }
+
+    /** Sends the changes in a new transaction; returns the offset behind them. */
+    private long send(Producer<byte[], byte[]> open, long epoch, List<ProjectEdits.Change> changes)
+            throws ExecutionException, InterruptedException {
+        open.beginTransaction();
+        Future<RecordMetadata> last = null;
+        for (int i = 0; i < changes.size(); i++) {
+            ServedFormat.EpochHeader header = i < changes.size() - 1
+                    ? new ServedFormat.EpochHeader(writerId, epoch)
+                    : new ServedFormat.EpochHeader(
+                            writerId,
+                            epoch,
+                            System.currentTimeMillis(),
+                            List.of(new ServedFormat.TopicCount(topic, lastEpoch, changes.size())));
+            String row = changes.get(i).row();
+            last = open.send(new ProducerRecord<>(
+                    topic,
+                    0,
+                    changes.get(i).key().getBytes(StandardCharsets.UTF_8),
+                    row == null ? null : row.getBytes(StandardCharsets.UTF_8),
+                    List.of(header.encode())));
+        }
+        open.flush();
+        return Objects.requireNonNull(last).get().offset() + 1;
     }
 
     /** There is no cut only for the moment in which a read holds the writer at its tick. */
