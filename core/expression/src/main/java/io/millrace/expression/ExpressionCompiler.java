@@ -9,6 +9,7 @@ import io.millrace.expression.function.FunctionTable;
 import io.millrace.expression.runtime.GeneratedCode;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.expression.user.FunctionRuntime;
+import io.millrace.plan.OnOverflow;
 import io.millrace.plan.expression.Expression;
 import java.time.ZoneId;
 import java.util.Arrays;
@@ -50,7 +51,16 @@ public final class ExpressionCompiler {
         boolean legacyCast = config.get(ExecutionConfigOptions.TABLE_EXEC_LEGACY_CAST_BEHAVIOUR)
                 .isEnabled();
         options = new Options(
-                TimeZone.getTimeZone(zoneId), legacyCast, fastPaths, new FunctionRuntime(functionClasses, config));
+                TimeZone.getTimeZone(zoneId),
+                legacyCast,
+                config.get(OnOverflow.OPTION) == OnOverflow.ERROR,
+                fastPaths,
+                new FunctionRuntime(functionClasses, config));
+    }
+
+    /** Whether a number that does not fit its type is an error; see {@link OnOverflow}. */
+    public boolean checksOverflow() {
+        return options.checksOverflow();
     }
 
     /** Finds the user-defined functions of a plan, for operators that call functions themselves. */

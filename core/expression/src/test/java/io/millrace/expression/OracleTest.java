@@ -7,6 +7,7 @@ import io.millrace.data.NotNativeException;
 import io.millrace.data.Values;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.Calc;
+import io.millrace.plan.OnOverflow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +26,7 @@ abstract class OracleTest {
 
     static Configuration configuration() {
         Configuration configuration = new Configuration();
+        configuration.set(OnOverflow.OPTION, OnOverflow.WRAP); // as Flink does
         configuration.setString("table.local-time-zone", "Europe/Berlin");
         return configuration;
     }

@@ -7,6 +7,7 @@ import io.millrace.plan.EventTimeOptions;
 import io.millrace.plan.ObjectiveOption;
 import io.millrace.plan.OnChange;
 import io.millrace.plan.OnError;
+import io.millrace.plan.OnOverflow;
 import io.millrace.plan.RewindOptions;
 import java.lang.reflect.Field;
 import java.util.LinkedHashMap;
@@ -159,6 +160,7 @@ final class Settings {
     private static Map<String, ConfigOption<?>> tableOptions() {
         Map<String, ConfigOption<?>> options = new TreeMap<>();
         options.put(OnError.OPTION.key(), OnError.OPTION);
+        options.put(OnOverflow.OPTION.key(), OnOverflow.OPTION);
         options.put(OnChange.OPTION.key(), OnChange.OPTION);
         options.put(RewindOptions.RETENTION.key(), RewindOptions.RETENTION);
         options.put(EventTimeOptions.MAX_AHEAD.key(), EventTimeOptions.MAX_AHEAD);

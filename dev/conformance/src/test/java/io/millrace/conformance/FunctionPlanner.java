@@ -1,6 +1,7 @@
 package io.millrace.conformance;
 
 import io.millrace.expression.user.FunctionClasses;
+import io.millrace.plan.OnOverflow;
 import io.millrace.plan.Plan;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.PlanJson;
@@ -53,6 +54,7 @@ final class FunctionPlanner {
     FunctionPlanner(Configuration configuration) {
         environment = TableEnvironment.create(EnvironmentSettings.newInstance().build());
         environment.getConfig().addConfiguration(configuration);
+        environment.getConfig().set(OnOverflow.OPTION, OnOverflow.WRAP); // as Flink does
         RelOptPlanner planner = ((PlannerBase) ((TableEnvironmentImpl) environment).getPlanner())
                 .createRelBuilder()
                 .getCluster()

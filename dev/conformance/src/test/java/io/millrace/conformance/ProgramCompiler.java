@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.OnError;
+import io.millrace.plan.OnOverflow;
 import io.millrace.planner.PlanJson;
 import java.util.HashMap;
 import java.util.List;
@@ -118,6 +119,7 @@ final class ProgramCompiler {
         TableEnvironment environment = TableEnvironment.create(EnvironmentSettings.inStreamingMode());
         environment.getConfig().addConfiguration(program.defaults());
         environment.getConfig().set(OnError.OPTION, OnError.FAIL); // as Flink does
+        environment.getConfig().set(OnOverflow.OPTION, OnOverflow.WRAP);
         for (TestStep step : program.setupSteps()) {
             setUp(environment, step);
         }

@@ -92,6 +92,7 @@ import io.millrace.plan.WindowJoin;
 import io.millrace.plan.WindowRank;
 import io.millrace.plan.WindowTableFunction;
 import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.changelog.WideAverages;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.Ability;
 import io.millrace.plan.spec.CatalogTable;
@@ -165,14 +166,15 @@ final class OperatorTable {
             SoundPlan sound, Connectors connectors, ReadableConfig configuration, ExpressionCompiler expressions) {
         this.connectors = connectors;
         this.sound = sound;
-        this.plan = sound.plan();
+        this.plan = expressions.checksOverflow() ? WideAverages.of(sound.plan()) : sound.plan();
         this.versionFeeds = new VersionFeeds(plan);
         this.configuration = configuration;
         this.expressions = expressions;
     }
 
     /** The operators of a node that is neither a source nor a sink, one behind the other. */
-    List<NamedFactory> operators(PlanNode node) {
+    List<NamedFactory> operators(PlanNode planned) {
+        PlanNode node = plan.node(planned.id());
         if (node instanceof OverAggregate over) {
             return OverAggregateOperator.factories(over, input(over, 0), stateTtlMillis(), expressions).stream()
                     .map(factory -> NamedFactory.of("OverAggregate", keepingLateRows(node, factory)))

@@ -27,7 +27,7 @@ public final class OptionMeaning {
     private static final Pattern CREDENTIAL_IN_URL = Pattern.compile("(?i)[?&;](user|password)=[^&;]*");
 
     private static final Pattern SETTING_WITH_MEANING =
-            Pattern.compile("table\\.local-time-zone|pipeline\\.global-job-parameters"
+            Pattern.compile("table\\.local-time-zone|pipeline\\.global-job-parameters|millrace\\.on-overflow"
                     + "|table\\.exec\\.(?!async|mini-batch|resource|source\\.idle-timeout|uid).*");
 
     private OptionMeaning() {}

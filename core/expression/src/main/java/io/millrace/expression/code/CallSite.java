@@ -92,6 +92,10 @@ public final class CallSite {
         return generator.options().fastPaths();
     }
 
+    public boolean checksOverflow() {
+        return generator.options().checksOverflow();
+    }
+
     public NotNativeException refuse(String why) {
         List<LogicalType> types = call.operands().stream().map(Expression::type).toList();
         return new NotNativeException("function " + call.function().displayName() + types + ": " + why);

@@ -14,7 +14,7 @@ import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.LogicalType;
 
-/** Operators on numbers. Integers wrap around, as in Java and in Flink; decimals that overflow their type are null. */
+/** Operators on numbers. A result that overflows its type is an error, unless {@link io.millrace.plan.OnOverflow} asks for Flink's behavior. */
 final class ArithmeticFunctions {
     private static final Map<String, String> DECIMAL_METHODS =
             Map.of("+", "add", "-", "subtract", "*", "multiply", "/", "divide", "%", "mod");
@@ -52,6 +52,8 @@ final class ArithmeticFunctions {
             return site.code(0);
         } else if (site.code(0).form() == PhysicalType.OBJECT) {
             return site.strictFlink("DecimalDataUtils.negate($0)");
+        } else if (site.checksOverflow() && NumericCasts.isInteger(site.type())) {
+            return site.strict(NumericCasts.checkedInteger("Math.negateExact((long) $0)", site.type()));
         }
         return site.total(narrow("-$0", site.type()));
     }
@@ -63,6 +65,13 @@ final class ArithmeticFunctions {
         LogicalType result = site.type();
         Code left = site.code(0);
         Code right = site.code(1);
+        if (site.checksOverflow()
+                && !operator.equals("%")
+                && NumericCasts.isInteger(result)
+                && NumericCasts.isInteger(left.type())
+                && NumericCasts.isInteger(right.type())) {
+            return site.strict(NumericCasts.checkedInteger(exactLong(operator), result));
+        }
         String leftTerm = operator.equals("%") ? dividend(left, right, result) : toNumber(left, result);
         String term = narrow(leftTerm + " " + operator + " " + toNumber(right, result), result);
         boolean mayFail = (operator.equals("/") || operator.equals("%")) && !DecimalTerms.isApproximate(result);
@@ -71,6 +80,17 @@ final class ArithmeticFunctions {
                     List.of(left, right), value -> site.generator().line(value.value() + " = " + term + ";"));
         }
         return site.total(term);
+    }
+
+    private static String exactLong(String operator) {
+        String method =
+                switch (operator) {
+                    case "+" -> "Math.addExact";
+                    case "-" -> "Math.subtractExact";
+                    case "*" -> "Math.multiplyExact";
+                    default -> "Checked.divide";
+                };
+        return method + "((long) $0, (long) $1)";
     }
 
     /** The left side of a remainder keeps its own type: MOD(BIGINT, INT) divides longs and gives an INT. */
@@ -91,11 +111,12 @@ final class ArithmeticFunctions {
             }
             String product = operator.equals("*") ? DecimalTerms.product(result, left, right) : null;
             if (product != null) {
-                return site.strictFlink(product);
+                return site.strictFlink(NumericCasts.checkedDecimal(site, product, result));
             }
         }
         String method = "DecimalDataUtils." + DECIMAL_METHODS.get(operator);
-        return site.strictFlink(method + "(" + toDecimal(left, result) + ", " + toDecimal(right, result) + ", $p, $c)");
+        String term = method + "(" + toDecimal(left, result) + ", " + toDecimal(right, result) + ", $p, $c)";
+        return site.strictFlink(NumericCasts.checkedDecimal(site, term, result));
     }
 
     /** A decimal operand as it is; any other as a decimal of the result's type. */

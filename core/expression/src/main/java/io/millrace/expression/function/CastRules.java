@@ -66,6 +66,10 @@ final class CastRules {
 
     private static Conversion numeric(CallSite site, Code operand, LogicalType target) {
         if (!(target instanceof DecimalType decimal)) {
+            String checked = site.checksOverflow() ? NumericCasts.checkedTerm(operand, target) : null;
+            if (checked != null) {
+                return Conversion.failing(checked);
+            }
             String term = NumericCasts.term(operand, target);
             return isDecimal(operand.type()) ? Conversion.value(term) : Conversion.total(term);
         }
@@ -75,7 +79,8 @@ final class CastRules {
                 return Conversion.total(fast);
             }
         }
-        return Conversion.object(NumericCasts.term(operand, target), false);
+        return Conversion.object(
+                NumericCasts.checkedDecimal(site, NumericCasts.term(operand, target), decimal), site.checksOverflow());
     }
 
     private static Conversion booleanToNumber(Code operand, LogicalType target) {

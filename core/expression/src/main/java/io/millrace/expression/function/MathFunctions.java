@@ -15,7 +15,7 @@ final class MathFunctions {
     private MathFunctions() {}
 
     static void addTo(FunctionTable table) {
-        table.add("ABS", site -> ofOwnType(site, UTILS + "abs($f0)"));
+        table.add("ABS", MathFunctions::absolute);
         table.add("SIGN", MathFunctions::sign);
         table.add("ROUND", site -> ofOwnType(site, UTILS + "sround(" + arguments(site) + ")"));
         table.add("TRUNCATE", site -> ofOwnType(site, UTILS + "struncate(" + arguments(site) + ")"));
@@ -44,6 +44,12 @@ final class MathFunctions {
         table.add("E", site -> site.generator().localOf(site.type(), Code.NEVER, "Math.E"));
         table.add("BIN", site -> site.strictString("Long.toBinaryString($0)"));
         table.add("HEX", site -> site.strictString(UTILS + (isText(site) ? "hex($s0)" : "hex((long) $0)")));
+    }
+
+    private static Code absolute(CallSite site) {
+        return site.checksOverflow() && NumericCasts.isInteger(site.type())
+                ? site.strict(NumericCasts.checkedInteger("Math.absExact((long) $0)", site.type()))
+                : ofOwnType(site, UTILS + "abs($f0)");
     }
 
     private static boolean isText(CallSite site) {

@@ -2,10 +2,14 @@ package io.millrace.expression.function;
 
 import static io.millrace.expression.code.Forms.toFlink;
 
+import io.millrace.expression.code.CallSite;
 import io.millrace.expression.code.Code;
 import io.millrace.expression.code.Forms;
 import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
+import org.jspecify.annotations.Nullable;
 
 /** Casts between numbers, as Flink's cast rules write them. */
 final class NumericCasts {
@@ -37,5 +41,39 @@ final class NumericCasts {
             case SMALLINT -> "short";
             default -> Forms.javaType(type);
         };
+    }
+
+    /** A cast to an integer or FLOAT that fails for a value that does not fit; null if every value fits. */
+    static @Nullable String checkedTerm(Code code, LogicalType target) {
+        LogicalType source = code.type();
+        if (!isInteger(target)) {
+            boolean narrows = source.is(LogicalTypeRoot.DOUBLE) && target.is(LogicalTypeRoot.FLOAT);
+            return narrows ? "Checked.toFloat(" + code.value() + ")" : null;
+        } else if (isInteger(source)) {
+            boolean narrows = source.getTypeRoot().compareTo(target.getTypeRoot()) > 0;
+            return narrows ? checkedInteger(code.value(), target) : null;
+        }
+        return checkedInteger("Checked.toLong(" + toFlink(code.value(), source) + ")", target);
+    }
+
+    /** A term of type long as an integer of a type, which fails if it does not fit. */
+    static String checkedInteger(String term, LogicalType type) {
+        return switch (type.getTypeRoot()) {
+            case TINYINT -> "Checked.toByte(" + term + ")";
+            case SMALLINT -> "Checked.toShort(" + term + ")";
+            case INTEGER -> "Checked.toInt(" + term + ")";
+            default -> term;
+        };
+    }
+
+    /** A term of Flink's library, which is null after an overflow; it fails instead where overflow is an error. */
+    static String checkedDecimal(CallSite site, String term, DecimalType type) {
+        return site.checksOverflow()
+                ? "Checked.decimal(" + term + ", " + type.getPrecision() + ", " + type.getScale() + ")"
+                : term;
+    }
+
+    static boolean isInteger(LogicalType type) {
+        return type.is(LogicalTypeFamily.INTEGER_NUMERIC);
     }
 }

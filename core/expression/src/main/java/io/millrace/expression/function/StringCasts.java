@@ -98,8 +98,11 @@ final class StringCasts {
             case BOOLEAN -> Conversion.failing(util + "toBoolean(" + string + ")");
             case DECIMAL ->
                 Conversion.object(
-                        util + "toDecimal(" + string + ", " + ((DecimalType) target).getPrecision() + ", "
-                                + ((DecimalType) target).getScale() + ")",
+                        NumericCasts.checkedDecimal(
+                                site,
+                                util + "toDecimal(" + string + ", " + ((DecimalType) target).getPrecision() + ", "
+                                        + ((DecimalType) target).getScale() + ")",
+                                (DecimalType) target),
                         true);
             case TINYINT -> Conversion.failing(util + "toByte(" + string + ".trim())");
             case SMALLINT -> Conversion.failing(util + "toShort(" + string + ".trim())");

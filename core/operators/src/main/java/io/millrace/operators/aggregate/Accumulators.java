@@ -10,6 +10,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
 
@@ -67,10 +68,18 @@ abstract class Accumulators implements AutoCloseable {
      * Takes rows as {@link #accumulate} does and gives results on the way, in one pass.
      *
      * @param emits rows, ascending, after each of which the result of its group is wanted
+     * @param overflows is told the position of each result that {@link #overflows}
      * @return the results, or null, with nothing taken, if this function has no such pass
      */
     @Nullable
-    Column running(Column[] arguments, int[] slots, byte @Nullable [] rowKinds, int count, int[] emits, int emitCount) {
+    Column running(
+            Column[] arguments,
+            int[] slots,
+            byte @Nullable [] rowKinds,
+            int count,
+            int[] emits,
+            int emitCount,
+            IntConsumer overflows) {
         return null;
     }
 
@@ -92,6 +101,16 @@ abstract class Accumulators implements AutoCloseable {
 
     /** Whether code of users runs here, which must not be asked for results that nobody wants. */
     boolean callsUserCode() {
+        return false;
+    }
+
+    /** Whether {@link #overflows} can be true. */
+    boolean canOverflow() {
+        return false;
+    }
+
+    /** Whether the result of a group does not fit its type; {@link #result} is NULL then. */
+    boolean overflows(int slot) {
         return false;
     }
 

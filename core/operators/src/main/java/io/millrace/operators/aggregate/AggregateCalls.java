@@ -3,6 +3,7 @@ package io.millrace.operators.aggregate;
 import io.millrace.data.NotNativeException;
 import io.millrace.data.PhysicalType;
 import io.millrace.expression.ExpressionCompiler;
+import io.millrace.expression.RowText;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.Columns;
@@ -60,6 +61,7 @@ public final class AggregateCalls {
     private final int countStar;
     private final boolean onlyAdds;
     private final boolean ignoresOrder;
+    private final ExpressionCompiler expressions;
 
     private AggregateCalls(
             List<Call> calls,
@@ -68,7 +70,9 @@ public final class AggregateCalls {
             int resultCount,
             int countStar,
             boolean onlyAdds,
-            boolean ignoresOrder) {
+            boolean ignoresOrder,
+            ExpressionCompiler expressions) {
+        this.expressions = expressions;
         this.calls = calls;
         this.distinctSets = distinctSets;
         this.filterColumns = filterColumns;
@@ -119,7 +123,8 @@ public final class AggregateCalls {
                 aggregateCalls.size(),
                 countStar,
                 onlyAdds,
-                aggregateCalls.stream().allMatch(AggregateFunction::ignoresOrder));
+                aggregateCalls.stream().allMatch(AggregateFunction::ignoresOrder),
+                expressions);
     }
 
     /** All calls need to take values back, or none does. */
@@ -261,6 +266,11 @@ public final class AggregateCalls {
             throw new NotNativeException("the accumulators of " + function + " are laid out otherwise in "
                     + rowType.asSummaryString() + " than the engine has them");
         }
+    }
+
+    /** For one instance of an operator that emits the results of these calls. */
+    public Overflows overflows(RowType outputType) {
+        return new Overflows(new RowText(outputType, expressions));
     }
 
     public AggregateState create() {

@@ -76,6 +76,7 @@ record AggregateFunction(String name, Function<GroupWords, Accumulators> accumul
         }
         String name = function.name();
         LogicalType argument = argumentTypes.isEmpty() ? call.type() : argumentTypes.get(0);
+        boolean checks = expressions.checksOverflow();
         SumMode sum = needsRetraction ? SumMode.SUM_WITH_RETRACTION : SumMode.SUM;
         @Nullable
         Function<GroupWords, Accumulators> accumulators =
@@ -84,9 +85,9 @@ record AggregateFunction(String name, Function<GroupWords, Accumulators> accumul
                     case "ROW_NUMBER" -> CountAccumulators::new;
                     case "RANK", "DENSE_RANK" ->
                         groups -> new RankAccumulators(name.equals("DENSE_RANK"), argumentTypes);
-                    case "SUM" -> sum(sum, name, argument, call.type(), needsRetraction);
-                    case "$SUM0" -> sum(SumMode.SUM0, name, argument, call.type(), needsRetraction);
-                    case "AVG" -> sum(SumMode.AVERAGE, name, argument, call.type(), needsRetraction);
+                    case "SUM" -> sum(sum, name, argument, call.type(), needsRetraction, checks);
+                    case "$SUM0" -> sum(SumMode.SUM0, name, argument, call.type(), needsRetraction, checks);
+                    case "AVG" -> sum(SumMode.AVERAGE, name, argument, call.type(), needsRetraction, checks);
                     case "$WELFORD_M2$1" -> needsRetraction ? groups -> new ExactVarianceAccumulators(argument) : null;
                     case "MIN" -> extremum(false, name, argument, needsRetraction);
                     case "MAX" -> extremum(true, name, argument, needsRetraction);
@@ -141,7 +142,12 @@ record AggregateFunction(String name, Function<GroupWords, Accumulators> accumul
     }
 
     private static Function<GroupWords, Accumulators> sum(
-            SumMode mode, String name, LogicalType argumentType, LogicalType resultType, boolean needsRetraction) {
+            SumMode mode,
+            String name,
+            LogicalType argumentType,
+            LogicalType resultType,
+            boolean needsRetraction,
+            boolean checksOverflow) {
         boolean isAverage = mode == SumMode.AVERAGE;
         if (needsRetraction && argumentType.isAnyOf(LogicalTypeRoot.FLOAT, LogicalTypeRoot.DOUBLE)) {
             LogicalType sumType = isAverage ? new DoubleType() : argumentType.copy(true);
@@ -150,7 +156,7 @@ record AggregateFunction(String name, Function<GroupWords, Accumulators> accumul
         return switch (argumentType.getTypeRoot()) {
             case TINYINT, SMALLINT, INTEGER, BIGINT -> {
                 LogicalType sumType = isAverage ? new BigIntType() : argumentType.copy(true);
-                yield groups -> new LongSumAccumulators(groups, mode, sumType, resultType);
+                yield groups -> new LongSumAccumulators(groups, mode, sumType, resultType, checksOverflow);
             }
             case FLOAT ->
                 isAverage
@@ -160,7 +166,8 @@ record AggregateFunction(String name, Function<GroupWords, Accumulators> accumul
             case DECIMAL -> {
                 DecimalType sumType = (DecimalType)
                         LogicalTypeMerging.findSumAggType(argumentType).copy(true);
-                yield groups -> new DecimalSumAccumulators(groups, mode, sumType, (DecimalType) resultType);
+                yield groups ->
+                        new DecimalSumAccumulators(groups, mode, sumType, (DecimalType) resultType, checksOverflow);
             }
             default -> throw unsupported(name, argumentType);
         };

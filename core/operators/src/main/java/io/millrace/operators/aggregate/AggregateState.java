@@ -356,6 +356,25 @@ public final class AggregateState implements AutoCloseable {
         return results;
     }
 
+    /** Whether one of the results of a group does not fit its type. */
+    public boolean overflows(int slot) {
+        return overflowing(new int[] {slot}, 1) != null;
+    }
+
+    /** By group, whether one of its results does not fit its type; null if all do. See {@link Overflows}. */
+    public boolean @Nullable [] overflowing(int[] slots, int count) {
+        boolean[] flags = null;
+        for (int call = 0; call < plan.resultCount(); call++) {
+            Accumulators each = accumulators[call];
+            for (int i = 0; each.canOverflow() && i < count; i++) {
+                if (each.overflows(slots[i])) {
+                    flags = Overflows.set(flags, i, count);
+                }
+            }
+        }
+        return flags;
+    }
+
     /** The accumulators of groups, in the layout of a local aggregate's output. */
     public Column[] accumulatorColumns(int[] slots, int count) {
         Column[] columns = Arrays.copyOf(accumulatorColumnsWithoutDistinct(slots, count), width());

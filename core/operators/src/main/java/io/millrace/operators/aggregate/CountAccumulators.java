@@ -2,6 +2,7 @@ package io.millrace.operators.aggregate;
 
 import io.millrace.data.Column;
 import io.millrace.data.LongColumn;
+import java.util.function.IntConsumer;
 import org.apache.flink.table.types.logical.BigIntType;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +60,14 @@ final class CountAccumulators extends Accumulators {
     }
 
     @Override
-    Column running(Column[] arguments, int[] slots, byte @Nullable [] rowKinds, int count, int[] emits, int emitCount) {
+    Column running(
+            Column[] arguments,
+            int[] slots,
+            byte @Nullable [] rowKinds,
+            int count,
+            int[] emits,
+            int emitCount,
+            IntConsumer overflows) {
         boolean[] nulls = arguments.length == 0 ? null : arguments[0].nulls();
         long[] results = new long[emitCount];
         int row = 0;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sums and averages of DECIMAL. All values of a call have one scale, so a sum is an integer of 128 bits, in two longs:
- * {@code highs[slot] * 2^64 + lows[slot]}, the latter unsigned. Sums are DECIMAL(38, s); one that does not fit is null.
- * That is looked at when a sum is read, so that one which leaves the range and comes back is not lost.
+ * {@code highs[slot] * 2^64 + lows[slot]}, the latter unsigned, plus an excess that is a multiple of 2^128. Sums are DECIMAL(38, s).
+ * Whether one fits is looked at when a sum is read, so that one which leaves the range and comes back is not lost.
  */
 final class DecimalSumAccumulators extends SumAccumulators {
     /** Precision of a quotient as Flink computes it, before it is cast to the type of the average. */
@@ -24,13 +24,18 @@ final class DecimalSumAccumulators extends SumAccumulators {
     private static final int MIN_QUOTIENT_SCALE = 6;
     private static final BigInteger TWO_TO_64 = BigInteger.ONE.shiftLeft(Long.SIZE);
 
+    private static final ExactSum CARRY = ExactSum.of(BigInteger.ONE.shiftLeft(2 * Long.SIZE));
+
+    private final boolean checksOverflow;
     private final DecimalType sumType;
     private final DecimalType resultType;
     private long[] highs = {};
     private long[] lows = {};
 
-    DecimalSumAccumulators(GroupWords groups, SumMode mode, DecimalType sumType, DecimalType resultType) {
+    DecimalSumAccumulators(
+            GroupWords groups, SumMode mode, DecimalType sumType, DecimalType resultType, boolean checksOverflow) {
         super(groups, mode, sumType);
+        this.checksOverflow = checksOverflow;
         this.sumType = sumType;
         this.resultType = resultType;
     }
@@ -82,7 +87,11 @@ final class DecimalSumAccumulators extends SumAccumulators {
         long sum = lows[slot] + low;
         int carry = Long.compareUnsigned(sum, low) < 0 ? 1 : 0;
         lows[slot] = sum;
-        highs[slot] += high + carry;
+        long before = highs[slot];
+        highs[slot] = before + high + carry;
+        if (((before ^ highs[slot]) & (high ^ highs[slot])) < 0) {
+            setExcess(slot, excess(slot).plus(high < 0 ? CARRY.inverse() : CARRY));
+        }
     }
 
     private void addUnscaled(int slot, BigInteger unscaled) {
@@ -106,7 +115,28 @@ final class DecimalSumAccumulators extends SumAccumulators {
 
     @Override
     void addRemainder(int slot, ExactSum remainder) {
-        addUnscaled(slot, remainder.toBigInteger());
+        BigInteger total = exact(slot).add(remainder.toBigInteger());
+        highs[slot] = total.shiftRight(Long.SIZE).longValue();
+        lows[slot] = total.longValue();
+        setExcess(slot, ExactSum.of(total.subtract(withoutExcess(slot))));
+    }
+
+    @Override
+    ExactSum remainder(int slot) {
+        return fitsLong(slot) || sum(slot) != null ? ExactSum.ZERO : ExactSum.of(exact(slot));
+    }
+
+    @Override
+    boolean canOverflow() {
+        return checksOverflow;
+    }
+
+    @Override
+    boolean overflows(int slot) {
+        if (!checksOverflow || fitsLong(slot) || (mode.hasCountColumn() && groups.get(slot, countWord) == 0)) {
+            return false;
+        }
+        return (mode == SumMode.AVERAGE ? average(slot) : sum(slot)) == null;
     }
 
     @Override
@@ -116,25 +146,45 @@ final class DecimalSumAccumulators extends SumAccumulators {
         }
     }
 
+    private boolean fitsLong(int slot) {
+        return highs[slot] == lows[slot] >> (Long.SIZE - 1) && !hasExcess(slot);
+    }
+
+    private BigInteger withoutExcess(int slot) {
+        BigInteger low = BigInteger.valueOf(lows[slot]);
+        return BigInteger.valueOf(highs[slot]).shiftLeft(Long.SIZE).add(lows[slot] < 0 ? low.add(TWO_TO_64) : low);
+    }
+
+    private BigInteger exact(int slot) {
+        return withoutExcess(slot).add(excess(slot).toBigInteger());
+    }
+
+    /** Null if it does not fit. */
     private @Nullable DecimalData sum(int slot) {
-        long high = highs[slot];
-        long low = lows[slot];
-        boolean fitsLong = high == low >> (Long.SIZE - 1);
-        BigDecimal sum = fitsLong
-                ? BigDecimal.valueOf(low, sumType.getScale())
-                : new BigDecimal(
-                        BigInteger.valueOf(high)
-                                .shiftLeft(Long.SIZE)
-                                .add(low < 0 ? BigInteger.valueOf(low).add(TWO_TO_64) : BigInteger.valueOf(low)),
-                        sumType.getScale());
+        BigDecimal sum = fitsLong(slot)
+                ? BigDecimal.valueOf(lows[slot], sumType.getScale())
+                : new BigDecimal(exact(slot), sumType.getScale());
         return DecimalData.fromBigDecimal(sum, sumType.getPrecision(), sumType.getScale());
     }
 
+    /** A sum that does not fit is zero here, and all of it is the remainder. */
     @Override
     Column sums(int[] slots, int count, boolean @Nullable [] nulls) {
+        return sums(slots, count, nulls, DecimalData.zero(sumType.getPrecision(), sumType.getScale()));
+    }
+
+    @Override
+    Column totals(int[] slots, int count, boolean @Nullable [] nulls) {
+        return sums(slots, count, nulls, null);
+    }
+
+    private Column sums(int[] slots, int count, boolean @Nullable [] nulls, @Nullable DecimalData overflowed) {
         @Nullable Object[] sums = new @Nullable Object[count];
         for (int i = 0; i < count; i++) {
-            sums[i] = nulls != null && nulls[i] ? null : sum(slots[i]);
+            if (nulls == null || !nulls[i]) {
+                DecimalData sum = sum(slots[i]);
+                sums[i] = sum == null ? overflowed : sum;
+            }
         }
         return new ObjectColumn(sums, count);
     }
@@ -176,6 +226,6 @@ final class DecimalSumAccumulators extends SumAccumulators {
 
     @Override
     long sizeBytes() {
-        return 2L * lows.length * Long.BYTES;
+        return super.sizeBytes() + 2L * lows.length * Long.BYTES;
     }
 }

@@ -18,6 +18,7 @@ public final class GlobalGroupAggregateOperator extends GroupOperator {
     private GlobalGroupAggregateOperator(Factory factory) {
         super(new GroupChanges(
                 factory.calls,
+                factory.outputType,
                 factory.keyTypes,
                 factory.grouping,
                 factory.generateUpdateBefore,
@@ -45,6 +46,7 @@ public final class GlobalGroupAggregateOperator extends GroupOperator {
 
     private static final class Factory implements OperatorFactory {
         private final AggregateCalls calls;
+        private final RowType outputType;
         private final List<LogicalType> keyTypes;
         private final int[] grouping;
         private final boolean generateUpdateBefore;
@@ -52,6 +54,7 @@ public final class GlobalGroupAggregateOperator extends GroupOperator {
         private final long totalWaitMillis;
 
         Factory(GlobalGroupAggregate node, RowType inputType, ExpressionCompiler expressions, long totalWaitMillis) {
+            this.outputType = node.outputType();
             this.totalWaitMillis = totalWaitMillis;
             this.ttlMillis = StateTtl.millis(node);
             this.calls = AggregateCalls.of(

@@ -24,6 +24,7 @@ public final class GroupAggregateOperator extends GroupOperator {
     private GroupAggregateOperator(Factory factory) {
         super(new GroupChanges(
                 factory.calls,
+                factory.outputType,
                 factory.keyTypes,
                 factory.grouping,
                 factory.generateUpdateBefore,
@@ -50,6 +51,7 @@ public final class GroupAggregateOperator extends GroupOperator {
 
     private static final class Factory implements OperatorFactory {
         private final AggregateCalls calls;
+        private final RowType outputType;
         private final List<LogicalType> keyTypes;
         private final int[] grouping;
         private final boolean generateUpdateBefore;
@@ -58,6 +60,7 @@ public final class GroupAggregateOperator extends GroupOperator {
         private final boolean needRetraction;
 
         Factory(GroupAggregate node, RowType inputType, ExpressionCompiler expressions, long totalWaitMillis) {
+            this.outputType = node.outputType();
             this.totalWaitMillis = totalWaitMillis;
             this.ttlMillis = StateTtl.millis(node);
             this.calls = AggregateCalls.of(

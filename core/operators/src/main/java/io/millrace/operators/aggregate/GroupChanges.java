@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ final class GroupChanges {
     private static final int VERSION = 3;
 
     private final AggregateState state;
+    private final Overflows overflows;
     private final KeyTable keys;
     private final int[] grouping;
     private final boolean isTotal;
@@ -55,11 +57,12 @@ final class GroupChanges {
     private int[] slots = {};
 
     /** Groups that one batch touched first, with their results before. */
-    private record Touched(int[] slots, int count, Column[] before) {}
+    private record Touched(int[] slots, int count, Column[] before, boolean @Nullable [] overflowed) {}
 
     /** @param ttlMillis how long a group without rows is kept; 0: for ever */
     GroupChanges(
             AggregateCalls calls,
+            RowType outputType,
             List<LogicalType> keyTypes,
             int[] grouping,
             boolean generateUpdateBefore,
@@ -68,6 +71,7 @@ final class GroupChanges {
         this.totalWaitMillis = totalWaitMillis;
         this.isTotal = grouping.length == 0;
         this.state = ttlMillis == 0 || isTotal ? calls.createForResults() : calls.create();
+        this.overflows = calls.overflows(outputType);
         this.keys = new KeyTable(keyTypes);
         this.grouping = grouping;
         this.countsRows = calls.countStar() >= 0;
@@ -77,6 +81,7 @@ final class GroupChanges {
 
     void open(OperatorContext newContext) {
         context = newContext;
+        overflows.open(newContext);
     }
 
     /** Forgets the groups that have expired; none of them was touched by the present epoch. */
@@ -138,7 +143,7 @@ final class GroupChanges {
         }
         ttl.written(first, count, now());
         if (count > 0) {
-            touched.add(new Touched(first, count, results(first, count, false)));
+            touched.add(new Touched(first, count, results(first, count, false), state.overflowing(first, count)));
         }
         return slots;
     }
@@ -203,6 +208,7 @@ final class GroupChanges {
             state.reset(groups[0]);
         }
         Column[] after = results(groups, count, true);
+        boolean[] overflowing = state.overflowing(groups, count);
         boolean[] isEqual = TwoColumns.equalRows(chunk.before(), after, count);
         int[] sources = new int[2 * count];
         byte[] rowKinds = new byte[2 * count];
@@ -210,6 +216,8 @@ final class GroupChanges {
         for (int i = 0; i < count; i++) {
             int slot = groups[i];
             isTouched[slot] = false;
+            boolean overflowed = Overflows.isSet(chunk.overflowed(), i);
+            boolean overflowsNow = Overflows.isSet(overflowing, i);
             if (isGone(slot)) {
                 if (isKnown[slot]) {
                     sources[rows] = i;
@@ -219,8 +227,8 @@ final class GroupChanges {
                 sources[rows] = count + i;
                 rowKinds[rows++] = Batch.INSERT;
                 isKnown[slot] = true;
-            } else if (!isEqual[i] || ttl.isOn()) {
-                if (generateUpdateBefore) {
+            } else if (!isEqual[i] || ttl.isOn() || overflowed != overflowsNow) {
+                if (generateUpdateBefore || overflowed || overflowsNow) {
                     sources[rows] = i;
                     rowKinds[rows++] = Batch.UPDATE_BEFORE;
                 }
@@ -229,7 +237,10 @@ final class GroupChanges {
             }
         }
         if (rows > 0) {
-            output.emit(rows(groups, chunk.before(), after, count, sources, rowKinds, rows));
+            overflows.emit(
+                    rows(groups, chunk.before(), after, count, sources, rowKinds, rows),
+                    Overflows.gather(chunk.overflowed(), overflowing, count, sources, rows),
+                    output);
         }
         removeEmpty(groups, count);
     }
@@ -271,7 +282,7 @@ final class GroupChanges {
         while (slot < keys.slotLimit()) {
             int count = 0;
             for (; slot < keys.slotLimit() && count < groups.length; slot++) {
-                if (isKnown[slot]) {
+                if (isKnown[slot] && !state.overflows(slot)) {
                     groups[count++] = slot;
                 }
             }

@@ -3,22 +3,28 @@ package io.millrace.operators.aggregate;
 import io.millrace.data.Column;
 import io.millrace.data.IntColumn;
 import io.millrace.data.LongColumn;
+import java.math.BigInteger;
+import java.util.function.IntConsumer;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sums and averages of TINYINT, SMALLINT, INTEGER and BIGINT. Sums have the type of the values and wrap around as Flink's
- * do: since the low bits of a sum do not depend on the high ones, it is kept as a long and narrowed when it is read. An
- * average is the sum, a BIGINT, divided by the count without rest.
+ * Sums and averages of TINYINT, SMALLINT, INTEGER and BIGINT. A sum is a long, and its excess a multiple of 2^64, so one that leaves
+ * the range of its type and comes back is not lost. An average is the sum divided by the count, truncated.
  */
 final class LongSumAccumulators extends SumAccumulators {
+    private static final ExactSum CARRY = ExactSum.of(BigInteger.ONE.shiftLeft(Long.SIZE));
+
+    private final boolean checksOverflow;
     private final LogicalTypeRoot sumRoot;
     private final LogicalTypeRoot resultRoot;
     private final int sumWord;
 
-    LongSumAccumulators(GroupWords groups, SumMode mode, LogicalType sumType, LogicalType resultType) {
+    LongSumAccumulators(
+            GroupWords groups, SumMode mode, LogicalType sumType, LogicalType resultType, boolean checksOverflow) {
         super(groups, mode, sumType);
+        this.checksOverflow = checksOverflow;
         this.sumWord = groups.reserve(1);
         this.sumRoot = sumType.getTypeRoot();
         this.resultRoot = resultType.getTypeRoot();
@@ -51,18 +57,14 @@ final class LongSumAccumulators extends SumAccumulators {
             for (int i = 0; i < count; i++) {
                 long[] page = groups.page(slots[i]);
                 int start = groups.start(slots[i]);
-                page[start + sumWord] += values[i];
+                page[start + sumWord] = plus(slots[i], page[start + sumWord], values[i]);
                 page[start + countWord]++;
             }
             return;
         }
         for (int i = 0; i < count; i++) {
             if (nulls == null || !nulls[i]) {
-                long[] page = groups.page(slots[i]);
-                int start = groups.start(slots[i]);
-                int sign = sign(rowKinds, i);
-                page[start + sumWord] += sign * values[i];
-                page[start + countWord] += sign;
+                add(slots[i], values[i], sign(rowKinds, i));
             }
         }
     }
@@ -72,25 +74,70 @@ final class LongSumAccumulators extends SumAccumulators {
             for (int i = 0; i < count; i++) {
                 long[] page = groups.page(slots[i]);
                 int start = groups.start(slots[i]);
-                page[start + sumWord] += values[i];
+                page[start + sumWord] = plus(slots[i], page[start + sumWord], values[i]);
                 page[start + countWord]++;
             }
             return;
         }
         for (int i = 0; i < count; i++) {
             if (nulls == null || !nulls[i]) {
-                long[] page = groups.page(slots[i]);
-                int start = groups.start(slots[i]);
-                int sign = sign(rowKinds, i);
-                page[start + sumWord] += (long) sign * values[i];
-                page[start + countWord] += sign;
+                add(slots[i], values[i], sign(rowKinds, i));
             }
         }
     }
 
+    private void add(int slot, long value, int sign) {
+        if (sign < 0 && value == Long.MIN_VALUE) {
+            addRemainder(slot, ExactSum.of(value).inverse());
+        } else {
+            addToSum(slot, sign * value);
+        }
+        groups.add(slot, countWord, sign);
+    }
+
+    private void addToSum(int slot, long value) {
+        groups.set(slot, sumWord, plus(slot, sum(slot), value));
+    }
+
+    /** The low bits of a group's new sum; a carry goes to its excess. */
+    private long plus(int slot, long sum, long value) {
+        long result = sum + value;
+        if (((sum ^ result) & (value ^ result)) < 0) {
+            setExcess(slot, excess(slot).plus(value < 0 ? CARRY.inverse() : CARRY));
+        }
+        return result;
+    }
+
+    private BigInteger exact(int slot) {
+        return excess(slot).toBigInteger().add(BigInteger.valueOf(sum(slot)));
+    }
+
+    @Override
+    boolean canOverflow() {
+        return checksOverflow && mode != SumMode.AVERAGE;
+    }
+
+    @Override
+    boolean overflows(int slot) {
+        return canOverflow() && (hasExcess(slot) || narrow(sum(slot), resultRoot) != sum(slot));
+    }
+
+    @Override
+    ExactSum remainder(int slot) {
+        long narrowed = narrow(sum(slot), sumRoot);
+        return narrowed == sum(slot) ? excess(slot) : ExactSum.of(exact(slot).subtract(BigInteger.valueOf(narrowed)));
+    }
+
     @Override
     @Nullable
-    Column running(Column[] arguments, int[] slots, byte @Nullable [] rowKinds, int count, int[] emits, int emitCount) {
+    Column running(
+            Column[] arguments,
+            int[] slots,
+            byte @Nullable [] rowKinds,
+            int count,
+            int[] emits,
+            int emitCount,
+            IntConsumer overflows) {
         if (mode == SumMode.AVERAGE) {
             return null;
         }
@@ -104,21 +151,23 @@ final class LongSumAccumulators extends SumAccumulators {
             }
             int slot = slots[emits[i]];
             results[i] = groups.get(slot, sumWord);
-            withoutValues[i] = groups.get(slot, countWord) == 0;
+            withoutValues[i] = mode.isNullWithoutValues() && groups.get(slot, countWord) == 0;
+            if (overflows(slot)) {
+                overflows.accept(i);
+                withoutValues[i] = true;
+            }
             isAnyNull |= withoutValues[i];
         }
         for (; row < count; row++) {
             add(arguments[0], row, slots[row], rowKinds);
         }
-        return narrow(results, isAnyNull && mode.isNullWithoutValues() ? withoutValues : null, emitCount, sumRoot);
+        return narrow(results, isAnyNull ? withoutValues : null, emitCount, resultRoot);
     }
 
     private void add(Column values, int row, int slot, byte @Nullable [] rowKinds) {
         if (!values.isNull(row)) {
             long value = values instanceof LongColumn longs ? longs.get(row) : ((IntColumn) values).get(row);
-            int sign = sign(rowKinds, row);
-            groups.add(slot, sumWord, sign * value);
-            groups.add(slot, countWord, sign);
+            add(slot, value, sign(rowKinds, row));
         }
     }
 
@@ -126,23 +175,22 @@ final class LongSumAccumulators extends SumAccumulators {
     void addSums(Column others, int[] slots, int count) {
         for (int i = 0; i < count; i++) {
             if (!others.isNull(i)) {
-                groups.add(
-                        slots[i],
-                        sumWord,
-                        others instanceof LongColumn longs ? longs.get(i) : ((IntColumn) others).get(i));
+                addToSum(slots[i], others instanceof LongColumn longs ? longs.get(i) : ((IntColumn) others).get(i));
             }
         }
     }
 
     @Override
     void addRemainder(int slot, ExactSum remainder) {
-        groups.add(slot, sumWord, remainder.toBigInteger().longValue());
+        BigInteger total = exact(slot).add(remainder.toBigInteger());
+        groups.set(slot, sumWord, total.longValue());
+        setExcess(slot, ExactSum.of(total.subtract(BigInteger.valueOf(total.longValue()))));
     }
 
     @Override
     void addSumSlots(int[] from, int[] to, int count) {
         for (int i = 0; i < count; i++) {
-            groups.add(to[i], sumWord, groups.get(from[i], sumWord));
+            addToSum(to[i], sum(from[i]));
         }
     }
 
@@ -152,13 +200,31 @@ final class LongSumAccumulators extends SumAccumulators {
     }
 
     @Override
+    Column totals(int[] slots, int count, boolean @Nullable [] nulls) {
+        return narrow(groups.gather(slots, sumWord, count), nulls, count, resultRoot);
+    }
+
+    @Override
     Column averages(int[] slots, int count, boolean @Nullable [] nulls) {
         long[] gathered = new long[count];
         for (int i = 0; i < count; i++) {
             long values = groups.get(slots[i], countWord);
-            gathered[i] = values == 0 ? 0 : groups.get(slots[i], sumWord) / values;
+            if (values != 0) {
+                gathered[i] = checksOverflow && hasExcess(slots[i])
+                        ? exact(slots[i]).divide(BigInteger.valueOf(values)).longValue()
+                        : sum(slots[i]) / values;
+            }
         }
         return narrow(gathered, nulls, count, resultRoot);
+    }
+
+    private static long narrow(long value, LogicalTypeRoot root) {
+        return switch (root) {
+            case TINYINT -> (byte) value;
+            case SMALLINT -> (short) value;
+            case INTEGER -> (int) value;
+            default -> value;
+        };
     }
 
     /** A column of an integer type that holds the low bits of the values. */
@@ -167,9 +233,8 @@ final class LongSumAccumulators extends SumAccumulators {
             return new LongColumn(values, nulls, count);
         }
         int[] narrowed = new int[count];
-        int shift = root == LogicalTypeRoot.TINYINT ? 24 : root == LogicalTypeRoot.SMALLINT ? 16 : 0;
         for (int i = 0; i < count; i++) {
-            narrowed[i] = (int) values[i] << shift >> shift;
+            narrowed[i] = (int) narrow(values[i], root);
         }
         return new IntColumn(narrowed, nulls, count);
     }

@@ -22,6 +22,9 @@ public final class RunningResults {
     /** By group: results found so far; zero between calls. */
     private int[] seen = {};
 
+    /** Of the last {@link #take}, by emit; null if no result overflows. */
+    private boolean @Nullable [] overflowing;
+
     public RunningResults(AggregateState state) {
         this.state = state;
         this.calls = state.calls();
@@ -36,6 +39,7 @@ public final class RunningResults {
      * @return a column a call, with as many rows as there are emits
      */
     public Column[] take(Batch batch, int[] slots, int[] emits, int emitCount) {
+        overflowing = null;
         int resultCount = state.resultCount();
         @Nullable Column[] results = new @Nullable Column[resultCount];
         Rounds rounds = null;
@@ -46,7 +50,14 @@ public final class RunningResults {
         for (int i = 0; i < calls.size(); i++) {
             Accumulators accumulators = state.accumulators(i);
             Column[] arguments = arguments(batch, calls.get(i).arguments());
-            Column result = accumulators.running(arguments, slots, rowKinds, batch.size(), emits, emitCount);
+            Column result = accumulators.running(
+                    arguments,
+                    slots,
+                    rowKinds,
+                    batch.size(),
+                    emits,
+                    emitCount,
+                    emit -> overflowing = Overflows.set(overflowing, emit, emitCount));
             if (result == null) {
                 rounds = rounds == null ? rounds(batch.size(), slots, emits, emitCount) : rounds;
                 result = takeAlone(accumulators, arguments, slots, rowKinds, rounds, emits);
@@ -56,6 +67,22 @@ public final class RunningResults {
             }
         }
         return Arrays.copyOf(results, resultCount, Column[].class);
+    }
+
+    /** For each result of the last {@link #take}, whether it overflows its type; null if none does. */
+    public boolean @Nullable [] overflowing() {
+        return overflowing;
+    }
+
+    /** The results of the groups that a round emits. */
+    private Column result(Accumulators accumulators, int[] emitted, Rounds rounds, int round) {
+        for (int i = 0; accumulators.canOverflow() && i < emitted.length; i++) {
+            if (accumulators.overflows(emitted[i])) {
+                int emit = rounds.emits()[rounds.emitStart(round) + i];
+                overflowing = Overflows.set(overflowing, emit, rounds.emits().length);
+            }
+        }
+        return accumulators.result(emitted, emitted.length);
     }
 
     private static Column[] arguments(Batch batch, int[] columns) {
@@ -150,7 +177,7 @@ public final class RunningResults {
             accumulators.accumulate(taken, AggregateState.gather(slots, rows, count), kinds, count);
             int[] emitted = collector.slots(round, slots, emits);
             if (emitted.length > 0) {
-                collector.add(accumulators.result(emitted, emitted.length));
+                collector.add(result(accumulators, emitted, rounds, round));
             }
         }
         return collector.finish();
@@ -168,7 +195,7 @@ public final class RunningResults {
             for (int i = 0; i < collectors.length; i++) {
                 int[] emitted = collectors[i].slots(round, slots, emits);
                 if (emitted.length > 0) {
-                    collectors[i].add(state.accumulators(i).result(emitted, emitted.length));
+                    collectors[i].add(result(state.accumulators(i), emitted, rounds, round));
                 }
             }
         }

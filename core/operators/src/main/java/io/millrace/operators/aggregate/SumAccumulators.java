@@ -124,6 +124,11 @@ abstract class SumAccumulators extends Accumulators {
     @Override
     final Column result(int[] slots, int count) {
         boolean[] nulls = mode.isNullWithoutValues() ? withoutValues(slots, count) : null;
+        for (int i = 0; canOverflow() && i < count; i++) {
+            if (overflows(slots[i])) {
+                nulls = Overflows.set(nulls, i, count);
+            }
+        }
         return mode == SumMode.AVERAGE ? averages(slots, count, nulls) : totals(slots, count, nulls);
     }
 

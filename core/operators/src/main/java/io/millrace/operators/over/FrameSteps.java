@@ -5,6 +5,7 @@ import io.millrace.data.Column;
 import io.millrace.data.Limits;
 import io.millrace.dataflow.Output;
 import io.millrace.operators.aggregate.AggregateState;
+import io.millrace.operators.aggregate.Overflows;
 import io.millrace.operators.aggregate.RunningResults;
 import io.millrace.state.RowTable;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ final class FrameSteps {
     private final OverPlan plan;
     private final RowTable rows;
     private final RunningResults results;
+    private final Overflows overflows;
 
     private int[] stepRows = new int[64];
     private int[] stepPartitions = new int[64];
@@ -40,7 +42,8 @@ final class FrameSteps {
     private int[] freed = new int[64];
     private int freedCount;
 
-    FrameSteps(OverPlan plan, RowTable rows, AggregateState state) {
+    FrameSteps(OverPlan plan, RowTable rows, AggregateState state, Overflows overflows) {
+        this.overflows = overflows;
         this.plan = plan;
         this.rows = rows;
         this.results = new RunningResults(state);
@@ -108,7 +111,10 @@ final class FrameSteps {
             byte[] kinds = anyLeaves ? Arrays.copyOf(stepKinds, stepCount) : null;
             Batch steps = new Batch(plan.withConstants(stepColumns, stepCount), kinds, stepCount);
             Column[] found = results.take(steps, stepPartitions, emits, emitCount);
-            output.emit(new Batch(append(outColumns, found), null, outCount));
+            overflows.emit(
+                    new Batch(append(outColumns, found), null, outCount),
+                    Overflows.gather(results.overflowing(), null, emitCount, outEmits, outCount),
+                    output);
         }
         for (int i = 0; i < freedCount; i++) {
             rows.free(freed[i]);

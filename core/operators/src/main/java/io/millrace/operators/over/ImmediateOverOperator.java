@@ -10,6 +10,7 @@ import io.millrace.operators.OperatorEvaluation;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.Snapshots;
 import io.millrace.operators.aggregate.AggregateState;
+import io.millrace.operators.aggregate.Overflows;
 import io.millrace.operators.aggregate.RunningResults;
 import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
@@ -39,6 +40,7 @@ final class ImmediateOverOperator implements Spillable {
     private final TimeToLive ttl;
     private final RunningResults results;
     private final FrameSteps steps;
+    private final Overflows overflows;
     private int[] slots = {};
     private int[] allRows = {};
 
@@ -53,12 +55,14 @@ final class ImmediateOverOperator implements Spillable {
         this.state = plan.calls().create();
         this.ttl = isBounded ? TimeToLive.ofIdleState(ttlMillis) : new TimeToLive(ttlMillis);
         this.results = new RunningResults(state);
-        this.steps = new FrameSteps(plan, rows.rows(), state);
+        this.overflows = plan.calls().overflows(plan.outputType());
+        this.steps = new FrameSteps(plan, rows.rows(), state, overflows);
     }
 
     @Override
     public void open(OperatorContext context) {
         evaluation = new OperatorEvaluation(context);
+        overflows.open(context);
     }
 
     @Override
@@ -76,7 +80,8 @@ final class ImmediateOverOperator implements Spillable {
             }
             steps.run(output);
         } else {
-            output.emit(withResults(batch));
+            Batch withResults = withResults(batch);
+            overflows.emit(withResults, results.overflowing(), output);
         }
     }
 

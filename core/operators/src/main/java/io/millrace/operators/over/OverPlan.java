@@ -42,7 +42,8 @@ record OverPlan(
         boolean isRows,
         long preceding,
         AggregateCalls calls,
-        List<Literal> constants) {
+        List<Literal> constants,
+        RowType outputType) {
     static final long UNBOUNDED = -1;
 
     /** Functions whose result depends on the order of the rows in their frame. */
@@ -95,7 +96,8 @@ record OverPlan(
                 group.isRows() && !isWhole,
                 preceding,
                 calls,
-                node.constants());
+                node.constants(),
+                node.outputType());
     }
 
     private static Time time(OverPart part, OverGroup group) {

@@ -11,6 +11,7 @@ import io.millrace.operators.OperatorEvaluation;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.Snapshots;
 import io.millrace.operators.aggregate.AggregateState;
+import io.millrace.operators.aggregate.Overflows;
 import io.millrace.operators.aggregate.TwoColumns;
 import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
@@ -21,6 +22,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An over aggregate in the order of a column that is no time, from the first row of the partition to the current one: a row
@@ -44,6 +46,8 @@ final class SortedOverOperator implements Spillable {
     /** By group. */
     private final AggregateState state;
 
+    private final Overflows overflows;
+
     private final TimeToLive ttl;
     private EvaluationContext evaluation = EvaluationContext.of(0, EvaluationContext.NO_WATERMARK);
 
@@ -63,6 +67,7 @@ final class SortedOverOperator implements Spillable {
         this.keys = new KeyTable(plan.partitionTypes());
         this.frames = new SortedFrames(plan);
         this.state = plan.calls().create();
+        this.overflows = plan.calls().overflows(plan.outputType());
         this.ttl = new TimeToLive(ttlMillis <= 1 ? 0 : ttlMillis);
     }
 
@@ -88,6 +93,7 @@ final class SortedOverOperator implements Spillable {
     @Override
     public void open(OperatorContext context) {
         evaluation = new OperatorEvaluation(context);
+        overflows.open(context);
     }
 
     @Override
@@ -189,15 +195,19 @@ final class SortedOverOperator implements Spillable {
     /** Rows with the results that their groups have now; for rows that are gone, those are the ones they had. */
     private void emitWithGroups(Changes changes, Output output) {
         if (changes.count > 0) {
-            emit(changes, state.results(changes.results, changes.count), output);
+            emit(
+                    changes,
+                    state.results(changes.results, changes.count),
+                    state.overflowing(changes.results, changes.count),
+                    output);
         }
     }
 
-    private void emit(Changes changes, Column[] results, Output output) {
+    private void emit(Changes changes, Column[] results, boolean @Nullable [] overflowing, Output output) {
         Column[] columns = frames.rows().gather(changes.rows, changes.count);
         Column[] all = Arrays.copyOf(columns, columns.length + results.length);
         System.arraycopy(results, 0, all, columns.length, results.length);
-        output.emit(new Batch(all, Arrays.copyOf(changes.kinds, changes.count), changes.count));
+        overflows.emit(new Batch(all, Arrays.copyOf(changes.kinds, changes.count), changes.count), overflowing, output);
     }
 
     /** Goes through the touched partitions side by side, a group of each at a time. */
@@ -233,12 +243,13 @@ final class SortedOverOperator implements Spillable {
         for (int i = 0; i < count; i++) {
             groups[i] = frames.group(partitions[i], indexes[i]);
         }
-        Column[] accumulatorsBefore = state.accumulatorColumns(groups, count);
+        Column[] accumulatorsBefore = accumulators(groups, count);
+        boolean[] overflowed = state.overflowing(groups, count);
         Column[] before = state.results(groups, count);
         startFromGroupsBefore(partitions, indexes, groups, count);
         accumulateRows(groups, count);
         Column[] after = state.results(groups, count);
-        boolean[] isEqual = TwoColumns.equalRows(accumulatorsBefore, state.accumulatorColumns(groups, count), count);
+        boolean[] isEqual = TwoColumns.equalRows(accumulatorsBefore, accumulators(groups, count), count);
         Changes changes = new Changes();
         for (int i = 0; i < count; i++) {
             int group = groups[i];
@@ -253,9 +264,18 @@ final class SortedOverOperator implements Spillable {
             for (int i = 0; i < results.length; i++) {
                 results[i] = TwoColumns.gather(before[i], after[i], count, changes.results, changes.count);
             }
-            emit(changes, results, output);
+            emit(
+                    changes,
+                    results,
+                    Overflows.gather(
+                            overflowed, state.overflowing(groups, count), count, changes.results, changes.count),
+                    output);
         }
         return isEqual;
+    }
+
+    private Column[] accumulators(int[] groups, int count) {
+        return state.withRemainders(state.accumulatorColumns(groups, count), groups, count);
     }
 
     private void startFromGroupsBefore(int[] partitions, int[] indexes, int[] groups, int count) {
@@ -333,6 +353,9 @@ final class SortedOverOperator implements Spillable {
         for (int partition = 0; partition < keys.slotLimit(); partition++) {
             for (int index = 0; index < frames.size(partition); index++) {
                 int group = frames.group(partition, index);
+                if (state.overflows(group)) {
+                    continue;
+                }
                 for (int row = frames.firstRow(group); row != SortedFrames.NONE; row = frames.next(row)) {
                     result.add(row, group, Batch.INSERT);
                     if (result.count == Limits.BATCH_ROWS) {

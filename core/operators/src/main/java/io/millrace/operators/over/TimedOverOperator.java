@@ -8,6 +8,7 @@ import io.millrace.dataflow.Spillable;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.Snapshots;
 import io.millrace.operators.aggregate.AggregateState;
+import io.millrace.operators.aggregate.Overflows;
 import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
 import io.millrace.state.KeyTable;
@@ -59,6 +60,7 @@ final class TimedOverOperator implements Spillable.WithSteps {
 
     // What an epoch does; empty between epochs.
     private final FrameSteps steps;
+    private final Overflows overflows;
     private int[] slots = {};
     private int[] entered = {};
     private int[] forgotten = {};
@@ -75,12 +77,14 @@ final class TimedOverOperator implements Spillable.WithSteps {
         this.keys = new KeyTable(plan.partitionTypes());
         this.rows = new PartitionRows(plan.rowTypes());
         this.state = plan.calls().create();
-        this.steps = new FrameSteps(plan, rows.rows(), state);
+        this.overflows = plan.calls().overflows(plan.outputType());
+        this.steps = new FrameSteps(plan, rows.rows(), state, overflows);
     }
 
     @Override
     public void open(OperatorContext newContext) {
         context = newContext;
+        overflows.open(newContext);
     }
 
     private OperatorContext context() {

@@ -204,6 +204,8 @@ public final class RankOperator implements Spillable {
             boolean isAddition = Batch.isAddition(batch.rowKind(row));
             if (inputKind == Input.RETRACT) {
                 retractOrAdd(key, batch, row, rankEnd, isAddition);
+            } else if (inputKind == Input.UPDATE && batch.rowKind(row) == Batch.DELETE) {
+                removeFailed(key, batch, row, rankEnd);
             } else if (!isAddition) {
                 throw new IllegalStateException(
                         "a row was taken back that cannot be by the plan: " + node.description());
@@ -303,6 +305,15 @@ public final class RankOperator implements Spillable {
             slot = partitions.insert(key, batch, row);
         }
         setOrigin(slot, origins[old]);
+    }
+
+    /** The plan has no deletions here, but a row that can no longer be computed leaves. Its place is free for the next row that arrives. */
+    private void removeFailed(int key, Batch batch, int row, long rankEnd) {
+        int index = findByPrimaryKey(key, batch, row);
+        if (index >= 0) {
+            touch(key, rankEnd);
+            partitions.remove(key, index);
+        }
     }
 
     private int findByPrimaryKey(int key, Batch batch, int row) {

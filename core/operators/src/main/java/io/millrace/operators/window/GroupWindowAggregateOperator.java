@@ -131,6 +131,7 @@ public final class GroupWindowAggregateOperator implements Operator {
     @Override
     public void open(OperatorContext context) {
         this.context = context;
+        accumulators.open(context);
         this.rowSlices = new RowSlices(plan, localTime, context.clock());
     }
 

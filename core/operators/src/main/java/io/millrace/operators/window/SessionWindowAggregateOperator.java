@@ -15,6 +15,7 @@ import io.millrace.operators.StateTtl;
 import io.millrace.operators.aggregate.AggregateCalls;
 import io.millrace.operators.aggregate.AggregateState;
 import io.millrace.operators.aggregate.GroupingKeys;
+import io.millrace.operators.aggregate.Overflows;
 import io.millrace.plan.WindowAggregate;
 import io.millrace.plan.spec.Columns;
 import io.millrace.plan.spec.WindowProperty;
@@ -48,6 +49,7 @@ final class SessionWindowAggregateOperator implements Spillable.WithSteps {
     private final Factory plan;
     private final LocalTime localTime;
     private final AggregateState state;
+    private final Overflows overflows;
     private final KeyTable keys;
     private final Sessions sessions;
     private @Nullable OperatorContext context;
@@ -58,6 +60,7 @@ final class SessionWindowAggregateOperator implements Spillable.WithSteps {
         this.plan = plan;
         this.localTime = new LocalTime(plan.zone);
         this.state = plan.calls.create();
+        this.overflows = plan.calls.overflows(plan.outputType);
         this.keys = new KeyTable(plan.keyTypes);
         this.sessions = new Sessions(plan.gapMillis);
     }
@@ -69,6 +72,7 @@ final class SessionWindowAggregateOperator implements Spillable.WithSteps {
         private final int[] grouping;
         private final List<LogicalType> keyTypes;
         private final AggregateCalls calls;
+        private final RowType outputType;
         private final List<WindowProperty> properties;
 
         Factory(WindowAggregate node, WindowSpec.Session session, RowType inputType, ExpressionCompiler expressions) {
@@ -91,6 +95,7 @@ final class SessionWindowAggregateOperator implements Spillable.WithSteps {
                     expressions);
             this.calls.requireMerge();
             this.properties = node.properties();
+            this.outputType = node.outputType();
         }
 
         @Override
@@ -118,6 +123,7 @@ final class SessionWindowAggregateOperator implements Spillable.WithSteps {
     @Override
     public void open(OperatorContext context) {
         this.context = context;
+        overflows.open(context);
     }
 
     @Override
@@ -249,7 +255,7 @@ final class SessionWindowAggregateOperator implements Spillable.WithSteps {
                 columns[keyColumns.length + results.length + i] =
                         property(plan.properties.get(i).kind(), cells, count);
             }
-            output.emit(new Batch(columns, null, count));
+            overflows.emit(new Batch(columns, null, count), state.overflowing(cells, count), output);
         }
     }
 

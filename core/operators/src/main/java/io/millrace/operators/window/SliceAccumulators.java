@@ -1,7 +1,9 @@
 package io.millrace.operators.window;
 
 import io.millrace.data.Batch;
+import io.millrace.dataflow.OperatorContext;
 import io.millrace.operators.SlotArrays;
+import io.millrace.operators.aggregate.Overflows;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -92,9 +94,13 @@ final class SliceAccumulators {
      * Results of keys in windows.
      *
      * @param rows as the node puts them out
-     * @param isEmpty whether all rows have been taken back, by row
+     * @param isEmpty whether all rows have been taken back or a sum overflows, by row
      */
     record Results(Batch rows, boolean[] isEmpty) {}
+
+    void open(OperatorContext context) {
+        cells.overflows().open(context);
+    }
 
     /**
      * The results of keys in windows, side by side.
@@ -110,11 +116,14 @@ final class SliceAccumulators {
         for (int i = 0; !isMerged && i < count; i++) {
             fired[i] = part(windowEnds[i], keySlots[i]);
         }
-        boolean[] isEmpty = new boolean[count];
+        Results results = new Results(cells.rows(keySlots, fired, windowEnds, count, nowMillis), new boolean[count]);
+        boolean[] overflowing = cells.state().overflowing(fired, count);
         for (int i = 0; i < count; i++) {
-            isEmpty[i] = cells.isEmpty(fired[i]);
+            results.isEmpty()[i] = cells.isEmpty(fired[i]) || Overflows.isSet(overflowing, i);
+            if (Overflows.isSet(overflowing, i)) {
+                cells.overflows().reject(results.rows(), i);
+            }
         }
-        Results results = new Results(cells.rows(keySlots, fired, windowEnds, count, nowMillis), isEmpty);
         for (int i = 0; isMerged && i < count; i++) {
             cells.release(fired[i]);
         }

@@ -2,6 +2,7 @@ package io.millrace.operators.window;
 
 import io.millrace.data.Batch;
 import io.millrace.data.Limits;
+import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.Output;
 import io.millrace.dataflow.Spillable.WithTimers.Timer;
 import io.millrace.operators.Snapshots;
@@ -47,6 +48,10 @@ final class SlicedWindows {
         this.plan = plan;
         this.localTime = localTime;
         this.cells = new WindowCells(plan, localTime);
+    }
+
+    void open(OperatorContext context) {
+        cells.overflows().open(context);
     }
 
     AggregateState state() {
@@ -215,13 +220,13 @@ final class SlicedWindows {
                 emittedKeys[count] = window.keySlots()[entry];
                 emittedCells[count++] = cell;
                 if (count == Limits.BATCH_ROWS) {
-                    output.emit(cells.rows(emittedKeys, emittedCells, ends, count, nowMillis));
+                    cells.emit(emittedKeys, emittedCells, ends, count, nowMillis, output);
                     count = 0;
                 }
             }
         }
         if (count > 0) {
-            output.emit(cells.rows(emittedKeys, emittedCells, ends, count, nowMillis));
+            cells.emit(emittedKeys, emittedCells, ends, count, nowMillis, output);
         }
     }
 

@@ -3,8 +3,10 @@ package io.millrace.operators.window;
 import io.millrace.data.Batch;
 import io.millrace.data.Column;
 import io.millrace.data.LongColumn;
+import io.millrace.dataflow.Output;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.aggregate.AggregateState;
+import io.millrace.operators.aggregate.Overflows;
 import io.millrace.plan.spec.WindowProperty;
 import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
@@ -27,6 +29,7 @@ final class WindowCells {
     private final WindowPlan plan;
     private final LocalTime localTime;
     private final AggregateState state;
+    private final Overflows overflows;
     private final KeyTable keys;
     private final SlotPool pool = new SlotPool();
 
@@ -37,11 +40,16 @@ final class WindowCells {
         this.plan = plan;
         this.localTime = localTime;
         this.state = plan.calls().create();
+        this.overflows = plan.calls().overflows(plan.outputType());
         this.keys = new KeyTable(plan.keyTypes());
     }
 
     AggregateState state() {
         return state;
+    }
+
+    Overflows overflows() {
+        return overflows;
     }
 
     /** Finds the slots of the keys of a batch; new ones must get a cell. */
@@ -105,6 +113,11 @@ final class WindowCells {
             columns[column++] = property(property.kind(), windowEnds, count, nowMillis);
         }
         return new Batch(columns, null, count);
+    }
+
+    /** Emits the {@link #rows} whose sums fit. */
+    void emit(int[] keySlots, int[] cells, long[] windowEnds, int count, long nowMillis, Output output) {
+        overflows.emit(rows(keySlots, cells, windowEnds, count, nowMillis), state.overflowing(cells, count), output);
     }
 
     private Column property(WindowProperty.Kind kind, long[] ends, int count, long nowMillis) {

@@ -50,6 +50,7 @@ abstract class WindowOperator implements Spillable.WithSteps {
     @Override
     public final void open(OperatorContext context) {
         this.context = context;
+        windows.open(context);
         this.rowSlices = new RowSlices(plan, localTime, context.clock());
     }
 

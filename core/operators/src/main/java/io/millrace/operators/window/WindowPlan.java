@@ -31,8 +31,8 @@ record WindowPlan(
         int[] grouping,
         List<LogicalType> keyTypes,
         AggregateCalls calls,
-        List<WindowProperty> properties) {
-
+        List<WindowProperty> properties,
+        RowType outputType) {
     /**
      * Checks and resolves a node that puts rows into windows and aggregates them.
      *
@@ -76,7 +76,8 @@ record WindowPlan(
                 grouping,
                 GroupingKeys.types(grouping, inputType),
                 calls,
-                properties);
+                properties,
+                node.outputType());
         if (!plan.isUnshared()) {
             calls.requireMerge();
         }

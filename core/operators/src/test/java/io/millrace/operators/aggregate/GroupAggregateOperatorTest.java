@@ -12,13 +12,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.data.NotNativeException;
 import io.millrace.dataflow.OperatorFactory;
+import io.millrace.expression.ExpressionCompiler;
 import io.millrace.plan.GroupAggregate;
+import io.millrace.plan.OnOverflow;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.testkit.OperatorHarness;
 import io.millrace.testkit.TestRows;
 import java.util.Collections;
 import java.util.List;
+import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.types.logical.RowType;
 import org.junit.jupiter.api.Test;
 
@@ -138,20 +141,29 @@ class GroupAggregateOperatorTest {
     }
 
     @Test
-    void integerSumsWrapAndAveragesDropTheRest() {
+    void integerSumsWrapOnRequestAndAveragesDropTheRest() {
         RowType input = TestRows.rowType("k INT, t TINYINT, s SMALLINT, i INT, b BIGINT");
-        harness(
-                        input,
-                        "k INT, t TINYINT, s SMALLINT, i INT, b BIGINT, at TINYINT, ai INT, ab BIGINT",
-                        false,
-                        false,
-                        call("SUM", "TINYINT", 1),
-                        call("SUM", "SMALLINT", 2),
-                        call("SUM", "INT", 3),
-                        call("$SUM0", "BIGINT", 4),
-                        call("AVG", "TINYINT", 1),
-                        call("AVG", "INT", 3),
-                        call("AVG", "BIGINT", 4))
+        RowType output =
+                TestRows.rowType("k INT, t TINYINT, s SMALLINT, i INT, b BIGINT, ta TINYINT, ia INT, ba BIGINT");
+        List<AggregateCall> calls = List.of(
+                call("SUM", "TINYINT", 1),
+                call("SUM", "SMALLINT", 2),
+                call("SUM", "INT", 3),
+                call("$SUM0", "BIGINT", 4),
+                call("AVG", "TINYINT", 1),
+                call("AVG", "INT", 3),
+                call("AVG", "BIGINT", 4));
+        GroupAggregate node = new GroupAggregate(
+                Calls.header("stream-exec-group-aggregate", output),
+                List.of(0),
+                calls,
+                Collections.nCopies(calls.size(), false),
+                false,
+                false);
+        ExpressionCompiler wrapping = new ExpressionCompiler(
+                new Configuration().set(OnOverflow.OPTION, OnOverflow.WRAP),
+                getClass().getClassLoader());
+        OperatorHarness.of(GroupAggregateOperator.factory(node, input, wrapping), output, input)
                 .rows(
                         row(1, 100, 32767, Integer.MAX_VALUE, Long.MAX_VALUE),
                         row(1, 100, 1, 2, 1L),

@@ -1,6 +1,7 @@
 package io.millrace.conformance.oracle;
 
 import io.millrace.conformance.FoldedTable;
+import io.millrace.plan.OnOverflow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,6 +51,7 @@ final class FlinkOracle implements AutoCloseable {
     Planned plan(OracleProgram program) {
         TestStreamEnvironment stream = new TestStreamEnvironment(cluster, 1);
         Configuration configuration = new Configuration();
+        configuration.set(OnOverflow.OPTION, OnOverflow.WRAP); // as Flink does
         configuration.setString("table.local-time-zone", "UTC");
         program.settings().forEach(configuration::setString);
         StreamTableEnvironment environment = StreamTableEnvironment.create(
