@@ -12,6 +12,7 @@ import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.project.DashboardFolder;
 import io.millrace.serve.project.ProjectOutline;
 import io.millrace.serve.project.ShownProject;
+import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.testkit.Await;
 import java.io.IOException;
@@ -92,6 +93,30 @@ class ServeApiTest {
                         .json()))
                 .containsExactly("France");
         assertThat(countries(api.get(REVENUE + "?orders.null=true").json())).isEmpty();
+    }
+
+    @Test
+    void timesAreComparedAsValues() throws Exception {
+        String start = "2010-12-01T09:00:00";
+        server.tables()
+                .register(TableDescriptor.keyed(
+                        "visits", List.of(new TableColumn("seen", "TIMESTAMP_LTZ(3)")), List.of("seen"), "visits"));
+        String row = "{\"seen\":\"" + start + "Z\"}";
+        log.append("visits", row, row);
+        current();
+        for (String same : List.of(start + ".000Z", "2010-12-01%2009:00%2B00", "2010-12-01T04:00:00-05:00")) {
+            assertThat(api.get("/api/tables/visits/" + same).json().toString()).isEqualTo(row);
+            for (String filter : List.of("seen=", "seen.gte=", "seen.in=")) {
+                assertThat(api.get("/api/tables/visits?" + filter + same).json().get("rows"))
+                        .hasSize(1);
+            }
+        }
+        assertThat(api.get("/api/tables/visits?seen.gte=" + start + ".000000001Z")
+                        .json()
+                        .get("rows"))
+                .isEmpty();
+        assertThat(api.get("/api/tables/visits?seen.gte=yesterday").error()).isEqualTo("malformed_query");
+        assertThat(api.get("/api/tables/visits/yesterday").error()).isEqualTo("malformed_query");
     }
 
     @Test
@@ -264,7 +289,7 @@ class ServeApiTest {
         assertThat(found.status()).isEqualTo(200);
         assertThat(found.json().get("country").asText()).isEqualTo(odd);
         assertThat(api.get(REVENUE + "/t").error()).isEqualTo("malformed_key");
-        assertThat(api.get(REVENUE + "/t,Atlantis").error()).isEqualTo("unknown_key");
+        assertThat(api.get(REVENUE + "/2010-12-01,Atlantis").error()).isEqualTo("unknown_key");
     }
 
     @Test

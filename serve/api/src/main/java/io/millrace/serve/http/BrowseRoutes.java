@@ -14,6 +14,7 @@ import io.millrace.serve.browse.TopicSearch;
 import io.millrace.serve.log.EventWriter;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.serve.log.TopicReader;
+import io.millrace.serve.table.KeySpelling;
 import io.millrace.serve.table.RowFields;
 import io.millrace.serve.table.TableDescriptor;
 import java.io.IOException;
@@ -127,6 +128,7 @@ final class BrowseRoutes {
         Arguments asked = Arguments.ofQuery(context, "before", "after", "limit");
         TableDescriptor table = tables.find(context, context.pathParam("name")).descriptor();
         List<String> key = TableRoutes.key(table, context.req().getRequestURI().replaceFirst("/history/?$", ""));
+        List<String> stored = KeySpelling.stored(table, key);
         RowFields fields = new RowFields(table.primaryKey());
         TopicSearch.Found<RowChange> found = browsing.readers()
                 .read(
@@ -136,6 +138,7 @@ final class BrowseRoutes {
                                 asked.range(),
                                 asked.limit(MOST_EVENTS),
                                 record -> hasKey(record, fields, key)
+                                                || (!stored.equals(key) && hasKey(record, fields, stored))
                                         ? Optional.of(new RowChange(
                                                 record.timestamp(),
                                                 record.partition(),

@@ -2,6 +2,7 @@ package io.millrace.serve.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.serve.table.JsonBytes;
+import io.millrace.serve.table.KeySpelling;
 import io.millrace.serve.table.RowFields;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.StoredRow;
@@ -102,7 +103,7 @@ final class FeatureLookup {
                     parts.add(value.asText());
                 }
             }
-            rows.add(parts.size() == keyFields.size() ? table.get(parts) : null);
+            rows.add(parts.size() == keyFields.size() ? KeySpelling.find(table.descriptor(), parts, table::get) : null);
         }
         return rows;
     }

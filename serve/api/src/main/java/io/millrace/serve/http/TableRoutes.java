@@ -10,6 +10,7 @@ import io.millrace.serve.pipeline.PipelineView;
 import io.millrace.serve.pipeline.StatusSampler;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.JsonBytes;
+import io.millrace.serve.table.KeySpelling;
 import io.millrace.serve.table.QueryResult;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTable;
@@ -366,14 +367,14 @@ final class TableRoutes {
             return;
         }
         point.warnings().forEach(warning -> warn(context, warning));
-        StoredRow row = point.of(table).get(parts);
+        StoredRow row = KeySpelling.find(described, parts, point.of(table)::get);
         if (row == null) {
             throw new ApiException(
                     404,
                     "unknown_key",
                     "Table '" + described.name() + "' has no row with key " + String.join(",", parts) + ".",
                     "Keys are the values of " + String.join(",", described.primaryKey())
-                            + ", written as in the rows. To include events that were just sent, add ?wait=true.");
+                            + ". To include events that were just sent, add ?wait=true.");
         }
         JsonResponses.answer(context, row.json());
     }

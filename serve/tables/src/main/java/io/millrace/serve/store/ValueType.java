@@ -122,6 +122,15 @@ public record ValueType(Kind kind, int precision, int scale) {
         }
     }
 
+    /** A date, time or timestamp in any spelling, in UTC and not rounded; null if it is none. A time of day is on the first day of 1970. */
+    public @Nullable LocalDateTime parseTime(String text) {
+        try {
+            return kind == Kind.TIME ? IsoTimes.time(text).atDate(LocalDate.EPOCH) : IsoTimes.timestamp(text);
+        } catch (DateTimeException e) {
+            return null;
+        }
+    }
+
     private static @Nullable Long parseBoolean(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "1" -> 1L;

@@ -2,11 +2,14 @@ package io.millrace.serve.table;
 
 import io.millrace.serve.store.Selection;
 import io.millrace.serve.store.ValueType;
+import java.math.BigDecimal;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -58,13 +61,16 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
                     "'" + value + "' is not a number, but column '" + column.name() + "' is " + column.type() + ".",
                     "Compare with a number, for example " + column.name() + ".gt=10.");
         }
+        if (compares && column.kind() == TableColumn.Kind.TIME) {
+            var unused = time(column, ValueType.of(column.type()), value); // checks it
+        }
     }
 
     /** The value as a cell of the column; null if no cell is exactly this value, as for half a timestamp or a third decimal place. */
     @Nullable
     Object cell(ValueType type) {
         Object cell = type.kind() == ValueType.Kind.JSON ? null : type.parse(value);
-        return cell != null && RowOrder.compareValues(column.kind(), type.text(cell), value) == 0 ? cell : null;
+        return cell != null && order(type).applyAsInt(cell) == 0 ? cell : null;
     }
 
     /** A null passes only {@code .null=true}, as in SQL. */
@@ -82,11 +88,44 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
             return anyOf(alternatives(column, value), type);
         }
         Object other = cell(type);
-        return cell -> cell != null
-                && accepts(
-                        other != null
-                                ? type.compare(cell, other)
-                                : RowOrder.compareValues(column.kind(), type.text(cell), value));
+        ToIntFunction<Object> order = other == null ? order(type) : cell -> type.compare(cell, other);
+        return cell -> cell != null && accepts(order.applyAsInt(cell));
+    }
+
+    /** Compares a cell with the value, which may be more precise than the column. */
+    private ToIntFunction<Object> order(ValueType type) {
+        return switch (column.kind()) {
+            case NUMBER -> cell -> compareNumbers(type.text(cell), value);
+            case TIME -> {
+                LocalDateTime time = time(column, type, value);
+                yield cell -> time(column, type, type.text(cell)).compareTo(time);
+            }
+            case BOOLEAN -> cell -> type.text(cell).compareToIgnoreCase(value);
+            case TEXT -> cell -> type.text(cell).compareTo(value);
+        };
+    }
+
+    private static int compareNumbers(String left, String right) {
+        try {
+            int order = Double.compare(Double.parseDouble(left), Double.parseDouble(right));
+            // A BIGINT or DECIMAL can differ beyond the 53 bits of a double.
+            return order != 0 || left.equals(right) ? order : new BigDecimal(left).compareTo(new BigDecimal(right));
+        } catch (NumberFormatException e) {
+            return left.compareTo(right);
+        }
+    }
+
+    private static LocalDateTime time(TableColumn column, ValueType type, String text) {
+        LocalDateTime time = type.parseTime(text);
+        if (time == null) {
+            throw new QueryException(
+                    "'" + text + "' is not a valid " + column.type().replace(" NOT NULL", "") + " for column '"
+                            + column.name() + "'.",
+                    type.kind() == ValueType.Kind.TIME
+                            ? "Write it as 09:30:00."
+                            : "Write it as 2024-05-01, 2024-05-01T09:30:00Z or 2024-05-01T11:30:00+02:00. In a query string, + is %2B.");
+        }
+        return time;
     }
 
     private static List<RowFilter> alternatives(TableColumn column, String list) {

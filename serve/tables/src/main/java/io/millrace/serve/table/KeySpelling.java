@@ -1,0 +1,45 @@
+package io.millrace.serve.table;
+
+import io.millrace.serve.store.ValueType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Keys are stored as text, but a client may spell a time or a number in another way. */
+public final class KeySpelling {
+    private KeySpelling() {}
+
+    /**
+     * Looks a row up by the values of its key.
+     *
+     * @param lookUp finds a row by the exact text of its key
+     * @throws QueryException if a time cannot be read
+     */
+    public static @Nullable StoredRow find(
+            TableDescriptor table, List<String> parts, Function<List<String>, @Nullable StoredRow> lookUp) {
+        StoredRow row = lookUp.apply(parts);
+        if (row != null) {
+            return row;
+        }
+        List<String> stored = stored(table, parts);
+        return stored.equals(parts) ? null : lookUp.apply(stored);
+    }
+
+    /** The parts of a key as rows spell them. A part that no row can have stays as it is. */
+    public static List<String> stored(TableDescriptor table, List<String> parts) {
+        List<String> stored = new ArrayList<>(parts);
+        for (int i = 0; i < parts.size(); i++) {
+            TableColumn column = table.column(table.primaryKey().get(i));
+            if (column == null || column.kind() == TableColumn.Kind.TEXT) {
+                continue;
+            }
+            ValueType type = ValueType.of(column.type());
+            if (column.kind() == TableColumn.Kind.TIME || type.parse(parts.get(i)) != null) {
+                Object cell = new RowFilter(column, RowFilter.Comparison.EQ, parts.get(i)).cell(type);
+                stored.set(i, cell == null ? parts.get(i) : type.text(cell));
+            }
+        }
+        return stored;
+    }
+}
