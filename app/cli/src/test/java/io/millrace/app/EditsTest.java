@@ -130,9 +130,12 @@ class EditsTest {
                 "INSERT INTO kinds VALUES (1.5, '2026-01-01 10:00:00.1234', '2026-01-01 10:00:00+02', 'ab', '\\x01', '{1,2}', 1e10)";
         assertThat(run(db, insert)).isEqualTo("1");
         assertThat(run(db, insert.replace("1.5", "1.50"))).contains("23505");
+        assertThat(run(db, insert + " ON CONFLICT (d, t) DO UPDATE SET f = 1")).isEqualTo("1");
         assertThat(run(db, "UPDATE kinds SET v = 'abc'")).contains("22001");
         assertThat(run(db, "UPDATE kinds SET d = d + 1")).isEqualTo("1");
         assertThat(rows(db, "SELECT d, t, v, a FROM kinds")).containsExactly("2.50|2026-01-01 10:00:00.123|ab|{1,2}");
+        assertThat(run(db, "UPDATE kinds SET d = (d - 0.49) / 2")).isEqualTo("1");
+        assertThat(rows(db, "SELECT d FROM kinds")).containsExactly("1.01");
     }
 
     private void views(Connection db) throws Exception {

@@ -92,6 +92,10 @@ final class Calls {
                     case "cardinality" -> Dialect.between(function, "CAST(", plain(), "AS INTEGER)");
                     case "json_extract_path", "json_extract_path_text" -> jsonPath(arguments);
                     case "percentile_cont" -> percentile();
+                    case "round" ->
+                        divides && arguments.size() == 2 && allowsMacrosByType(inside)
+                                ? call("round_quotient", dialect.apply(inside))
+                                : null;
                     case "sum" -> divides ? sum() : null;
                     default -> null;
                 };

@@ -28,8 +28,11 @@ final class Casts {
 
     private Casts() {}
 
-    /** @param next the type of a cast that follows at once */
-    static List<Token> of(List<Token> operand, TypeName type, @Nullable TypeName next) {
+    /**
+     * @param next the type of a cast that follows at once
+     * @param divides whether the statement has a division anywhere
+     */
+    static List<Token> of(List<Token> operand, TypeName type, @Nullable TypeName next, boolean divides) {
         Token at = type.first();
         Token only = operand.size() == 1 ? operand.get(0) : at.as("");
         String literal = only.kind() == Token.Kind.STRING ? only.text() : null;
@@ -57,6 +60,8 @@ final class Casts {
                 && (literal != null || only.kind() == Token.Kind.NUMBER)
                 && only.text().matches("-?\\d+\\.\\d{11,}")) {
             return List.of(only.as("(" + only.text() + ")"));
+        } else if (NUMBERS.contains(type.name()) && divides && literal == null && Calls.allowsMacrosByType(operand)) {
+            return plain(Dialect.between(at, "quotient_text(", operand, ")"), type);
         }
         return plain(operand, type);
     }

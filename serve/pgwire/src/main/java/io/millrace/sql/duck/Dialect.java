@@ -168,7 +168,7 @@ final class Dialect {
             Token string = in.next();
             out.addAll(
                     name.isOneOf(Set.of("bytea", "jsonb", "numeric"))
-                            ? Casts.of(List.of(string), TypeName.read(new Tokens(List.of(name))), null)
+                            ? Casts.of(List.of(string), TypeName.read(new Tokens(List.of(name))), null, divides)
                             : List.of(name, string));
         } else if (name.isOneOf(LITERAL_TYPES)
                 && in.peek(2).is("zone")
@@ -233,7 +233,7 @@ final class Dialect {
         TypeName type = TypeName.read(inside);
         if (inside.isAtEnd()) {
             List<Token> whole = operand.size() == 1 ? operand : between(cast, "(", operand, ")");
-            out.addAll(between(cast, "(", Casts.of(whole, type, nextCast()), ")"));
+            out.addAll(between(cast, "(", Casts.of(whole, type, nextCast(), divides), ")"));
         } else {
             out.addAll(between(cast, "CAST(", operand, "AS"));
             out.addAll(written);
@@ -267,7 +267,7 @@ final class Dialect {
 
     private void castOperand(int start, TypeName type) {
         List<Token> operand = out.subList(start, out.size());
-        List<Token> cast = Casts.of(List.copyOf(operand), type, nextCast());
+        List<Token> cast = Casts.of(List.copyOf(operand), type, nextCast(), divides);
         operand.clear();
         boolean isJsonb = type.name().equals("jsonb") && !in.peek().is("::");
         if (isJsonb && in.peek().is("||")) {
@@ -281,7 +281,7 @@ final class Dialect {
         if (isJsonb && in.peek().isOneOf(Set.of("=", "<>", "!=")) && in.peek(1).kind() == Token.Kind.STRING) {
             out.add(in.next());
             int other = out.size();
-            out.addAll(Casts.of(List.of(in.next()), type, null));
+            out.addAll(Casts.of(List.of(in.next()), type, null, divides));
             postfixes(other);
         }
     }

@@ -11,13 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Adds a cast to a string of bytes or of an array that is compared with a column of that type, as in <code>tags = '{a}'</code>. DuckDB
- * would read the string in its own notation. postgres_fdw writes its filters like this.
+ * would read the string in its own notation. postgres_fdw writes its filters like this. A string that is compared with a decimal becomes a
+ * number, since DuckDB would round it to the column's scale.
  */
 final class UntypedLiterals {
     private static final Set<String> COMPARISONS = Set.of("=", "<>", "!=", "<", "<=", ">", ">=", "@>", "<@", "&&");
+
+    private static final Pattern FRACTION = Pattern.compile("-?\\d*\\.\\d+");
 
     private UntypedLiterals() {}
 
@@ -36,6 +40,15 @@ final class UntypedLiterals {
             } else if ((token.text().startsWith("\\x") || token.text().startsWith("{"))
                     && !tokens.peek().is("::")) {
                 all.addAll(cast(token, columnBeforeIn.isEmpty() ? comparedColumn(tokens) : columnBeforeIn, tables));
+            } else if (FRACTION.matcher(token.text()).matches()
+                    && !tokens.peek().isOneOf(Set.of("::", "||"))) {
+                List<SqlType> types =
+                        typesOf(columnBeforeIn.isEmpty() ? comparedColumn(tokens) : columnBeforeIn, tables);
+                if (!types.isEmpty()
+                        && types.stream().allMatch(type -> type.base() == BaseType.NUMERIC && !type.isArray())) {
+                    all.remove(all.size() - 1);
+                    all.addAll(tokensAt(token, token.text()));
+                }
             }
         }
         return all;
@@ -45,6 +58,11 @@ final class UntypedLiterals {
     private static String comparedColumn(Tokens tokens) {
         if (tokens.peek(-2).isOneOf(COMPARISONS)) {
             return tokens.peek(-3).isName() ? tokens.peek(-3).text() : "";
+        }
+        int between = tokens.peek(-2).is("and") ? -4 : -2;
+        if (tokens.peek(between).is("between")) {
+            return tokens.peek(between - (tokens.peek(between - 1).is("not") ? 2 : 1))
+                    .text();
         }
         int last = 1;
         while (tokens.peek(last + 1).is(".")) {
@@ -56,20 +74,28 @@ final class UntypedLiterals {
                 : "";
     }
 
-    private static List<Token> cast(Token string, String column, List<TableMoment> tables) {
-        List<SqlType> types = tables.stream()
+    private static List<SqlType> typesOf(String column, List<TableMoment> tables) {
+        return tables.stream()
                 .flatMap(table -> table.descriptor().columns().stream())
                 .filter(one -> one.name().equalsIgnoreCase(column))
                 .map(TableColumn::type)
                 .map(SqlType::ofFlink)
                 .distinct()
                 .toList();
+    }
+
+    private static List<Token> cast(Token string, String column, List<TableMoment> tables) {
+        List<SqlType> types = typesOf(column, tables);
         if (types.size() != 1 || !(types.get(0).isArray() || types.get(0).base() == BaseType.BYTEA)) {
             return List.of();
         }
         SqlType type = types.get(0);
         String name = type.base().name().toLowerCase(Locale.ROOT) + (type.isArray() ? "[]" : "");
-        return Lexer.statements("::" + (type.precision() > 0 ? type.sqlName() : name)).get(0).stream()
+        return tokensAt(string, "::" + (type.precision() > 0 ? type.sqlName() : name));
+    }
+
+    private static List<Token> tokensAt(Token string, String sql) {
+        return Lexer.statements(sql).get(0).stream()
                 .map(token -> new Token(token.kind(), token.text(), string.offset()))
                 .toList();
     }

@@ -3,13 +3,18 @@ package io.millrace.sql.edit;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.SqlType;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Assembles a query from fixed words, quoted names and the tokens of a client, which keep their positions. */
 final class QueryBuilder {
+    private static final Pattern COARSE_TIME = Pattern.compile("TIME(STAMP|STAMP_LTZ)?\\(([0-5])\\)");
+
     private final List<Token> tokens = new ArrayList<>();
     private int items;
 
@@ -63,6 +68,17 @@ final class QueryBuilder {
                             default -> type.base().name().toLowerCase(Locale.ROOT);
                         });
         return type.isArray() ? sql("[ ]") : this;
+    }
+
+    /** The same with the fraction of a second that {@link RowEncoding} keeps, so that the value equals a stored one. */
+    QueryBuilder stored(List<Token> expression, TableColumn column) {
+        Matcher time = COARSE_TIME.matcher(column.type());
+        if (!time.lookingAt()) {
+            return cast(expression, column);
+        }
+        int unitMicros = BigInteger.TEN.pow(6 - Integer.parseInt(time.group(2))).intValue();
+        int halfMicros = time.group(1) == null ? 0 : unitMicros / 2;
+        return sql("round_time (").cast(expression, column).sql(", " + unitMicros + " , " + halfMicros + " )");
     }
 
     List<Token> tokens() {

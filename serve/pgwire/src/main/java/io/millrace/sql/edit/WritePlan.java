@@ -127,7 +127,7 @@ public final class WritePlan {
             List<Token> value = targets.contains(column)
                     ? new QueryBuilder().column(SOURCE, column.name()).tokens()
                     : List.of();
-            query.select(item -> item.cast(value, column));
+            query.select(item -> item.stored(value, column));
         }
         query.sql("from (").add(rows.isEmpty() ? syntax.source : List.of());
         for (int r = 0; r < rows.size(); r++) {

@@ -54,10 +54,18 @@ CREATE MACRO postgres_pg_size_pretty(size) AS [[
   round(bytes / 1024 ^ (place - 1))::HUGEINT || ' ' || ['bytes', 'kB', 'MB', 'GB', 'TB', 'PB'][place]
   FOR place IN [1, 2, 3, 4, 5, 6] IF round(abs(bytes) / 1024 ^ (place - 1)) < 10240][1] FOR bytes IN [size::DOUBLE]][1];
 
+-- A quotient of decimals is a double here, and 2.01 / 2 is just below 1.005. At 15 digits it is the exact quotient again.
+CREATE MACRO significant_digits(given) AS printf('%.15g', given::DOUBLE);
+CREATE MACRO quotient_text(given) AS
+  CASE WHEN typeof(given) = 'DOUBLE' AND abs(given::DOUBLE) < 1e12 THEN significant_digits(given) ELSE given::TEXT END;
+CREATE MACRO round_quotient(given, places) AS CASE WHEN typeof(given) = 'DOUBLE' AND places::INT BETWEEN 0 AND 14 AND abs(given) < 10 ^ (14 - places::INT)
+  THEN cast_to_type(round(significant_digits(given::DOUBLE * 10 ^ places::INT)::DOUBLE) / 10 ^ places::INT, round(given, places)) ELSE round(given, places) END;
+
 -- The sum of bigints is numeric, and dividing it gives a fraction. The branch that is never taken widens only that type.
 CREATE MACRO as_summand(given) AS CASE WHEN true THEN given ELSE millrace_sum_type(given) END;
 
 -- Dates and times. PostgreSQL's seconds and milliseconds have a fraction.
+CREATE MACRO round_time(given, unit, half) AS given + to_microseconds(coalesce(half - (date_part('microseconds', given) + half) % unit, 0));
 CREATE MACRO second_field(given) AS date_part('microseconds', given)::DECIMAL(9, 0) * 0.000001;
 CREATE MACRO millisecond_field(given) AS date_part('microseconds', given)::DECIMAL(9, 0) * 0.001;
 CREATE MACRO any_field(field, given) AS CASE WHEN field::TEXT ~ '(?i)^s(ec(ond)?s?)?$' THEN second_field(given)
