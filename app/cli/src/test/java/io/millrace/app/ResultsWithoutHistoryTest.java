@@ -73,4 +73,29 @@ class ResultsWithoutHistoryTest {
                 EXPECT DEAD LETTERS 'overflows', 'overflows';
                 """);
     }
+
+    @Test
+    void aRowWhoseUpdateFailsLeavesTheResult() throws IOException {
+        verify("""
+                CREATE TABLE stock (item INT PRIMARY KEY, cents INT, qty INT);
+                CREATE TABLE names (item INT PRIMARY KEY, name STRING);
+                CREATE MATERIALIZED VIEW prices AS SELECT item, COALESCE(cents / qty, 0) AS cents FROM stock;
+                CREATE MATERIALIZED VIEW named AS SELECT n.item, name, p.cents
+                FROM names n LEFT JOIN (SELECT item, cents / qty AS cents FROM stock) p ON n.item = p.item;
+                CREATE TABLE known (item INT PRIMARY KEY NOT ENFORCED, qty INT NOT NULL) WITH (UPSERTS);
+                INSERT INTO known SELECT item, NULLIF(qty, 0) FROM stock;
+                """, """
+                TEST 'division by zero';
+                INSERT INTO names VALUES (1, 'a');
+                INSERT INTO stock VALUES (1, 10, 2), (2, 20, 2);
+                UPDATE stock SET qty = 0 WHERE item = 1;
+                EXPECT prices VALUES (2, 10);
+                EXPECT named VALUES (1, 'a', NULL);
+                EXPECT known VALUES (2, 2);
+                EXPECT DEAD LETTERS 'by zero', 'by zero', 'NOT NULL';
+                UPDATE stock SET qty = 5 WHERE item = 1;
+                EXPECT prices VALUES (1, 2), (2, 10);
+                EXPECT named VALUES (1, 'a', 2);
+                """);
+    }
 }

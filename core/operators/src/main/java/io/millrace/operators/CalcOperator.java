@@ -22,8 +22,16 @@ public final class CalcOperator implements StatelessOperator {
     }
 
     public static OperatorFactory factory(Calc node, RowType inputType, ExpressionCompiler compiler) {
+        return factory(node, inputType, false, compiler);
+    }
+
+    /** @param isUpsert whether updates come without the row before */
+    public static OperatorFactory factory(Calc node, RowType inputType, boolean isUpsert, ExpressionCompiler compiler) {
         Compiled<CompiledCalc> compiled = compiler.compileCalc(inputType, node.projection(), node.condition());
-        OperatorFactory factory = () -> new CalcOperator(compiled.newInstance());
+        OperatorFactory factory = () -> new CalcOperator(
+                isUpsert
+                        ? new FailedUpdates(compiled.newInstance(), node, inputType, compiler)
+                        : compiled.newInstance());
         return factory.acceptingResults(!Volatility.readsArrival(node.projection(), node.condition()));
     }
 

@@ -7,12 +7,14 @@ import io.millrace.data.FailedRow;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.expression.RowText;
+import java.util.Arrays;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
 /** Takes out of batches the rows that break a constraint. Each operator instance has its own. */
 final class ConstraintRows {
     private final RowText text;
+    private final int[] upsertKey;
     private @Nullable OperatorContext context;
     /** The rows of the last batch that stayed; null: all. */
     private int @Nullable [] kept;
@@ -23,8 +25,10 @@ final class ConstraintRows {
         boolean keeps(Batch batch, int row);
     }
 
-    ConstraintRows(RowText text) {
+    /** @param upsertKey the sink's key if updates come without the row before; else empty */
+    ConstraintRows(RowText text, int[] upsertKey) {
         this.text = text;
+        this.upsertKey = upsertKey;
     }
 
     void open(OperatorContext newContext) {
@@ -43,14 +47,25 @@ final class ConstraintRows {
     /** The rows that stay. */
     Batch keep(Batch batch, Check check) {
         int[] rows = new int[batch.size()];
+        byte[] kinds = new byte[batch.size()];
         int count = 0;
         for (int row = 0; row < rows.length; row++) {
-            if (check.keeps(batch, row)) {
+            boolean stays = check.keeps(batch, row);
+            if (stays || deletesItsKey(batch, row)) {
+                kinds[count] = stays ? batch.rowKind(row) : Batch.DELETE;
                 rows[count++] = row;
             }
         }
         kept = rows;
-        return batch.gather(rows, count);
+        return new Batch(batch.gather(rows, count).columns(), batch.rowKinds() == null ? null : kinds, count);
+    }
+
+    /** Whether a row that breaks a constraint has to become a deletion, since the previous row of its key would stay otherwise. */
+    boolean deletesItsKey(Batch batch, int row) {
+        return upsertKey.length > 0
+                && batch.rowKind(row) != Batch.INSERT
+                && Arrays.stream(upsertKey)
+                        .noneMatch(column -> batch.column(column).isNull(row));
     }
 
     /** Which row of the last batch a row is that stayed. */

@@ -35,9 +35,10 @@ public final class LengthEnforcerOperator implements StatelessOperator {
     }
 
     /** @param trimAndPad whether values are brought to their length; otherwise rows with wrong ones are rejected */
-    public static OperatorFactory factory(RowType type, boolean trimAndPad, ExpressionCompiler compiler) {
+    public static OperatorFactory factory(
+            RowType type, int[] upsertKey, boolean trimAndPad, ExpressionCompiler compiler) {
         RowText text = new RowText(type, compiler);
-        return () -> new LengthEnforcerOperator(new ConstraintRows(text), trimAndPad);
+        return () -> new LengthEnforcerOperator(new ConstraintRows(text, upsertKey), trimAndPad);
     }
 
     /** Whether any column has a length to be held to. */

@@ -55,7 +55,8 @@ public final class NestedConstraintOperator implements StatelessOperator {
      * @param type the columns that the sink takes
      * @param config settings of the sink's node
      */
-    static List<OperatorFactory> factories(RowType type, ReadableConfig config, ExpressionCompiler compiler) {
+    static List<OperatorFactory> factories(
+            RowType type, int[] upsertKey, ReadableConfig config, ExpressionCompiler compiler) {
         try {
             Optional<ConstraintEnforcerExecutor> constraints = ConstraintEnforcerExecutor.create(
                     type,
@@ -65,8 +66,8 @@ public final class NestedConstraintOperator implements StatelessOperator {
                     NestedEnforcer.valueOf(config.get(SinkConstraints.NESTED).name()));
             RowText text = new RowText(type, compiler);
             return constraints
-                    .<List<OperatorFactory>>map(
-                            enforcer -> List.of(() -> new NestedConstraintOperator(new ConstraintRows(text), enforcer)))
+                    .<List<OperatorFactory>>map(enforcer ->
+                            List.of(() -> new NestedConstraintOperator(new ConstraintRows(text, upsertKey), enforcer)))
                     .orElse(List.of());
         } catch (ValidationException e) {
             throw new MillraceException(
@@ -97,6 +98,8 @@ public final class NestedConstraintOperator implements StatelessOperator {
                     rows.column(column).appendInternal(fields[column].getFieldOrNull(kept));
                 }
                 rows.endRow(batch.rowKind(i));
+            } else if (rejected.deletesItsKey(batch, i)) {
+                rows.append(batch, i, Batch.DELETE);
             }
         }
         if (!rows.isEmpty()) {

@@ -25,12 +25,12 @@ public final class NotNullEnforcerOperator implements StatelessOperator {
     }
 
     /** @param drop whether such rows are dropped without a word */
-    public static OperatorFactory factory(RowType type, boolean drop, ExpressionCompiler compiler) {
+    public static OperatorFactory factory(RowType type, int[] upsertKey, boolean drop, ExpressionCompiler compiler) {
         int[] columns = IntStream.range(0, type.getFieldCount())
                 .filter(i -> !type.getTypeAt(i).isNullable())
                 .toArray();
         RowText text = new RowText(type, compiler);
-        return () -> new NotNullEnforcerOperator(new ConstraintRows(text), columns, drop);
+        return () -> new NotNullEnforcerOperator(new ConstraintRows(text, upsertKey), columns, drop);
     }
 
     @Override

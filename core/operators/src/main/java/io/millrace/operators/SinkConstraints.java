@@ -50,23 +50,31 @@ public final class SinkConstraints {
      */
     public static List<OperatorFactory> operators(
             RowType physicalType, ReadableConfig config, ExpressionCompiler compiler) {
-        return operators(physicalType, config, compiler, false);
+        return operators(physicalType, new int[0], config, compiler, false);
     }
 
-    /** @param keepsNullCheck whether the NOT NULL check is there even if it has no column to check */
+    /**
+     * @param upsertKey the sink's key if updates come without the row before; else empty
+     * @param keepsNullCheck whether the NOT NULL check is there even if it has no column to check
+     */
     public static List<OperatorFactory> operators(
-            RowType physicalType, ReadableConfig config, ExpressionCompiler compiler, boolean keepsNullCheck) {
+            RowType physicalType,
+            int[] upsertKey,
+            ReadableConfig config,
+            ExpressionCompiler compiler,
+            boolean keepsNullCheck) {
         if (config.get(NESTED) != NestedEnforcer.IGNORE) {
-            return NestedConstraintOperator.factories(physicalType, config, compiler);
+            return NestedConstraintOperator.factories(physicalType, upsertKey, config, compiler);
         }
         List<OperatorFactory> operators = new ArrayList<>();
         if (keepsNullCheck || physicalType.getChildren().stream().anyMatch(type -> !type.isNullable())) {
             operators.add(NotNullEnforcerOperator.factory(
-                    physicalType, config.get(NOT_NULL) == NotNullEnforcer.DROP, compiler));
+                    physicalType, upsertKey, config.get(NOT_NULL) == NotNullEnforcer.DROP, compiler));
         }
         LengthEnforcer length = config.get(LENGTH);
         if (length != LengthEnforcer.IGNORE && LengthEnforcerOperator.isNeeded(physicalType)) {
-            operators.add(LengthEnforcerOperator.factory(physicalType, length == LengthEnforcer.TRIM_PAD, compiler));
+            operators.add(LengthEnforcerOperator.factory(
+                    physicalType, upsertKey, length == LengthEnforcer.TRIM_PAD, compiler));
         }
         return operators;
     }

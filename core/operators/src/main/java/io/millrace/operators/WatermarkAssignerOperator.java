@@ -179,7 +179,7 @@ public final class WatermarkAssignerOperator implements Operator {
                 delayMillis,
                 time,
                 floorMillis,
-                new ConstraintRows(text),
+                new ConstraintRows(text, new int[0]),
                 idleTimeoutMillis,
                 maxAheadMillis);
         return factory.acceptingResults(false);

@@ -14,6 +14,7 @@ import io.millrace.backbone.Topics;
 import io.millrace.connect.kafka.KafkaFixture.Run;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.SinkWriter;
@@ -21,6 +22,7 @@ import io.millrace.dataflow.TableDefinition;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.TimestampData;
@@ -116,6 +118,29 @@ class ServedConnectorTest {
                     .containsExactlyInAnyOrder(
                             "+U(France, 2010-12-01T08:00)", "+U(Spain, 2010-12-01T08:00)", "-D(Spain, null)");
         }
+    }
+
+    @Test
+    void aRowThatGrowsTooLargeIsDeleted() throws Exception {
+        TableDefinition table = served("small", List.of("hour"));
+        try (Sink sink = new ServedConnector().createSink(new SinkRequest(table, TYPE, List.of(), UPSERTS))) {
+            sink.open();
+            var unused = sink.resume(new Lineage("small", "one"));
+            SinkWriter writer = sink.createWriter();
+            long epoch = 0;
+            for (String country : List.of("France", "x".repeat(17 << 20))) {
+                BatchBuilder rows = new BatchBuilder(TYPE);
+                rows.append(row(RowKind.UPDATE_AFTER, country));
+                writer.write(rows.build());
+                CompletableFuture<Void> committed = sink.commit(++epoch, List.of(writer.stage()));
+                sink.advanceTime(Long.MIN_VALUE, 0);
+                committed.get();
+            }
+        }
+
+        assertThat(readTopic(broker, "millrace.served.small"))
+                .extracting(event -> event.value() == null)
+                .containsExactly(false, true);
     }
 
     @Test

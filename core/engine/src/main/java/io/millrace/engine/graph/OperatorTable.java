@@ -214,7 +214,8 @@ final class OperatorTable {
 
     private OperatorFactory factory(PlanNode node) {
         if (node instanceof Calc calc) {
-            return CalcOperator.factory(calc, input(calc, 0), expressions);
+            return CalcOperator.factory(
+                    calc, input(calc, 0), !sound.input(calc, 0).updateBefore(), expressions);
         } else if (node instanceof Correlate correlate) {
             return CorrelateOperator.factory(correlate, input(correlate, 0), expressions);
         } else if (node instanceof AsyncCorrelate correlate) {
@@ -400,13 +401,15 @@ final class OperatorTable {
         Configuration settings = settings(sink);
         List<NamedFactory> operators = new ArrayList<>();
         boolean keepsNullCheck = SinkMarker.KEEPS_NULL_CHECK.isOn(sink);
-        for (OperatorFactory constraint : SinkConstraints.operators(physical, settings, expressions, keepsNullCheck)) {
+        int[] primaryKey = Tables.definition(sink.sink().table()).primaryKey().stream()
+                .mapToInt(physical::getFieldIndex)
+                .toArray();
+        int[] upsertKey = sound.input(sink, 0).updateBefore() ? new int[0] : primaryKey;
+        for (OperatorFactory constraint :
+                SinkConstraints.operators(physical, upsertKey, settings, expressions, keepsNullCheck)) {
             operators.add(NamedFactory.of("Constraint", constraint));
         }
         if (sink.requireUpsertMaterialize()) {
-            int[] primaryKey = Tables.definition(sink.sink().table()).primaryKey().stream()
-                    .mapToInt(physical::getFieldIndex)
-                    .toArray();
             OperatorFactory materialize = CompactingMaterializeOperator.covers(sink)
                     ? CompactingMaterializeOperator.factory(sink, input(sink, 0), primaryKey)
                     : UpsertMaterializeOperator.factory(sink, input(sink, 0), primaryKey);
