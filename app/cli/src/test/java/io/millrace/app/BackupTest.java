@@ -69,7 +69,9 @@ class BackupTest {
                     .contains("export: export may get rows a second time")
                     .doesNotContain("copies:", "totals:");
             assertThat(new AccessFolder(AccessFolder.of(shop)).users()).containsKey("ann");
-            try (RunningFolder up = new RunningFolder(shop, NumberedEvents.PIPELINES + 1)) {
+            assertThat(CommandRun.of("up", shop.toString()).err()).contains("export: export", "--confirm-restore");
+            try (RunningFolder up = new RunningFolder(shop, NumberedEvents.PIPELINES + 1, "--confirm-restore")) {
+                assertThat(shop.resolve(".millrace/restore-unconfirmed")).doesNotExist();
                 List<Long> events = NumberedEvents.read(up.place().broker(), "events");
                 assertThat((long) events.size()).isGreaterThanOrEqualTo(seen.get(i));
                 NumberedEvents.assertResults(up, events);

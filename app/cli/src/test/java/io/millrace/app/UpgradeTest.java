@@ -68,7 +68,7 @@ class UpgradeTest {
         assertThat(restore.exitCode()).as(restore.err()).isZero();
         assertStateIsSpilled();
 
-        try (RunningFolder up = new RunningFolder(folder, PIPELINES)) {
+        try (RunningFolder up = new RunningFolder(folder, PIPELINES, "--confirm-restore")) {
             resumes(up);
             assertFoldersAreMigrated();
             addsNewSalesToOldTotals(up);

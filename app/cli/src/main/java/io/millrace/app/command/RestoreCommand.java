@@ -3,10 +3,11 @@ package io.millrace.app.command;
 import io.millrace.app.backup.BackupRepository;
 import io.millrace.app.backup.ProjectLayout;
 import io.millrace.app.backup.Restore;
-import io.millrace.app.backup.RestoreEffects;
+import io.millrace.app.backup.UnconfirmedRestore;
 import io.millrace.app.pipeline.ResumedText;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -54,7 +55,7 @@ final class RestoreCommand implements Callable<Integer> {
     private boolean verifies;
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         BackupRepository repository = new BackupRepository(location);
         if (lists) {
             return list(repository);
@@ -100,7 +101,7 @@ final class RestoreCommand implements Callable<Integer> {
         return up.layout(!restore.hasLog() ? null : data != null ? data : up.configuredData());
     }
 
-    private void report(Restore restore, ProjectLayout project) {
+    private void report(Restore restore, ProjectLayout project) throws IOException {
         System.out.println("Restored backup " + restore.id() + " of " + time(restore) + " into " + project.folder()
                 + ": " + ResumedText.size(restore.bytes()) + ", all checksums verified.");
         System.out.println(
@@ -108,7 +109,7 @@ final class RestoreCommand implements Callable<Integer> {
                         ? "Events that arrived later are not in it. Served tables and the topics of its broker are consistent."
                         : "It has no log, because the broker is external. A pipeline that has delivered more since then waits for"
                                 + " a decision.");
-        List<String> effects = RestoreEffects.of(project);
+        List<String> effects = UnconfirmedRestore.effects(folder);
         System.out.println(
                 effects.isEmpty() ? "Nothing repeats: no pipeline writes outside the log." : "Outside the backup:");
         effects.forEach(effect -> System.out.println("  " + effect));
@@ -117,6 +118,8 @@ final class RestoreCommand implements Callable<Integer> {
             System.out.println(
                     "The users of the backup are in " + project.secure() + ", because " + secure + " is in use.");
         }
-        System.out.println("Start it with: millrace up " + folder + (data == null ? "" : " --data " + data));
+        System.out.println((effects.isEmpty() ? "Start it" : "When the original has stopped, start it")
+                + " with: millrace up " + folder + (data == null ? "" : " --data " + data)
+                + (effects.isEmpty() ? "" : " --confirm-restore"));
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.app.backup.Backups;
 import io.millrace.app.backup.ProjectLayout;
 import io.millrace.app.backup.Restore;
 import io.millrace.app.backup.StateStore;
+import io.millrace.app.backup.UnconfirmedRestore;
 import io.millrace.app.deploy.DeployedPipelines;
 import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.ConnectService;
@@ -86,6 +87,12 @@ final class UpCommand implements Callable<Integer> {
     private boolean waitsForApply;
 
     @Option(
+            names = "--confirm-restore",
+            description =
+                    "Let a project that was restored from a backup use the sinks and databases of the original. Needed once.")
+    private boolean confirmsRestore;
+
+    @Option(
             names = "--keep-removed-state",
             paramLabel = "DURATION",
             converter = RetentionConverter.class,
@@ -158,6 +165,10 @@ final class UpCommand implements Callable<Integer> {
         Said said = new Said(terminal);
 
         Restore.requireFinished(folder);
+        if (confirmsRestore) {
+            UnconfirmedRestore.confirm(folder);
+        }
+        UnconfirmedRestore.requireConfirmed(folder);
         var unused = backupSettings(); // a mistake in them is reported before anything starts
         alerts.read(this::mayBePipeline, terminal);
         FolderClaim.Place other = standby.predecessor(folder).orElse(null);

@@ -284,6 +284,7 @@ final class PostgresCatalog implements Catalog {
     @Override
     public void discardLog(boolean isObsolete) throws SQLException {
         if (isObsolete || lacksPublication() || slot().isLost()) {
+            slot().requireNoOtherStream();
             slot().drop();
         }
     }

@@ -3,6 +3,7 @@ package io.millrace.connect.cdc;
 import io.millrace.base.ProcessGauges;
 import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -179,6 +180,19 @@ final class ReplicationSlot implements AutoCloseable {
         return followsOffsets && own.number("confirmed") > stored
                 ? "its replication slot is ahead of the changes that were stored"
                 : null;
+    }
+
+    /** The slot of a stream is inactive while its Debezium restarts. */
+    void requireNoOtherStream() {
+        Row own = own();
+        if (own != null && own.is("has_session")) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    description()
+                            + " belongs to a stream of another Millrace, such as the original of a restored project",
+                    "Stop the other one, or give the table another 'slot.name'.",
+                    null);
+        }
     }
 
     void drop() throws SQLException {

@@ -50,7 +50,7 @@ final class SlotNames {
         Map<String, Row> slots = new HashMap<>();
         connection.rows(ReplicationSlot.SLOTS).forEach(slot -> slots.put(slot.text("slot_name"), slot));
         boolean isGiven = Boolean.parseBoolean(config.get(IS_SLOT_GIVEN));
-        if (before != null && (isGiven || isIdle(before.getOrDefault(SLOT, ""), slots, config))) {
+        if (before != null && (isGiven || isUnused(before.getOrDefault(SLOT, ""), slots, config))) {
             return before;
         } else if (isGiven) {
             return Map.of(SLOT, config.getOrDefault(SLOT, ""), PUBLICATION, config.getOrDefault(PUBLICATION, ""));
@@ -67,6 +67,12 @@ final class SlotNames {
                 name,
                 PUBLICATION,
                 Boolean.parseBoolean(config.get(IS_PUBLICATION_GIVEN)) ? config.getOrDefault(PUBLICATION, "") : name);
+    }
+
+    /** A restored copy of a project has the names of the original, whose stream may be restarting. */
+    private static boolean isUnused(String name, Map<String, Row> slots, Map<String, String> config) {
+        Row slot = slots.get(name);
+        return isIdle(name, slots, config) && (slot == null || !slot.is("has_session"));
     }
 
     private static boolean isIdle(String name, Map<String, Row> slots, Map<String, String> config) {

@@ -312,6 +312,15 @@ class PostgresCdcTest {
                                 .lines())
                         .containsExactlyInAnyOrder("millrace_twice", "millrace_twice_2");
             }
+            // Now the stream is like a restored copy, whose original has read on from the same slot.
+            String isActive = "SELECT active FROM pg_replication_slots WHERE slot_name = 'millrace_twice_2'";
+            Await.until("the slot is free", () -> postgres.execute(isActive).equals("f"));
+            statement.execute("SET application_name = 'Millrace millrace_twice_2'; INSERT INTO wanted VALUES (2)");
+            statement.execute("SELECT pg_replication_slot_advance('millrace_twice_2', pg_current_wal_lsn())");
+            try (DeclaredTable wanted = declare("wanted", "id INT", Map.of("database-name", "twice"))) {
+                wanted.await("1", "2");
+                assertThat(postgres.execute(isActive)).isEqualTo("f");
+            }
         }
     }
 

@@ -120,6 +120,7 @@ public final class Restore {
                 restore(ProjectLayout.SECURE, project.secure());
             }
             var unused = Identity.create(project.home(), manifest.origin().project());
+            UnconfirmedRestore.mark(folder, RestoreEffects.of(project));
             Files.delete(unfinished);
             AtomicFile.sync(project.marks());
             isFinished = true;

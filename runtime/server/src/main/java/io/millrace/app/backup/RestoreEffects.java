@@ -11,14 +11,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** What a restore means for the systems outside the backup, which have moved on since. */
-public final class RestoreEffects {
+final class RestoreEffects {
     /** Stands for the project's broker in stored plans. */
     private static final String BROKER = "restored-broker:9092";
 
     private RestoreEffects() {}
 
     /** A line for each table of a restored project that may repeat or miss rows. */
-    public static List<String> of(ProjectLayout project) {
+    static List<String> of(ProjectLayout project) {
         PipelineStates states = new PipelineStates(project.states(), BROKER);
         TableTraits traits = new TableTraits(RestoreEffects.class.getClassLoader());
         List<String> lines = new ArrayList<>();
@@ -49,8 +49,10 @@ public final class RestoreEffects {
             return traits.isIdempotent(table)
                     ? "may have newer rows; they are overwritten as their keys change, and none is removed"
                     : "may get rows a second time";
-        } else if (table.isSource() && hasLog && traits.isFed(table)) {
-            return "lacks the events since the backup, unless their source still has them";
+        } else if (table.isSource() && traits.isFed(table)) {
+            return hasLog
+                    ? "lacks the events since the backup, unless their source still has them"
+                    : "takes its feed over from the original";
         }
         return null;
     }
