@@ -132,6 +132,27 @@ class MaintainedTablePlansTest {
                 .doesNotContain("WATERMARK");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            SELECT region, n FROM regions WHERE region = 'watch'                                | region
+            SELECT n FROM regions WHERE region = 'watch' AND n > 3                              | ""
+            SELECT region, n FROM regions WHERE region <> 'watch'                               |
+            SELECT n FROM regions WHERE region = 'watch' OR n > 3                               |
+            SELECT region, hall, n FROM halls WHERE region = 'watch'                            | region,hall
+            SELECT country, COUNT(*) AS n FROM sales WHERE country = 'DE' GROUP BY country      | country
+            """)
+    void aFilterOnTheKeyDoesNotMakeEachValueAnotherAlert(String query, String alertKey) {
+        String keyed = "CREATE TABLE %s (region STRING, hall INT, n BIGINT, PRIMARY KEY (%s) NOT ENFORCED)"
+                + " WITH ('connector' = 'served', " + BROKER + ");";
+        PlannedTable alerts = plan(keyed.formatted("regions", "region") + keyed.formatted("halls", "region, hall")
+                        + "CREATE TABLE t WITH ('alert' = 'true', " + BROKER + ") AS " + query)
+                .sinks()
+                .get(0);
+
+        String byDefault = alerts.primaryKey().contains("$n") ? null : String.join(",", alerts.primaryKey());
+        assertThat(alerts.options().getOrDefault("alert.key", byDefault)).isEqualTo(alertKey);
+    }
+
     @Test
     void readersDoNotSeeHiddenColumns() {
         String declaration = "CREATE TABLE t (n BIGINT, `$row` INT NOT NULL, PRIMARY KEY (`$row`) NOT ENFORCED)"

@@ -1,12 +1,15 @@
 package io.millrace.planner;
 
 import io.millrace.plan.Plan;
+import io.millrace.plan.PlanNode;
+import io.millrace.plan.changelog.ConstantColumns;
 import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.changelog.UniqueKeys;
 import io.millrace.planner.collect.CollectTableFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -166,7 +169,7 @@ final class TableAsQuery {
             addHidden(RowOrdinalsFunction.COLUMN, DataTypes.BIGINT(), columns, key, statement);
             rows = withOrdinals(query, path);
         }
-        register(identifier, table, columns, key, statement.isMaterialized());
+        register(identifier, withAlertKey(table, identity, plan, names), columns, key, statement.isMaterialized());
         TablePipeline pipeline = identity.needsConflictClause()
                 ? rows.insertInto(path, InsertConflictStrategy.deduplicate())
                 : rows.insertInto(path);
@@ -174,6 +177,28 @@ final class TableAsQuery {
             served.hideColumns(identifier);
         }
         return new Insert(pipeline, identity);
+    }
+
+    /**
+     * In {@code WHERE key = 'constant'}, Flink replaces the key by the constant, and the table's key is then all its columns. Its alerts must
+     * still not end whenever a value changes.
+     */
+    private static ResolvedCatalogTable withAlertKey(
+            ResolvedCatalogTable table, RowIdentity identity, Plan plan, List<String> names) {
+        Map<String, String> options = new HashMap<>(table.getOptions());
+        if (identity.kind() != RowIdentity.Kind.ORDINALS || !Boolean.parseBoolean(options.get("alert"))) {
+            return table;
+        }
+        PlanNode sink = plan.roots().get(0);
+        UniqueKeys.omittingConstants(plan).shortest(sink).ifPresent(key -> {
+            BitSet columns = ConstantColumns.of(plan, sink);
+            key.forEach(columns::set);
+            List<String> named = columns.stream().mapToObj(names::get).toList();
+            if (named.stream().allMatch(name -> name.matches("[^,;]+") && name.equals(name.strip()))) {
+                options.putIfAbsent("alert.key", String.join(",", named));
+            }
+        });
+        return table.copy(options);
     }
 
     private static void addHidden(

@@ -73,6 +73,7 @@ public final class UniqueKeys {
                     Arrays.compare(one.stream().toArray(), other.stream().toArray()));
 
     private final Plan plan;
+    private final boolean omitsConstants;
     private final Map<Integer, Keys> known = new HashMap<>();
 
     /** @param isComplete false behind a node whose keys are not derived here */
@@ -81,6 +82,13 @@ public final class UniqueKeys {
 
         boolean covers(BitSet columns) {
             return sets.stream().anyMatch(key -> contains(columns, key));
+        }
+
+        Keys without(BitSet constants) {
+            List<BitSet> shorter =
+                    sets.stream().map(key -> (BitSet) key.clone()).toList();
+            shorter.forEach(key -> key.andNot(constants));
+            return with(shorter);
         }
 
         /** Without keys that contain another one. */
@@ -96,8 +104,24 @@ public final class UniqueKeys {
     }
 
     public UniqueKeys(Plan plan) {
+        this(plan, false);
+    }
+
+    private UniqueKeys(Plan plan, boolean omitsConstants) {
         this.plan = plan;
-        plan.nodes().forEach(node -> known.put(node.id(), derive(node)));
+        this.omitsConstants = omitsConstants;
+        plan.nodes()
+                .forEach(node -> known.put(
+                        node.id(),
+                        omitsConstants ? derive(node).without(ConstantColumns.of(plan, node)) : derive(node)));
+    }
+
+    /**
+     * Leaves {@link ConstantColumns} out of keys, and so finds more of them. The keys of tables are not chosen by it, because they are part of
+     * the format of existing topics.
+     */
+    public static UniqueKeys omittingConstants(Plan plan) {
+        return new UniqueKeys(plan, true);
     }
 
     /** The shortest key of a node's result; among equally short ones that with the first columns. */
@@ -137,7 +161,10 @@ public final class UniqueKeys {
         } else if (node instanceof ChangelogNormalize normalize) {
             return declared(node, normalize.uniqueKeys());
         } else if (node instanceof Calc calc) {
-            return projected(input(node, 0), calc.projection());
+            Keys input = input(node, 0);
+            return projected(
+                    omitsConstants ? input.without(ConstantColumns.ofFilteredInput(plan, calc)) : input,
+                    calc.projection());
         } else if (node instanceof AsyncCalc calc) {
             return projected(input(node, 0), calc.projection());
         } else if (node instanceof GroupAggregate aggregate) {

@@ -81,6 +81,9 @@ public final class AlertRule {
 
     private List<String> list(String option, List<String> otherwise) {
         String given = options.get(option);
+        if (option.equals("alert.key") && "".equals(given)) {
+            return List.of(); // all rows are one alert
+        }
         return given == null
                 ? otherwise
                 : Stream.of(given.split("[,;]", -1)).map(String::strip).toList();
