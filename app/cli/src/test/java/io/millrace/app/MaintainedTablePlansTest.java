@@ -223,6 +223,26 @@ class MaintainedTablePlansTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            NOW  | SELECT id, SUM(CASE WHEN t < NOW() THEN n END) AS late FROM c GROUP BY id
+            NOW  | SELECT t < NOW() AS late, COUNT(*) AS ids FROM c GROUP BY t < NOW()
+            RAND | SELECT n, COUNT(*) AS ids FROM c WHERE RAND() < 0.5 GROUP BY n
+            RAND | SELECT a.n, SUM(b.r) AS r FROM c a JOIN (SELECT id, RAND() AS r FROM c) b ON a.n = b.id GROUP BY a.n
+                 | SELECT n, COUNT(*) AS ids, NOW() AS seen FROM c WHERE t < NOW() GROUP BY n
+                 | SELECT id, SUM(CASE WHEN ts < NOW() THEN 1 END) AS late FROM sales GROUP BY id
+            """)
+    void aggregatesOfVolatileValuesAreRefusedOverRowsThatChange(String function, String query) {
+        String line = "CREATE VIEW c AS SELECT id, country, COUNT(*) AS n, MAX(ts) AS t FROM sales GROUP BY id, country;"
+                + " CREATE MATERIALIZED VIEW v" + WITH + "AS " + query;
+        if (function == null) {
+            assertThat(plan(line).sinks()).hasSize(1);
+        } else {
+            assertThatThrownBy(() -> plan(line))
+                    .hasMessageStartingWith("t.sql:2:" + (line.indexOf(function) + 1) + ": " + function + " has another value");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             INTEGER_AVERAGE | AVG(amount)  | SELECT AVG(amount * 1.0) AS a, AVG(amount) AS b FROM sales
             INTEGER_AVERAGE | AVG(id)      | SELECT AVG(id) OVER (ORDER BY ts) AS a FROM sales
             CLOCK           | NOW() AS     | SELECT id, NOW() AS seen FROM sales WHERE ts > NOW() - INTERVAL '1' HOUR

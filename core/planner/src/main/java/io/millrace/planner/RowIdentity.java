@@ -42,9 +42,6 @@ record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilters) {
         ORDINALS
     }
 
-    private static final Set<String> VOLATILE =
-            Set.of("RAND", "RAND_INTEGER", "UUID", "PROCTIME_MATERIALIZE", "CURRENT_WATERMARK");
-
     /**
      * @param plan the plan of the query into a sink that takes all changes
      * @param trialJson the same plan as JSON
@@ -82,6 +79,7 @@ record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilters) {
         if (identity.kind == Kind.UNIQUE_KEY || identity.kind == Kind.ORDINALS) {
             sound.ifPresent(run -> requireExactRetractions(run, statement));
         }
+        sound.ifPresent(run -> VolatileValues.refuseInAggregatesAndKeys(run, identity.key, statement));
         return identity;
     }
 
@@ -117,9 +115,7 @@ record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilters) {
             }
             Optional<String> function = node instanceof Calc calc
                     ? calc.projection().stream()
-                            .flatMap(ClockConditions::calls)
-                            .filter(RowIdentity::isVolatile)
-                            .map(call -> call.function().displayName().replace("_MATERIALIZE", ""))
+.flatMap(value -> VolatileValues.functionIn(value).stream())
                             .findFirst()
                     : Optional.empty();
             if (function.isPresent()) {
@@ -131,10 +127,6 @@ record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilters) {
                         "Compute it in the query that reads the table.");
             }
         }
-    }
-
-    private static boolean isVolatile(Call call) {
-        return ClockConditions.isClock(call) || VOLATILE.stream().anyMatch(call::calls);
     }
 
     /** Whether Flink plans the insert only if it is told what to do when two rows have one key. */
