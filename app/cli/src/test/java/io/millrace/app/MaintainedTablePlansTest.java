@@ -245,6 +245,10 @@ class MaintainedTablePlansTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             INTEGER_AVERAGE | AVG(amount)  | SELECT AVG(amount * 1.0) AS a, AVG(amount) AS b FROM sales
             INTEGER_AVERAGE | AVG(id)      | SELECT AVG(id) OVER (ORDER BY ts) AS a FROM sales
+            INTEGER_AVERAGE | STDDEV_POP   | SELECT STDDEV_POP(id) AS s, VARIANCE(id * 1e0) AS v FROM sales
+            DECIMAL_WITHOUT_SCALE | NUMERIC | SELECT CAST(id AS DECIMAL(9)) AS a, CAST(id AS NUMERIC) AS b FROM sales
+            DATE_PATTERN    | 'YYYY-MM'    | SELECT DATE_FORMAT(ts, 'YYYY-ww') AS w, DATE_FORMAT(COALESCE(ts, ts), 'YYYY-MM') AS m FROM sales
+            DATE_PATTERN    | 'MM-DD'      | SELECT DATE_FORMAT(ts, 'yyyy-DDD') AS d, DATE_FORMAT(ts, 'MM-DD') AS m FROM sales
             CLOCK           | NOW() AS     | SELECT id, NOW() AS seen FROM sales WHERE ts > NOW() - INTERVAL '1' HOUR
             CLOCK           | NOW()) =     | SELECT id FROM sales WHERE ts > NOW() - INTERVAL '1' DAY AND HOUR(NOW()) = amount
             CLOCK           | CURRENT_DATE | SELECT COUNT(*) AS n FROM TUMBLE(TABLE today, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start, window_end
@@ -268,6 +272,18 @@ class MaintainedTablePlansTest {
 
         assertThat(plan(line).warnings().stream().map(warning -> warning.kind() + " " + warning.position()))
                 .isEqualTo(kind == null ? List.of() : List.of(kind + " t.sql:2:" + (line.indexOf(place) + 1)));
+    }
+
+    @Test
+    void aChangelogWithAKeyIsToldHowToTolerateRepeats() {
+        String line = "CREATE TABLE accounts (id INT PRIMARY KEY NOT ENFORCED, cents INT) WITH ("
+                + TestProjectFolder.KAFKA.replace("${BROKER}", "localhost:1").replace("'json'", "'debezium-json'")
+                + "); CREATE MATERIALIZED VIEW t" + WITH + "AS SELECT SUM(cents) AS cents FROM accounts";
+        String remedy = "SET 'table.exec.source.cdc-events-duplicate' = 'true';";
+
+        assertThat(plan(line).warnings()).singleElement().satisfies(warning -> assertThat(warning.hint()).contains(remedy));
+        assertThat(plan(remedy + line).warnings()).isEmpty();
+        assertThat(plan(remedy + line).planJson()).contains("changelog-normalize");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import java.util.Locale;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -10,9 +11,11 @@ import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the calls of {@code AVG} whose result is an integer. The types come from Calcite's validator, which is reached by reflection. */
+/** Finds the calls of {@code AVG} and of the variances whose result is an integer. The types come from Calcite's validator, which is reached by reflection. */
 final class IntegerAverages {
     private static final Set<String> INTEGERS = Set.of("TINYINT", "SMALLINT", "INTEGER", "BIGINT");
+    private static final Set<String> FUNCTIONS =
+            Set.of("AVG", "STDDEV", "STDDEV_POP", "STDDEV_SAMP", "VARIANCE", "VAR_POP", "VAR_SAMP");
 
     private final SqlStatement statement;
     private final Object validator;
@@ -30,7 +33,7 @@ final class IntegerAverages {
 
     /** None if the statement has no query, or one that is only valid after {@link StatementText} has rewritten it. */
     static Collection<SqlWarning> in(TableEnvironmentInternal environment, SqlStatement statement) {
-        Optional<String> query = statement.tokens().stream().anyMatch(token -> token.isWord("AVG"))
+        Optional<String> query = statement.tokens().stream().anyMatch(token -> FUNCTIONS.stream().anyMatch(token::isWord))
                 ? StatementText.queryInPlace(statement)
                 : Optional.empty();
         if (query.isEmpty()) {
@@ -64,10 +67,11 @@ final class IntegerAverages {
             }
         } else if (node != null && callType.isInstance(node)) {
             List<?> operands = (List<?>) callType.getMethod("getOperandList").invoke(node);
-            if (callType.getMethod("getOperator").invoke(node).toString().equalsIgnoreCase("AVG")
+            String function = callType.getMethod("getOperator").invoke(node).toString().toUpperCase(Locale.ROOT);
+            if (FUNCTIONS.contains(function)
                     && operands.size() == 1
                     && (isInteger(node) || isInteger(operands.get(0)))) {
-                warn(nodeType.getMethod("getParserPosition").invoke(node));
+                warn(function, nodeType.getMethod("getParserPosition").invoke(node));
             }
             visit(operands);
         }
@@ -81,14 +85,14 @@ final class IntegerAverages {
         return type != null && INTEGERS.contains(type.toString().replace(" NOT NULL", ""));
     }
 
-    private void warn(Object position) throws ReflectiveOperationException {
+    private void warn(String function, Object position) throws ReflectiveOperationException {
         int line = (Integer) call(position, "getLineNum");
         int column = (Integer) call(position, "getColumnNum");
         warnings.add(new SqlWarning(
                 SqlWarning.Kind.INTEGER_AVERAGE,
-                statement.position(line, column, line, column + "AVG".length() - 1),
-                "AVG over integers is an integer, so the average of 1 and 2 is 1",
-                "For the fraction, write AVG(CAST(... AS DOUBLE))."));
+                statement.position(line, column, line, column + function.length() - 1),
+                function + " over integers is an integer, so " + (function.equals("AVG") ? "the average of 1 and 2 is 1" : "it is 0 for 1 and 2"),
+                "For the fraction, write " + function + "(CAST(... AS DOUBLE))."));
     }
 
     private static Object call(Object target, String method) throws ReflectiveOperationException {

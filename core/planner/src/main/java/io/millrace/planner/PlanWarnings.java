@@ -1,5 +1,8 @@
 package io.millrace.planner;
 
+import org.apache.flink.table.api.config.ExecutionConfigOptions;
+import io.millrace.plan.spec.CatalogTable;
+import java.util.Locale;
 import io.millrace.plan.AsyncCalc;
 import io.millrace.plan.Calc;
 import io.millrace.plan.ChangelogNormalize;
@@ -41,15 +44,17 @@ import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
-/** The warnings that follow from a plan as the engine runs it: clock values that go stale, and state that grows without bound. */
+/** The warnings that follow from a plan as the engine runs it: clock values that go stale, events that count twice, and state that grows without bound. */
 final class PlanWarnings {
     private static final String TTL = "set 'table.exec.state.ttl' if old rows may be forgotten.";
 
     private final Plan plan;
     private final PlanAnalysis analysis;
+    private final Map<String, String> settings;
     private final Map<Integer, Optional<String>> endlessSources = new HashMap<>();
 
-    PlanWarnings(Plan plan, PlanAnalysis analysis) {
+    PlanWarnings(Plan plan, PlanAnalysis analysis, Map<String, String> settings) {
+        this.settings = settings;
         this.plan = plan;
         this.analysis = analysis;
     }
@@ -67,10 +72,30 @@ final class PlanWarnings {
                 if (isMaintained) {
                     addClockUses(node, written.getObjectName(), text, warnings);
                 }
+                repeatedEvents(node, text).ifPresent(warnings::add);
                 unboundedState(node, text).ifPresent(warnings::add);
             }
         }
         return warnings;
+    }
+
+    /** Flink removes repeats only on request, since that keeps every row in the state. */
+    private Optional<SqlWarning> repeatedEvents(PlanNode node, QueryText text) {
+        String option = ExecutionConfigOptions.TABLE_EXEC_SOURCE_CDC_EVENTS_DUPLICATE.key();
+        CatalogTable.Definition table = node instanceof TableSourceScan scan ? scan.source().table().definition() : null;
+        if (table == null || table.primaryKey().isEmpty() || settings.containsKey(option)) {
+            return Optional.empty();
+        }
+        String format = table.options().getOrDefault("value.format", table.options().getOrDefault("format", ""));
+        if (!format.matches("(debezium|canal|maxwell|ogg)-.*")) {
+            return Optional.empty();
+        }
+        ObjectIdentifier name = ((TableSourceScan) node).source().table().identifier();
+        return Optional.ofNullable(name).map(ObjectIdentifier::getObjectName).map(source -> new SqlWarning(
+                SqlWarning.Kind.REPEATED_EVENTS,
+                text.find(Set.of(source.toUpperCase(Locale.ROOT)), List.of()),
+                "Table '" + source + "' has a key, but an event that is repeated, as in a second snapshot, counts twice",
+                "Write SET '" + option + "' = 'true'; before the query to keep one row for each key, or 'false' if no event is ever repeated."));
     }
 
     private void addClockUses(PlanNode node, String table, QueryText text, List<SqlWarning> warnings) {

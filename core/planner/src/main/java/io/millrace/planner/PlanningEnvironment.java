@@ -356,7 +356,7 @@ final class PlanningEnvironment {
     }
 
     private List<SqlWarning> warnings(List<SqlStatement> statements, String planJson) {
-        Optional<PlanWarnings> ofPlan = analysis.asRun(planJson).map(plan -> new PlanWarnings(plan, analysis));
+        Optional<PlanWarnings> ofPlan = analysis.asRun(planJson).map(plan -> new PlanWarnings(plan, analysis, configuration()));
         Set<SqlStatement> checked = new HashSet<>();
         Map<String, SqlWarning> warnings = new LinkedHashMap<>();
         for (SqlStatement statement : statements) {
@@ -364,7 +364,10 @@ final class PlanningEnvironment {
             List<SqlWarning> found = new ArrayList<>();
             text.statements().stream()
                     .filter(checked::add)
-                    .forEach(part -> found.addAll(IntegerAverages.in(environment, part)));
+                    .forEach(part -> {
+found.addAll(IntegerAverages.in(environment, part));
+found.addAll(SyntaxTraps.in(part));
+});
             String table = target(statement);
             if (maintained.containsKey(table)) {
                 TableAsQuery.ignoredWatermark(statement).ifPresent(found::add);

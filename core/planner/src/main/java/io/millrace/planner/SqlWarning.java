@@ -14,8 +14,14 @@ public record SqlWarning(Kind kind, SqlPosition position, String message, String
     public enum Kind {
         /** A maintained table uses the clock in a way that is evaluated once for each row, and not again as time passes. */
         CLOCK,
-        /** {@code AVG} over integers, which truncates. */
+        /** {@code AVG} or a variance over integers, which truncates. */
         INTEGER_AVERAGE,
+        /** {@code DECIMAL} alone, which has no fraction. */
+        DECIMAL_WITHOUT_SCALE,
+        /** {@code YYYY} or {@code DD} where the year or the day of the month is meant. */
+        DATE_PATTERN,
+        /** A changelog whose repeated events count twice although it has a key. */
+        REPEATED_EVENTS,
         /** A clause that has no effect where it stands. */
         IGNORED_CLAUSE,
         /** State that grows with the input and has no time to live. */
