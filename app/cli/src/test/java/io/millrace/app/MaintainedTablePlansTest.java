@@ -1,5 +1,6 @@
 package io.millrace.app;
 
+import io.millrace.app.pipeline.Serving;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -212,6 +213,20 @@ class MaintainedTablePlansTest {
         assertThatThrownBy(() -> plan(head + "AS SELECT id, COUNT(*) AS n FROM sales GROUP BY id, country"))
                 .isInstanceOfSatisfying(
                         SqlError.class, e -> assertThat(e.hint()).startsWith("Remove the PRIMARY KEY"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            -n,land  | SELECT country, COUNT(*) AS n FROM sales GROUP BY country ORDER BY n DESC NULLS LAST, 1
+            -n,land  | (SELECT s.country, count(*) n FROM sales s GROUP BY s.country ORDER BY COUNT(*) DESC, s.country)
+            land     | SELECT country, id FROM sales ORDER BY country, amount, id
+                     | SELECT country, COUNT(*) AS n FROM sales GROUP BY country ORDER BY n LIMIT 3
+            """)
+    void anOrderWithoutALimitIsTheDefaultOrder(String order, String query) {
+        PlannedScript script = plan("CREATE MATERIALIZED VIEW t (land)" + WITH + "AS " + query);
+
+        assertThat(script.planJson()).doesNotContain("stream-exec-sort_");
+        assertThat(String.join(",", Serving.descriptor(script.sinks().get(0)).order())).isEqualTo(order == null ? "" : order);
     }
 
     @Test

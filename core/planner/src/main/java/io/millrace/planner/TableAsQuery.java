@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import io.millrace.plan.Sort;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.changelog.ConstantColumns;
@@ -67,6 +68,11 @@ final class TableAsQuery {
 
     /** Creates the table; what is given back fills it. */
     Insert create(SqlStatement given) throws Exception {
+        return create(given, null);
+    }
+
+    /** @param order the clause that was taken out of the statement; null if none was */
+    private Insert create(SqlStatement given, @Nullable ViewOrder order) throws Exception {
         MaterializedSyntax syntax = given.isMaterialized() ? new MaterializedSyntax(given) : null;
         SqlStatement statement = syntax == null ? given : syntax.asCreateTable();
         Operation operation =
@@ -100,7 +106,7 @@ final class TableAsQuery {
                 served.forgetDropped();
             }
         }
-        return maintained(create, query, names, given);
+        return maintained(create, query, names, given, order);
     }
 
     /** A materialized table refuses this clause. {@code CREATE TABLE ... AS} has always accepted it. */
@@ -137,7 +143,7 @@ final class TableAsQuery {
         return names;
     }
 
-    private Insert maintained(CreateTableOperation create, Table query, List<String> names, SqlStatement statement)
+    private Insert maintained(CreateTableOperation create, Table query, List<String> names, SqlStatement statement, @Nullable ViewOrder order)
             throws Exception {
         ObjectIdentifier identifier = create.getTableIdentifier();
         String path = identifier.asSerializableString();
@@ -150,6 +156,11 @@ final class TableAsQuery {
                 .toList();
         String trial = trialPlan(query);
         Plan plan = analysis.read(trial);
+        // An order by event time is no Sort node: it delays rows until the watermark, and stays.
+        Optional<ViewOrder> unsorted = plan.nodes().stream().anyMatch(Sort.class::isInstance) ? ViewOrder.of(statement) : Optional.empty();
+        if (unsorted.isPresent()) {
+            return create(unsorted.get().withoutClause(), unsorted.get());
+        }
         RowIdentity identity = RowIdentity.of(plan, trial, declaredKey, statement, analysis);
         boolean hasGrandTotal = SoundPlan.hasGrandTotal(plan);
 
@@ -169,7 +180,10 @@ final class TableAsQuery {
             addHidden(RowOrdinalsFunction.COLUMN, DataTypes.BIGINT(), columns, key, statement);
             rows = withOrdinals(query, path);
         }
-        register(identifier, withAlertKey(table, identity, plan, names), columns, key, statement.isMaterialized());
+        String shownBy =
+                order == null ? "" : order.option(table.getResolvedSchema().getColumnNames(), names);
+        ResolvedCatalogTable declared = withAlertKey(table, identity, plan, names);
+        register(identifier, declared, columns, key, shownBy, statement.isMaterialized());
         TablePipeline pipeline = identity.needsConflictClause()
                 ? rows.insertInto(path, InsertConflictStrategy.deduplicate())
                 : rows.insertInto(path);
@@ -241,6 +255,7 @@ final class TableAsQuery {
             ResolvedCatalogTable declared,
             Map<String, DataType> columns,
             List<String> key,
+            String defaultOrder,
             boolean keepsComment) {
         Schema.Builder schema = Schema.newBuilder();
         columns.forEach((name, type) -> schema.column(name, key.contains(name) ? type.notNull() : type));
@@ -249,6 +264,9 @@ final class TableAsQuery {
         }
         Map<String, String> options = new HashMap<>(declared.getOptions());
         options.put(CONNECTOR, SERVED);
+        if (!defaultOrder.isEmpty()) {
+            options.putIfAbsent(ViewOrder.OPTION, defaultOrder);
+        }
         String comment = declared.getComment();
         CatalogTable table = CatalogTable.newBuilder()
                 .schema(schema.build())

@@ -154,6 +154,7 @@ public final class ServedConnector implements KafkaBackedConnector {
         options.find(ServedOptions.INDEXES)
                 .ifPresent(indexes -> ServedIndex.parse(
                         indexes, table.name(), table.physicalType().getFieldNames()));
+        options.find(ServedOptions.DEFAULT_ORDER); // checked where the table is served
         NewTopic topic = ServedFormat.newTopic(
                 ServedOptions.topic(table.name(), table.options()),
                 !table.primaryKey().isEmpty(),

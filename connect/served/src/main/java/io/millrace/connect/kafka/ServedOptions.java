@@ -52,6 +52,11 @@ public final class ServedOptions {
             .noDefaultValue()
             .withDescription("Secondary indexes for readers of the table, such as 'country; revenue DESC, name'.");
 
+    public static final ConfigOption<String> DEFAULT_ORDER = ConfigOptions.key("default-order")
+            .stringType()
+            .noDefaultValue()
+            .withDescription("The order in which rows are shown if a reader asks for none, such as '-revenue,country'.");
+
     /** Those that mean the same as in a Kafka table, besides {@code scan.*} and {@code properties.*}. */
     private static final List<ConfigOption<?>> OF_KAFKA =
             List.of(KafkaConnectorOptions.DELIVERY_GUARANTEE, KafkaConnectorOptions.TRANSACTIONAL_ID_PREFIX);
@@ -62,6 +67,7 @@ public final class ServedOptions {
             PARTITIONS,
             RETENTION,
             INDEXES,
+            DEFAULT_ORDER,
             KafkaConnectorOptions.PROPS_BOOTSTRAP_SERVERS,
             KafkaConnectorOptions.DELIVERY_GUARANTEE,
             KafkaConnectorOptions.TRANSACTIONAL_ID_PREFIX);

@@ -1,5 +1,7 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.data.ErrorCode;
+import io.millrace.serve.table.QueryException;
 import io.millrace.connect.protobuf.ProtobufFields;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedIndex;
@@ -154,7 +156,7 @@ public final class Serving implements AutoCloseable {
     /**
      * A served table as its declaration says.
      *
-     * @throws MillraceException if its option {@code indexes} is wrong
+     * @throws MillraceException if its option {@code indexes} or {@code default-order} is wrong
      */
     public static TableDescriptor descriptor(PlannedTable table) {
         List<TableColumn> columns = table.columns().stream()
@@ -166,7 +168,21 @@ public final class Serving implements AutoCloseable {
                 ? TableDescriptor.appendOnly(table.name(), columns, topic)
                 : TableDescriptor.keyed(table.name(), columns, table.primaryKey(), topic);
         descriptor = descriptor.indexedBy(table.options().getOrDefault(ServedIndex.OPTION, ""));
+        String order = table.options().get("default-order");
+        descriptor = order == null ? descriptor : ordered(descriptor, order);
         return table.raisesAlerts() ? descriptor.asAlerts() : descriptor;
+    }
+
+    private static TableDescriptor ordered(TableDescriptor table, String order) {
+        try {
+            return table.orderedBy(order.strip().split("\\s*,\\s*", -1));
+        } catch (QueryException e) {
+            throw new MillraceException(
+                    ErrorCode.OPTION,
+                    "Option 'default-order' of table '" + table.name() + "' is not valid: " + e.getMessage(),
+                    "List columns of the table, with a minus for descending order, as in '-revenue,country'.",
+                    e);
+        }
     }
 
     /**
