@@ -1,9 +1,9 @@
 package io.millrace.app;
 
-import io.millrace.app.pipeline.Serving;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.app.pipeline.Serving;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.MaintainedTables;
 import io.millrace.planner.PlannedScript;
@@ -226,7 +226,8 @@ class MaintainedTablePlansTest {
         PlannedScript script = plan("CREATE MATERIALIZED VIEW t (land)" + WITH + "AS " + query);
 
         assertThat(script.planJson()).doesNotContain("stream-exec-sort_");
-        assertThat(String.join(",", Serving.descriptor(script.sinks().get(0)).order())).isEqualTo(order == null ? "" : order);
+        assertThat(String.join(",", Serving.descriptor(script.sinks().get(0)).order()))
+                .isEqualTo(order == null ? "" : order);
     }
 
     @Test
@@ -240,19 +241,21 @@ class MaintainedTablePlansTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             NOW  | SELECT id, SUM(CASE WHEN t < NOW() THEN n END) AS late FROM c GROUP BY id
             NOW  | SELECT t < NOW() AS late, COUNT(*) AS ids FROM c GROUP BY t < NOW()
-            RAND | SELECT n, COUNT(*) AS ids FROM c WHERE RAND() < 0.5 GROUP BY n
+            RAND | SELECT n, COUNT(*) AS ids FROM c WHERE RAND() < n - 1 GROUP BY n
             RAND | SELECT a.n, SUM(b.r) AS r FROM c a JOIN (SELECT id, RAND() AS r FROM c) b ON a.n = b.id GROUP BY a.n
                  | SELECT n, COUNT(*) AS ids, NOW() AS seen FROM c WHERE t < NOW() GROUP BY n
                  | SELECT id, SUM(CASE WHEN ts < NOW() THEN 1 END) AS late FROM sales GROUP BY id
             """)
     void aggregatesOfVolatileValuesAreRefusedOverRowsThatChange(String function, String query) {
-        String line = "CREATE VIEW c AS SELECT id, country, COUNT(*) AS n, MAX(ts) AS t FROM sales GROUP BY id, country;"
-                + " CREATE MATERIALIZED VIEW v" + WITH + "AS " + query;
+        String line =
+                "CREATE VIEW c AS SELECT id, country, COUNT(*) AS n, MAX(ts) AS t FROM sales GROUP BY id, country;"
+                        + " CREATE MATERIALIZED VIEW v" + WITH + "AS " + query;
         if (function == null) {
             assertThat(plan(line).sinks()).hasSize(1);
         } else {
             assertThatThrownBy(() -> plan(line))
-                    .hasMessageStartingWith("t.sql:2:" + (line.indexOf(function) + 1) + ": " + function + " has another value");
+                    .hasMessageStartingWith(
+                            "t.sql:2:" + (line.indexOf(function) + 1) + ": " + function + " has another value");
         }
     }
 
@@ -296,7 +299,8 @@ class MaintainedTablePlansTest {
                 + "); CREATE MATERIALIZED VIEW t" + WITH + "AS SELECT SUM(cents) AS cents FROM accounts";
         String remedy = "SET 'table.exec.source.cdc-events-duplicate' = 'true';";
 
-        assertThat(plan(line).warnings()).singleElement().satisfies(warning -> assertThat(warning.hint()).contains(remedy));
+        assertThat(plan(line).warnings()).singleElement().satisfies(warning -> assertThat(warning.hint())
+                .contains(remedy));
         assertThat(plan(remedy + line).warnings()).isEmpty();
         assertThat(plan(remedy + line).planJson()).contains("changelog-normalize");
     }

@@ -1,10 +1,10 @@
 package io.millrace.planner;
 
-import java.util.Locale;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
@@ -33,9 +33,10 @@ final class IntegerAverages {
 
     /** None if the statement has no query, or one that is only valid after {@link StatementText} has rewritten it. */
     static Collection<SqlWarning> in(TableEnvironmentInternal environment, SqlStatement statement) {
-        Optional<String> query = statement.tokens().stream().anyMatch(token -> FUNCTIONS.stream().anyMatch(token::isWord))
-                ? StatementText.queryInPlace(statement)
-                : Optional.empty();
+        Optional<String> query =
+                statement.tokens().stream().anyMatch(token -> FUNCTIONS.stream().anyMatch(token::isWord))
+                        ? StatementText.queryInPlace(statement)
+                        : Optional.empty();
         if (query.isEmpty()) {
             return List.of();
         }
@@ -67,7 +68,8 @@ final class IntegerAverages {
             }
         } else if (node != null && callType.isInstance(node)) {
             List<?> operands = (List<?>) callType.getMethod("getOperandList").invoke(node);
-            String function = callType.getMethod("getOperator").invoke(node).toString().toUpperCase(Locale.ROOT);
+            String function =
+                    callType.getMethod("getOperator").invoke(node).toString().toUpperCase(Locale.ROOT);
             if (FUNCTIONS.contains(function)
                     && operands.size() == 1
                     && (isInteger(node) || isInteger(operands.get(0)))) {
@@ -91,7 +93,8 @@ final class IntegerAverages {
         warnings.add(new SqlWarning(
                 SqlWarning.Kind.INTEGER_AVERAGE,
                 statement.position(line, column, line, column + function.length() - 1),
-                function + " over integers is an integer, so " + (function.equals("AVG") ? "the average of 1 and 2 is 1" : "it is 0 for 1 and 2"),
+                function + " over integers is an integer, so "
+                        + (function.equals("AVG") ? "the average of 1 and 2 is 1" : "it is 0 for 1 and 2"),
                 "For the fraction, write " + function + "(CAST(... AS DOUBLE))."));
     }
 

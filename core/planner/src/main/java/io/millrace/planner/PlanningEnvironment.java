@@ -356,18 +356,17 @@ final class PlanningEnvironment {
     }
 
     private List<SqlWarning> warnings(List<SqlStatement> statements, String planJson) {
-        Optional<PlanWarnings> ofPlan = analysis.asRun(planJson).map(plan -> new PlanWarnings(plan, analysis, configuration()));
+        Optional<PlanWarnings> ofPlan =
+                analysis.asRun(planJson).map(plan -> new PlanWarnings(plan, analysis, configuration()));
         Set<SqlStatement> checked = new HashSet<>();
         Map<String, SqlWarning> warnings = new LinkedHashMap<>();
         for (SqlStatement statement : statements) {
             QueryText text = new QueryText(statement, declarations.values());
             List<SqlWarning> found = new ArrayList<>();
-            text.statements().stream()
-                    .filter(checked::add)
-                    .forEach(part -> {
-found.addAll(IntegerAverages.in(environment, part));
-found.addAll(SyntaxTraps.in(part));
-});
+            text.statements().stream().filter(checked::add).forEach(part -> {
+                found.addAll(IntegerAverages.in(environment, part));
+                found.addAll(SyntaxTraps.in(part));
+            });
             String table = target(statement);
             if (maintained.containsKey(table)) {
                 TableAsQuery.ignoredWatermark(statement).ifPresent(found::add);

@@ -7,11 +7,9 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Sink;
 import io.millrace.plan.SinkMarker;
-import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.changelog.TemporalFilters;
 import io.millrace.plan.changelog.UniqueKeys;
-import io.millrace.plan.expression.Call;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.util.HashSet;
 import java.util.List;
@@ -115,7 +113,7 @@ record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilters) {
             }
             Optional<String> function = node instanceof Calc calc
                     ? calc.projection().stream()
-.flatMap(value -> VolatileValues.functionIn(value).stream())
+                            .flatMap(value -> VolatileValues.functionIn(value).stream())
                             .findFirst()
                     : Optional.empty();
             if (function.isPresent()) {

@@ -1,8 +1,8 @@
 package io.millrace.planner;
 
-import io.millrace.plan.Sort;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
+import io.millrace.plan.Sort;
 import io.millrace.plan.changelog.ConstantColumns;
 import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.changelog.UniqueKeys;
@@ -143,7 +143,12 @@ final class TableAsQuery {
         return names;
     }
 
-    private Insert maintained(CreateTableOperation create, Table query, List<String> names, SqlStatement statement, @Nullable ViewOrder order)
+    private Insert maintained(
+            CreateTableOperation create,
+            Table query,
+            List<String> names,
+            SqlStatement statement,
+            @Nullable ViewOrder order)
             throws Exception {
         ObjectIdentifier identifier = create.getTableIdentifier();
         String path = identifier.asSerializableString();
@@ -157,7 +162,8 @@ final class TableAsQuery {
         String trial = trialPlan(query);
         Plan plan = analysis.read(trial);
         // An order by event time is no Sort node: it delays rows until the watermark, and stays.
-        Optional<ViewOrder> unsorted = plan.nodes().stream().anyMatch(Sort.class::isInstance) ? ViewOrder.of(statement) : Optional.empty();
+        Optional<ViewOrder> unsorted =
+                plan.nodes().stream().anyMatch(Sort.class::isInstance) ? ViewOrder.of(statement) : Optional.empty();
         if (unsorted.isPresent()) {
             return create(unsorted.get().withoutClause(), unsorted.get());
         }

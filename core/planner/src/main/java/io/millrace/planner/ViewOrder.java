@@ -76,7 +76,8 @@ final class ViewOrder {
             return selected.indexOf(term.get(0).value());
         }
         List<List<SqlToken>> items = selectList();
-        if (items.stream().anyMatch(item -> item.isEmpty() || item.get(item.size() - 1).isSymbol("*"))) {
+        if (items.stream()
+                .anyMatch(item -> item.isEmpty() || item.get(item.size() - 1).isSymbol("*"))) {
             boolean isQualified = term.size() == 3 && term.get(1).isSymbol(".");
             return isQualified ? selected.indexOf(term.get(2).value()) : -1;
         }
@@ -99,8 +100,9 @@ final class ViewOrder {
         boolean isAlias = (rest == 1 && item.get(item.size() - 1).isIdentifier())
                 || (rest == 2 && item.get(expression.size()).isWord("AS"));
         return (rest == 0 || isAlias)
-                && IntStream.range(0, expression.size())
-                        .allMatch(i -> item.get(i).value().equalsIgnoreCase(expression.get(i).value()));
+                && IntStream.range(0, expression.size()).allMatch(i -> item.get(i)
+                        .value()
+                        .equalsIgnoreCase(expression.get(i).value()));
     }
 
     private static List<List<SqlToken>> split(List<SqlToken> list) {
@@ -118,7 +120,9 @@ final class ViewOrder {
         int depth = 0;
         for (int at = 0; at < tokens.size(); at++) {
             SqlToken token = tokens.get(at);
-            depth += token.isSymbol("(") || token.isSymbol("[") ? 1 : token.isSymbol(")") || token.isSymbol("]") ? -1 : 0;
+            depth += token.isSymbol("(") || token.isSymbol("[")
+                    ? 1
+                    : token.isSymbol(")") || token.isSymbol("]") ? -1 : 0;
             if (depth == 0 && wanted.test(token)) {
                 return at;
             }

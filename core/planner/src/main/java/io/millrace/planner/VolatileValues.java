@@ -54,8 +54,10 @@ final class VolatileValues {
         VolatileValues values = new VolatileValues(sound);
         for (PlanNode node : sound.plan().nodes()) {
             Map<Integer, String> input = values.input(node);
-            Optional<String> function =
-                    usedColumns(node, key, sound).map(input::get).filter(Objects::nonNull).findFirst();
+            Optional<String> function = usedColumns(node, key, sound)
+                    .map(input::get)
+                    .filter(Objects::nonNull)
+                    .findFirst();
             if (function.isPresent()) {
                 SqlToken name = statement.definedPath().orElseThrow().last();
                 throw SqlError.in(
@@ -88,7 +90,8 @@ final class VolatileValues {
         for (int i = 0; i < node.inputs().size(); i++) {
             int offset = i == 1 && node instanceof Join join ? leftWidth(join, sound) : 0;
             unstable.getOrDefault(node.inputs().get(i).sourceId(), Map.of())
-                    .forEach((column, function) -> columns.put(column == PRESENCE ? PRESENCE : column + offset, function));
+                    .forEach((column, function) ->
+                            columns.put(column == PRESENCE ? PRESENCE : column + offset, function));
         }
         return columns;
     }
@@ -110,7 +113,8 @@ final class VolatileValues {
         } else if (node instanceof Join join) {
             int leftWidth = leftWidth(join, sound);
             return Stream.concat(
-                    join.join().leftKeys().stream(), join.join().rightKeys().stream().map(column -> column + leftWidth));
+                    join.join().leftKeys().stream(),
+                    join.join().rightKeys().stream().map(column -> column + leftWidth));
         }
         return node instanceof Sink ? key.stream() : Stream.of();
     }
@@ -139,7 +143,8 @@ final class VolatileValues {
         if (node instanceof Calc calc) {
             note(PRESENCE, calc.condition(), changes, input, output);
         }
-        for (List<Expression> row : node instanceof Calc calc ? List.of(calc.projection()) : ((Expand) node).projects()) {
+        for (List<Expression> row :
+                node instanceof Calc calc ? List.of(calc.projection()) : ((Expand) node).projects()) {
             for (int column = 0; column < row.size(); column++) {
                 note(column, row.get(column), changes, input, output);
             }
@@ -148,14 +153,21 @@ final class VolatileValues {
     }
 
     private static void note(
-            int column, @Nullable Expression value, boolean changes, Map<Integer, String> input, Map<Integer, String> output) {
+            int column,
+            @Nullable Expression value,
+            boolean changes,
+            Map<Integer, String> input,
+            Map<Integer, String> output) {
         if (value == null || !changes) {
             return;
         }
         BitSet read = new BitSet();
         InputColumns.add(value, read);
         functionIn(value)
-                .or(() -> read.stream().mapToObj(input::get).filter(Objects::nonNull).findFirst())
+                .or(() -> read.stream()
+                        .mapToObj(input::get)
+                        .filter(Objects::nonNull)
+                        .findFirst())
                 .ifPresent(function -> output.put(column, function));
     }
 }

@@ -55,7 +55,8 @@ public final class ServedOptions {
     public static final ConfigOption<String> DEFAULT_ORDER = ConfigOptions.key("default-order")
             .stringType()
             .noDefaultValue()
-            .withDescription("The order in which rows are shown if a reader asks for none, such as '-revenue,country'.");
+            .withDescription(
+                    "The order in which rows are shown if a reader asks for none, such as '-revenue,country'.");
 
     /** Those that mean the same as in a Kafka table, besides {@code scan.*} and {@code properties.*}. */
     private static final List<ConfigOption<?>> OF_KAFKA =

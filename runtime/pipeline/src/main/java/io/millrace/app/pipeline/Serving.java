@@ -1,8 +1,7 @@
 package io.millrace.app.pipeline;
 
-import io.millrace.data.ErrorCode;
-import io.millrace.serve.table.QueryException;
 import io.millrace.connect.protobuf.ProtobufFields;
+import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedIndex;
 import io.millrace.planner.PlannedScript;
@@ -23,6 +22,7 @@ import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.project.DashboardFolder;
 import io.millrace.serve.project.ShownProject;
 import io.millrace.serve.rights.BrokerAcls;
+import io.millrace.serve.table.QueryException;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
