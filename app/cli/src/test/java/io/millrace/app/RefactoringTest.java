@@ -104,7 +104,7 @@ class RefactoringTest {
     }
 
     @Test
-    void aRenamedViewKeepsItsWindowsAndANewLayerWaits() throws Exception {
+    void aViewKeepsItsWindowsThroughARenameAndChangesOfLayers() throws Exception {
         String hourly = """
                 CREATE MATERIALIZED VIEW $%1$s AS SELECT window_start, window_end, SUM(cents) AS cents
                 FROM TUMBLE(TABLE $sales, DESCRIPTOR(ts), INTERVAL '1' HOUR) GROUP BY window_start, window_end;
@@ -117,7 +117,7 @@ class RefactoringTest {
         expire("$hourly");
 
         write("$views.sql", hourly.formatted("per_hour"));
-        awaitSaid("new version of $overall has taken over");
+        awaitSaid("new version of $overall keeps the state");
         sell(8);
         awaitRows("$overall", "7");
 
@@ -126,10 +126,96 @@ class RefactoringTest {
         write("$views.sql", layered);
         awaitProblem("$per_hour", "waits for a decision", "'$sales' no longer has");
 
+        write("$views.sql", layered.replace(" WHERE cents > 0", ""));
+        awaitSaid("$per_hour goes on computing $valid itself");
+        sell(16);
+        awaitRows("$overall", "15");
+
         // The other direction: the source is read in place of the layer.
         write("$views.sql", hourly.formatted("per_hour").replace("MATERIALIZED VIEW $per_hour", "VIEW $per_hour"));
-        awaitProblem("$overall", "waits for a decision", "'$sales' no longer has");
-        awaitRows("$overall", "7");
+        awaitSaid("$per_hour stays materialized, because $overall");
+        sell(32);
+        awaitRows("$overall", "31");
+
+        write(
+                "$views.sql",
+                "SET 'millrace.on-change' = 'rebuild';"
+                        + hourly.formatted("per_hour").replace("MATERIALIZED VIEW $per_hour", "VIEW $per_hour"));
+        awaitSaid("$per_hour is no longer in");
+        awaitRows("$overall", "24");
+    }
+
+    @Test
+    void readersNoticeNothingWhenTheirTablesAndColumnsAreRenamed() throws Exception {
+        String project = """
+                CREATE MATERIALIZED VIEW $%1$s AS SELECT shop, cents AS %2$s FROM $sales WHERE cents > 0;
+                CREATE TABLE $%3$s AS SELECT shop AS %4$s, SUM(cents) AS cents FROM $sales GROUP BY shop;
+                CREATE MATERIALIZED VIEW $both AS SELECT SUM(t.cents) AS cents FROM $%3$s AS t JOIN $sales AS s ON s.shop = t.%4$s""";
+        String ship = "INSERT INTO $hook SELECT %2$s FROM $%1$s";
+        begin("l_");
+        write("$views.sql", project.formatted("valid", "amount", "totals", "store"));
+        write("$ship.sql", ship.formatted("valid", "amount"));
+        awaitRunning("$both");
+        sell(1, 2);
+        awaitRows("$both", "6");
+        awaitReceived(1, 2);
+        expire("$valid", "$views", "$both");
+
+        write("$views.sql", project.formatted("valid", "price", "totals", "branch"));
+        write("$ship.sql", ship.formatted("valid", "price"));
+        sell(4);
+        awaitRows("$both", "21");
+        awaitRows("$totals", "north 7");
+        awaitReceived(1, 2, 4);
+
+        // The reader is behind, and misses two renames.
+        up.post(named("/api/pipelines/$ship/stop"), Map.of());
+        sell(8);
+        awaitRows("$valid", "north 1", "north 2", "north 4", "north 8");
+        write("$views.sql", project.formatted("paid", "price", "sums", "branch"));
+        awaitRows("$paid", "north 1", "north 2", "north 4", "north 8");
+        awaitRows("$both", "60");
+        up.close();
+        write("$views.sql", project.formatted("booked", "cost", "sums", "branch"));
+        write("$ship.sql", ship.formatted("booked", "cost"));
+        up = new RunningFolder(folder);
+        sell(16);
+        awaitRows("$both", "155");
+        awaitRows("$sums", "north 31");
+        awaitReceived(1, 2, 4, 8, 16);
+    }
+
+    @Test
+    void joinedFilesKeepTheStateOfBoth() throws Exception {
+        String totals = "CREATE TABLE $totals AS SELECT SUM(cents) AS cents FROM $sales;";
+        String counts = "CREATE TABLE $counts AS SELECT COUNT(*) AS n FROM $sales;";
+        String ship = "INSERT INTO $hook SELECT cents FROM $sales;";
+        begin("m_");
+        write("$one.sql", totals);
+        write("$two.sql", counts + ship);
+        awaitRunning("$two");
+        sell(1, 2);
+        awaitRows("$totals", "3");
+        awaitReceived(1, 2);
+        expire("$one", "$two");
+
+        write("$two.sql", ship);
+        write("$one.sql", totals + counts);
+        awaitRunning("$counts");
+        sell(4);
+        awaitRows("$counts", "3");
+
+        Files.delete(folder.resolve(named("$two.sql")));
+        write("$one.sql", totals + counts + ship);
+        awaitSaid("$two keeps running");
+        sell(8);
+        awaitRows("$totals", "15");
+        awaitRows("$counts", "4");
+        awaitReceived(1, 2, 4, 8);
+
+        write("$one.sql", totals + counts.replace("$counts", "$number") + ship);
+        sell(16);
+        awaitRows("$number", "5");
     }
 
     @Test
@@ -200,6 +286,33 @@ class RefactoringTest {
     }
 
     @Test
+    void aRollbackHoldsWhenItsInputChangesAndAFileThatReturnsTooLateWaits() throws Exception {
+        String totals = "CREATE MATERIALIZED VIEW $totals AS SELECT shop, %s AS n FROM $sales GROUP BY shop";
+        String scaled = "CREATE MATERIALIZED VIEW $scaled AS SELECT shop, n * %d AS n FROM $totals";
+        begin("n_");
+        write("$totals.sql", totals.formatted("COUNT(*)"));
+        write("$scaled.sql", scaled.formatted(2));
+        awaitRunning("$scaled");
+        sell(5);
+        awaitRows("$scaled", "north 2");
+        write("$scaled.sql", scaled.formatted(10));
+        awaitRows("$scaled", "north 10");
+        up.post(named("/api/pipelines/$scaled/rollback"), Map.of());
+        awaitRows("$scaled", "north 2");
+
+        write("$totals.sql", totals.formatted("SUM(CAST(cents AS BIGINT))"));
+        sell(1);
+        awaitRows("$scaled", "north 12");
+
+        Files.delete(folder.resolve(named("$totals.sql")));
+        awaitSaid("$totals has ended");
+        sell(2);
+        expire();
+        write("$totals.sql", totals.formatted("SUM(CAST(cents AS BIGINT))"));
+        awaitProblem("$totals", "waits for a decision", "'$sales' no longer has");
+    }
+
+    @Test
     void aTableThatReturnsToItsFileWaitsIfItWouldHaveLessThanBefore() throws Exception {
         String other = "CREATE TABLE $other AS SELECT COUNT(*) AS n FROM $returns;";
         String totals = "CREATE TABLE $totals AS SELECT %s(cents) AS cents FROM $sales";
@@ -227,12 +340,12 @@ class RefactoringTest {
 
         write(
                 "$ship.sql",
-                "CREATE MATERIALIZED VIEW $large AS SELECT cents FROM $sales WHERE cents > 1; INSERT INTO $hook SELECT cents FROM $large");
+                "CREATE MATERIALIZED VIEW $large WITH ('partitions' = '1') AS SELECT cents FROM $sales WHERE cents > 1; INSERT INTO $hook SELECT cents FROM $large");
         awaitProblem("$ship", "waits for a decision", "$hook would get earlier rows");
     }
 
     @Test
-    void aReaderFollowsATableThatGainsAKey() throws Exception {
+    void aReaderFollowsATableThatGainsAKeyAndThenAnother() throws Exception {
         String views = """
                 CREATE MATERIALIZED VIEW $valid AS SELECT %s;
                 CREATE MATERIALIZED VIEW $overall AS SELECT MAX(cents) AS cents FROM $valid""";
@@ -244,6 +357,12 @@ class RefactoringTest {
 
         write("$views.sql", views.formatted("shop, SUM(cents) AS cents FROM $sales GROUP BY shop"));
         awaitRows("$overall", "3");
+
+        // The topic has had the rows 3 and 7 for one shop. By the next key they would be two rows.
+        sell(4);
+        awaitRows("$overall", "7");
+        write("$views.sql", views.formatted("shop, cents, COUNT(*) AS n FROM $sales GROUP BY shop, cents"));
+        awaitRows("$overall", "4");
     }
 
     @Test

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** {@code millrace up} on a thread of this process, on free ports, and a client of its API. */
 final class RunningFolder implements AutoCloseable {
-    static final Duration LIMIT = Duration.ofMinutes(3);
+    static final Duration LIMIT = Duration.ofSeconds(Long.getLong("test.limitSeconds", 180));
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final Thread thread;

@@ -2,6 +2,7 @@ package io.millrace.planner;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,7 +75,7 @@ public final class SqlStatement {
     }
 
     /** The statement without comments and line ends. */
-    String words() {
+    public String words() {
         return tokens.stream().map(SqlToken::text).collect(Collectors.joining(" "));
     }
 
@@ -110,6 +111,34 @@ public final class SqlStatement {
                 newSource,
                 newTokens,
                 members.stream().map(member -> member.with(words, newSource)).toList());
+    }
+
+    /** A {@code CREATE VIEW} as the materialized view of the same query; empty if it cannot be one. */
+    public Optional<SqlStatement> asMaterializedView() {
+        return kind == StatementKind.CREATE_VIEW && tokens.get(1).isWord("VIEW")
+                ? Optional.of(
+                        withInserted(tokens.get(1).start(), "MATERIALIZED ").withKind(StatementKind.CREATE_TABLE_AS))
+                : Optional.empty();
+    }
+
+    /** A maintained table as the plain view of the same query; empty if it declares anything, such as a key, that a view would lack. */
+    public Optional<SqlStatement> asPlainView() {
+        int name = definedPath().map(path -> tokens.indexOf(path.last())).orElse(tokens.size());
+        if (kind != StatementKind.CREATE_TABLE_AS
+                || name + 1 >= tokens.size()
+                || !tokens.get(name + 1).isWord("AS")) {
+            return Optional.empty();
+        }
+        Map<SqlToken, String> words = new HashMap<>();
+        for (int at = 1; at <= indexOfObjectKind(); at++) {
+            String word = at == indexOfObjectKind() ? "VIEW" : "";
+            words.put(tokens.get(at), word + " ".repeat(tokens.get(at).text().length() - word.length()));
+        }
+        return Optional.of(with(words).withKind(StatementKind.CREATE_VIEW));
+    }
+
+    private SqlStatement withKind(StatementKind other) {
+        return new SqlStatement(other, source, tokens, members);
     }
 
     public SqlFile file() {

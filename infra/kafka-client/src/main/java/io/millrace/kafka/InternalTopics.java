@@ -53,6 +53,9 @@ public final class InternalTopics {
     /** The header on the rows that switch a served table to another version; see {@link ServedFormat#versionHeader}. */
     public static final String VERSION_HEADER = "millrace.version";
 
+    /** The header on the rows that were copied when their table or one of its columns was renamed: where they were before. */
+    public static final String ORIGIN_HEADER = "millrace.origin";
+
     private InternalTopics() {}
 
     /** Whether a topic is left out of listings and of topic patterns, because it only serves to switch between versions. */

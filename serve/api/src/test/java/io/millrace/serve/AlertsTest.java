@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -251,6 +252,25 @@ class AlertsTest {
         Await.until(
                 "the others are there",
                 () -> alerts("flood&limit=1").path("matched").asInt() == 10_001);
+    }
+
+    @Test
+    void alertsStayOpenWhenTheirTableMovesToAnotherPipeline() throws Exception {
+        start(keyed("moves"), hook("hook", ""));
+        put("moves", 1, "stays");
+        Await.until("it is told", () -> told("hook").contains("firing 1"));
+
+        server.alerting().declare(Declaration.nothing("moves").withOthers(Set.of("moves")));
+        AlertRule rule =
+                new AlertRule(keyed("moves"), Map.of("alert.group-wait", "0 s", "alert.group-interval", "0 s"));
+        server.alerting().declare(new Declaration("renamed", List.of(rule), List.of()));
+        put("moves", 2, "goes");
+        Await.until("the next is told", () -> told("hook").contains("firing 2"));
+        put("moves", 2, null);
+        Await.until("its end is told", () -> told("hook").contains("resolved 2"));
+
+        assertThat(told("hook")).containsExactly("firing 1", "firing 2", "resolved 2");
+        assertThat(alerts("moves").findValuesAsText("pipeline")).containsOnly("renamed");
     }
 
     @Test

@@ -37,9 +37,8 @@ enum Ingredient {
     ROLLBACK,
     REWIND;
 
-    /** Those that pass together. Add a kind here when the server handles it. */
-    private static final Set<Ingredient> DEFAULT =
-            EnumSet.of(PATTERN, COMPACTED_TOPIC, FOLDER, EXPIRY, RENAME_COLUMN, RENAME_FILE, FILE_AWAY, RESET, REWIND);
+    /** Those that need no database server. */
+    private static final Set<Ingredient> DEFAULT = EnumSet.complementOf(EnumSet.of(SLOW_JDBC));
 
     boolean isStep() {
         return compareTo(EDIT) >= 0;

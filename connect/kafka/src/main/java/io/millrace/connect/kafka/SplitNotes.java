@@ -1,6 +1,7 @@
 package io.millrace.connect.kafka;
 
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -67,17 +68,23 @@ final class SplitNotes {
 
     /** @param incomplete the topics that had lost events before these splits were opened */
     static String write(Collection<PartitionSplit> splits, Map<String, Uuid> topicIds, Set<String> incomplete) {
-        StringBuilder text = new StringBuilder();
+        Map<String, Note> notes = new LinkedHashMap<>();
         Set<String> topics = new TreeSet<>(incomplete);
         for (PartitionSplit split : splits) {
             String topic = split.partition().topic();
-            Note note = new Note(topicIds.get(topic), split.start(), split.end(), split.coverage());
-            text.append(split.name()).append(' ').append(note).append('\n');
+            notes.put(split.name(), new Note(topicIds.get(topic), split.start(), split.end(), split.coverage()));
             if (split.hasLostEvents()) {
                 topics.add(topic);
             }
         }
-        topics.forEach(topic -> text.append(INCOMPLETE).append(topic).append('\n'));
+        return write(notes, topics);
+    }
+
+    static String write(Map<String, Note> notes, Set<String> incomplete) {
+        StringBuilder text = new StringBuilder();
+        notes.forEach(
+                (split, note) -> text.append(split).append(' ').append(note).append('\n'));
+        incomplete.forEach(topic -> text.append(INCOMPLETE).append(topic).append('\n'));
         return text.toString();
     }
 

@@ -6,11 +6,14 @@ import io.millrace.engine.graph.GraphCompiler;
 import io.millrace.engine.graph.GraphEdge;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.graph.ResultsInState;
+import io.millrace.engine.graph.SourceRenaming;
 import io.millrace.engine.journal.JournalLayout;
 import io.millrace.plan.Plan;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -26,9 +29,14 @@ public record GraphVersion(Plan plan, Graph graph, List<Fingerprint> fingerprint
      * @throws io.millrace.data.NotNativeException if the engine does not cover the plan
      */
     public static GraphVersion of(GraphCompiler compiler, String userCode) {
+        return of(compiler, userCode, List.of());
+    }
+
+    /** The same with the fingerprints that it would have if it read these tables under their new names. */
+    public static GraphVersion of(GraphCompiler compiler, String userCode, List<SourceRenaming> renamings) {
         Graph graph = compiler.link();
         graph.close();
-        return new GraphVersion(compiler.plan(), graph, compiler.fingerprints(graph, userCode));
+        return new GraphVersion(compiler.plan(), graph, compiler.fingerprints(graph, userCode, renamings));
     }
 
     boolean isStateful(int node) {
@@ -62,6 +70,22 @@ public record GraphVersion(Plan plan, Graph graph, List<Fingerprint> fingerprint
         return graph.sinksOf(table).stream()
                 .flatMap(sink -> sourcesOf(sink.index()).stream())
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** By source table: on how many paths its rows reach a table that the version writes. */
+    public Map<String, Long> pathsTo(String table) {
+        long[] paths = new long[graph.nodes().size()];
+        graph.sinksOf(table).forEach(sink -> paths[sink.index()] = 1);
+        Map<String, Long> bySource = new TreeMap<>();
+        for (int index = paths.length - 1; index >= 0; index--) {
+            GraphNode node = graph.nodes().get(index);
+            long count = paths[index];
+            node.inputs().forEach(edge -> paths[edge.from()] += count);
+            if (count > 0 && node instanceof GraphNode.SourceNode source) {
+                bySource.merge(source.table(), count, Long::sum);
+            }
+        }
+        return bySource;
     }
 
     /** The sources that a node gets rows from, directly or not. */

@@ -61,6 +61,35 @@ public final class StateMapping {
         matches.keySet().removeIf(node -> !isKept.test(node));
     }
 
+    /** The same if the rows that these tables have are given their new column names. Each must {@linkplain #hasSameRows keep its rows}. */
+    public StateMapping withRewritten(Set<String> tables) {
+        StateMapping copy = new StateMapping(this, node -> true);
+        for (String table : tables) {
+            int sink = to.graph().sinksOf(table).get(0).index();
+            copy.matches.put(sink, new Match(from.graph().sinksOf(table).get(0).index(), true, List.of()));
+        }
+        return copy;
+    }
+
+    /** Whether one query gives a table the same rows with the same key in both versions, whatever the names of its columns. */
+    public boolean hasSameRows(String table) {
+        return to.graph().sinksOf(table).size() == 1 && rows(from, table).equals(rows(to, table));
+    }
+
+    /** For a table with the same rows: the new names of its columns, by the old ones. Empty if none has changed, or its rows have. */
+    Map<String, String> renamedColumns(String table) {
+        Map<String, String> names = new TreeMap<>();
+        if (hasSameRows(table)) {
+            List<String> before =
+                    from.graph().sinksOf(table).get(0).rows().type().getFieldNames();
+            List<String> after = to.graph().sinksOf(table).get(0).rows().type().getFieldNames();
+            IntStream.range(0, before.size())
+                    .filter(column -> !before.get(column).equals(after.get(column)))
+                    .forEach(column -> names.put(before.get(column), after.get(column)));
+        }
+        return names;
+    }
+
     /** The same for some nodes of the new version. */
     StateMapping only(IntPredicate isKept) {
         return new StateMapping(this, isKept);

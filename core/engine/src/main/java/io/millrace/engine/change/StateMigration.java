@@ -14,6 +14,7 @@ import io.millrace.engine.journal.JournalLayout;
 import io.millrace.engine.journal.RowJournal;
 import io.millrace.engine.recovery.PartKinds;
 import io.millrace.engine.recovery.SnapshotExtent;
+import io.millrace.engine.recovery.SourceMove;
 import io.millrace.engine.recovery.SpilledFiles;
 import io.millrace.engine.recovery.StateCopy;
 import io.millrace.engine.recovery.StateFiles;
@@ -49,7 +50,10 @@ public final class StateMigration implements StateCopy.Renaming {
     private final SpillFolder spill;
     private final FillSize size = new FillSize();
 
-    private StateMigration(StateMapping mapping, StateFolder source, SpillFolder spill) {
+    private final List<SourceMove> moves;
+
+    private StateMigration(StateMapping mapping, StateFolder source, SpillFolder spill, List<SourceMove> moves) {
+        this.moves = moves;
         this.spilled = source.spilledFiles();
         this.spill = spill;
         this.mapping = mapping;
@@ -63,24 +67,67 @@ public final class StateMigration implements StateCopy.Renaming {
      */
     public static void run(StateMapping mapping, StateFolder source, Path target, Set<String> journals)
             throws IOException {
-        if (mapping.isIdentity()) {
+        run(mapping, source, target, journals, List.of());
+    }
+
+    /** The same for a version that reads copies of some logs. */
+    public static void run(
+            StateMapping mapping, StateFolder source, Path target, Set<String> journals, List<SourceMove> moves)
+            throws IOException {
+        if (mapping.isIdentity()
+                && moves.isEmpty()
+                && journals.stream()
+                        .allMatch(table -> mapping.renamedColumns(table).isEmpty())) {
             StateLinks.linkNewest(source.path(), target);
             AtomicFile.sync(target);
             return;
         }
         StateMigration migration;
+        SnapshotExtent snapshot;
         try (SpillFolder spill = new SpillFolder()) {
             spill.cancelWaiting();
             spill.moveTo(target.resolve(SpilledFiles.DIRECTORY + StateFolder.NEW));
-            migration = new StateMigration(mapping, source, spill);
-            StateCopy.copy(source, migration.from.keys(), target, migration);
+            migration = new StateMigration(mapping, source, spill, moves);
+            snapshot = StateCopy.copy(source, migration.from.keys(), target, migration);
         }
         for (String table : journals) {
-            StateLinks.linkAll(source.path(), RowJournal.prefix(table), target);
+            Map<String, String> columns = mapping.isUnchanged(table) ? mapping.renamedColumns(table) : Map.of();
+            if (columns.isEmpty()) {
+                StateLinks.linkAll(source.path(), RowJournal.prefix(table), target);
+            } else {
+                new RowJournal(StateFiles.of(target), table, mapping.to().layout(table))
+                        .beginRenamed(
+                                new RowJournal(
+                                        source.files(), table, mapping.from().layout(table)),
+                                snapshot.newestEpoch(),
+                                columns);
+            }
         }
         Transition transition = Transition.read(source.files());
         Transition.Fill fill = transition.fill();
-        transition.withFill(fill == null ? null : migration.renamed(fill)).write(StateFiles.of(target));
+        transition
+                .withFill(fill == null ? null : migration.renamed(fill))
+                .withSkips(transition.skips().stream().map(migration::moved).toList())
+                .write(StateFiles.of(target));
+    }
+
+    private Transition.Skip moved(Transition.Skip skip) {
+        String split = skip.split();
+        return moves.stream()
+                .filter(move -> move.hasSplit(split))
+                .map(move -> new Transition.Skip(
+                        move.split(split), move.position(split, skip.from()), move.position(split, skip.to())))
+                .findFirst()
+                .orElse(skip);
+    }
+
+    @Override
+    public @Nullable SourceMove moveOf(int node) {
+        return moves.stream()
+                .filter(move -> from.nodes().get(node) instanceof GraphNode.SourceNode source
+                        && source.table().equals(move.table()))
+                .findFirst()
+                .orElse(null);
     }
 
     private Transition.Fill renamed(Transition.Fill fill) {
@@ -120,7 +167,7 @@ public final class StateMigration implements StateCopy.Renaming {
         try (SpillFolder spill = new SpillFolder()) {
             spill.cancelWaiting();
             target.spilledFiles().attach(spill);
-            StateMigration migration = new StateMigration(refill.kept(), source, spill);
+            StateMigration migration = new StateMigration(refill.kept(), source, spill, List.of());
             snapshot = StateCopy.fork(source, migration.from.keys(), target, migration);
             size = migration.size;
         }
@@ -236,7 +283,9 @@ public final class StateMigration implements StateCopy.Renaming {
                 throw unknown(source);
             }
             copy.writeUTF(renamed);
-            copy.writeUTF(part.readUTF());
+            SourceMove move = moveOf(oldNode(source));
+            String split = part.readUTF();
+            copy.writeUTF(move == null ? split : move.split(split));
         }
         copyBytes(StateParts.INSTANCE_HEADER_BYTES, part, copy);
         boolean isSame = mapping.hasSameCalls(successor.getValue());

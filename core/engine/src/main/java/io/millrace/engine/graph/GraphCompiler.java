@@ -162,10 +162,10 @@ public final class GraphCompiler implements AutoCloseable {
      *
      * @param userCode identifies the jars and classes of user-defined functions
      */
-    public List<Fingerprint> fingerprints(Graph graph, String userCode) {
+    public List<Fingerprint> fingerprints(Graph graph, String userCode, List<SourceRenaming> renamings) {
         Map<Integer, String> locations = PlanHashes.locations(plan, graph, connectors);
-        PlanHashes exact = new PlanHashes(plan, locations, columnUse, settings, userCode, true);
-        PlanHashes loose = new PlanHashes(plan, locations, columnUse, settings, userCode, false);
+        PlanHashes exact = new PlanHashes(plan, locations, renamings, columnUse, settings, userCode, true);
+        PlanHashes loose = new PlanHashes(plan, locations, renamings, columnUse, settings, userCode, false);
         List<Fingerprint> fingerprints = new ArrayList<>();
         for (GraphNode node : graph.nodes()) {
             PlanNode planNode = plan.node(node.planNodeId());

@@ -56,7 +56,7 @@ public final class OptionMeaning {
     }
 
     /** Of the {@code SET} options of a script. */
-    static SortedMap<String, String> ofSettings(Map<String, String> settings) {
+    public static SortedMap<String, String> ofSettings(Map<String, String> settings) {
         return select(settings, key -> SETTING_WITH_MEANING.matcher(key).matches());
     }
 

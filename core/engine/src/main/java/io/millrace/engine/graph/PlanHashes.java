@@ -63,6 +63,9 @@ final class PlanHashes {
     /** By scan or lookup join, see {@link io.millrace.dataflow.Source#location}. */
     private final Map<Integer, String> locations;
 
+    /** By the same nodes: the names that count in place of those in the plan. */
+    private final Map<Integer, Map<String, String>> renamedColumns = new HashMap<>();
+
     /** @param own what the node's operators compute */
     private record Result(String own, String rows, List<String> columns, List<String> calls) {
         Result(String own, String rows, List<String> columns) {
@@ -74,11 +77,20 @@ final class PlanHashes {
     PlanHashes(
             Plan plan,
             Map<Integer, String> locations,
+            List<SourceRenaming> renamings,
             ColumnUse columnUse,
             Map<String, String> settings,
             String userCode,
             boolean isExact) {
-        this.locations = locations;
+        this.locations = new HashMap<>(locations);
+        locations.forEach((node, location) -> {
+            for (SourceRenaming renaming : renamings) {
+                if (renaming.from().equals(location)) {
+                    this.locations.put(node, renaming.to());
+                    renamedColumns.put(node, renaming.columns());
+                }
+            }
+        });
         this.plan = plan;
         this.columnUse = columnUse;
         this.hasFiringOptions = hasFiringOptions(settings);
@@ -221,18 +233,20 @@ final class PlanHashes {
 
     private Result ofScan(TableSourceScan scan) {
         CatalogTable.Definition table = definition(scan);
-        String log = hash(source(scan), table.primaryKey(), settings, isReadByName(table) ? null : table.columns());
+        Map<String, String> renamed = renamedColumns.getOrDefault(scan.id(), Map.of());
+        List<String> key = table.primaryKey().stream()
+                .map(name -> renamed.getOrDefault(name, name))
+                .toList();
+        String log = hash(source(scan), key, settings, isReadByName(table) ? null : table.columns());
         List<RowType.RowField> fields = scan.outputType().getFields();
+        List<String> names = scan.outputType().getFieldNames().stream()
+                .map(name -> renamed.getOrDefault(name, name))
+                .toList();
         List<Object> abilities = new ArrayList<>();
         for (Ability ability : scan.source().abilities()) {
             if (ability instanceof Ability.WatermarkPushDown pushed) {
-                abilities.add(
-                        isExact
-                                ? text(pushed.watermark(), column -> fields.get(column)
-                                        .getName())
-                                : "");
-                abilities.add(
-                        text(pushed.rowtime(), column -> fields.get(column).getName()));
+                abilities.add(isExact ? text(pushed.watermark(), names::get) : "");
+                abilities.add(text(pushed.rowtime(), names::get));
             } else if (ability instanceof Ability.FilterPushDown filter) {
                 if (isExact && !filter.predicates().isEmpty()) {
                     abilities.addAll(List.of(filter, table.columns()));
@@ -248,7 +262,7 @@ final class PlanHashes {
             return needed.get(column)
                     ? hash(
                             log,
-                            field.getName(),
+                            names.get(column),
                             field.getType(),
                             metadata(table, field),
                             needed.fields().get(column))

@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
@@ -44,6 +45,20 @@ public record JournalLayout(List<Field> fields, List<String> key) {
     /** Whether a key of one layout identifies the same row in the other. */
     public boolean hasSameKey(JournalLayout other) {
         return keyFields().equals(other.keyFields());
+    }
+
+    /** The layout of an entry's key. */
+    JournalLayout ofKey() {
+        return new JournalLayout(keyFields(), key);
+    }
+
+    /** The same bytes under other names, which need not be in order; only to {@link #convert} from. */
+    JournalLayout renamed(Map<String, String> names) {
+        return new JournalLayout(
+                fields.stream()
+                        .map(field -> new Field(names.getOrDefault(field.name(), field.name()), field.type()))
+                        .toList(),
+                key.stream().map(name -> names.getOrDefault(name, name)).toList());
     }
 
     private List<Field> keyFields() {

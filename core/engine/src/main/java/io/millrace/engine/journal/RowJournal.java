@@ -9,6 +9,7 @@ import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
@@ -86,6 +87,28 @@ public final class RowJournal implements Closeable {
             }
         }
         writeBase(epoch, sorted, true);
+    }
+
+    /**
+     * Replaces the journal by the rows that another one has after an epoch. Does nothing if that is incomplete.
+     *
+     * @param columns this journal's names for columns of the other one
+     */
+    public void beginRenamed(RowJournal other, long epoch, Map<String, String> columns) throws IOException {
+        if (!other.isComplete()) {
+            return;
+        }
+        JournalLayout from = other.layout.renamed(columns);
+        JournalLayout oldKeys = other.layout.ofKey().renamed(columns);
+        JournalLayout newKeys = layout.ofKey();
+        try (Entries rows = other.read(epoch, ALL);
+                NewestEntries sorted = new NewestEntries(files, "renamed-" + prefix, layout, bufferBytes)) {
+            for (JournalEntry row = rows.next(); row != null; row = rows.next()) {
+                sorted.add(new JournalEntry(
+                        row.kind(), newKeys.convert(row.key(), oldKeys), layout.convert(row.row(), from)));
+            }
+            begin(epoch, sorted);
+        }
     }
 
     public void append(long epoch, List<Batch> batches, JournalCodec codec) throws IOException {

@@ -8,6 +8,7 @@ import io.millrace.state.StateOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +36,10 @@ public final class StateCopy {
         /** Whether it still asks the same of outside systems, and writes the same to the same place. */
         boolean isUnchanged(int node);
 
+        /** Null unless the node is a source that continues in a copy of its log. */
+        @Nullable
+        SourceMove moveOf(int node);
+
         /** A part of the dataflow's state for the new graph, with its first byte; null to drop it. */
         @Nullable
         StateOutput part(byte kind, StateInput part) throws IOException;
@@ -50,14 +55,16 @@ public final class StateCopy {
                 .toList();
     }
 
-    /** Keeps the lineage. All is on disk when this returns; after a failure, the target must be deleted. */
-    public static void copy(StateFolder source, List<String> oldKeys, Path target, Renaming renaming)
+    /** Keeps the lineage. All is on disk when this returns; after a failure, the target must be deleted. Returns the snapshot's extent. */
+    public static SnapshotExtent copy(StateFolder source, List<String> oldKeys, Path target, Renaming renaming)
             throws IOException {
         Files.createDirectories(target);
         Files.copy(source.path(StateFolder.LINEAGE), target.resolve(StateFolder.LINEAGE));
         try (StateFolder opened = StateFolder.open(target, source.lineage().pipeline())) {
             StateCopy copy = new StateCopy(source, oldKeys, opened, renaming);
-            copy.copyEpochs(copy.copyNewestSnapshot().firstEpoch(), Long.MAX_VALUE);
+            SnapshotExtent snapshot = copy.copyNewestSnapshot();
+            copy.copyEpochs(snapshot.firstEpoch(), Long.MAX_VALUE);
+            return snapshot;
         }
     }
 
@@ -85,8 +92,10 @@ public final class StateCopy {
     private SnapshotExtent copySnapshot(long first) throws IOException {
         SnapshotExtent state;
         try (SnapshotWriter writer = new SnapshotWriter(target, first, null)) {
-            Map<Integer, Frontier> sources = SavedState.readHead(source, first, oldKeys, (kind, part) -> false);
-            writer.write(SavedState.sources(newKeys, select(sources, this::isKept)));
+            Map<Integer, Frontier> kept =
+                    select(SavedState.readHead(source, first, oldKeys, (kind, part) -> false), this::isKept);
+            kept.replaceAll(this::moved);
+            writer.write(SavedState.sources(newKeys, kept));
             state = SavedState.read(source, first, oldKeys, (kind, part) -> {
                 StateOutput copy = renaming.part(kind, part);
                 if (copy != null) {
@@ -114,7 +123,7 @@ public final class StateCopy {
         while (true) {
             try (EpochLog copy = new EpochLog(target, newKeys, next)) {
                 for (; done < epochs.size() && epochs.get(done).epoch() == next; done++, next++) {
-                    copy.append(kept(epochs.get(done)));
+                    copy.append(moved(kept(epochs.get(done))));
                 }
                 if (next == log.next()) {
                     copy.arrived(log.arrived());
@@ -137,6 +146,60 @@ public final class StateCopy {
                 select(epoch.endedSources(), this::isKept),
                 select(epoch.answers(), answers -> renaming.isUnchanged(answers.node())),
                 select(epoch.watermarks(), watermark -> isKept(watermark.source())));
+    }
+
+    /** Fingerprints are left out, since a copied event may have other bytes. */
+    private Frontier moved(int node, Frontier source) {
+        SourceMove move = renaming.moveOf(node);
+        if (move == null) {
+            return source;
+        }
+        Map<String, Long> positions = new TreeMap<>();
+        source.positions()
+                .forEach((split, position) -> positions.put(move.split(split), move.position(split, position)));
+        return new Frontier(positions, Map.of(), move.notes(source.notes()));
+    }
+
+    private EpochRecord moved(EpochRecord epoch) {
+        List<EpochRecord.Range> ranges = new ArrayList<>();
+        for (EpochRecord.Range range : epoch.ranges()) {
+            SplitName split = range.split();
+            if (renaming.moveOf(split.source()) == null) {
+                ranges.add(range);
+            } else if (position(split, range.from()) < position(split, range.to())) {
+                ranges.add(new EpochRecord.Range(
+                        moved(split), position(split, range.from()), position(split, range.to())));
+            }
+        }
+        return new EpochRecord(
+                epoch.epoch(),
+                epoch.processingTimeMillis(),
+                epoch.opened().stream()
+                        .map(each ->
+                                new EpochRecord.Opened(moved(each.split()), position(each.split(), each.position())))
+                        .toList(),
+                ranges,
+                epoch.finished().stream().map(this::moved).toList(),
+                epoch.endedSources(),
+                epoch.answers().stream().map(this::moved).toList(),
+                epoch.watermarks());
+    }
+
+    private EpochRecord.Answers moved(EpochRecord.Answers answers) {
+        SplitName split = answers.split();
+        return split == null
+                ? answers
+                : new EpochRecord.Answers(answers.node(), moved(split), answers.shard(), answers.bytes());
+    }
+
+    private SplitName moved(SplitName split) {
+        SourceMove move = renaming.moveOf(split.source());
+        return move == null ? split : new SplitName(split.source(), move.split(split.split()));
+    }
+
+    private long position(SplitName split, long position) {
+        SourceMove move = renaming.moveOf(split.source());
+        return move == null ? position : move.position(split.split(), position);
     }
 
     private boolean isKept(SplitName split) {

@@ -4,8 +4,12 @@ import io.millrace.planner.Definitions;
 import io.millrace.planner.Definitions.Definition;
 import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlStatement;
+import io.millrace.planner.SqlToken;
+import io.millrace.planner.StatementKind;
 import io.millrace.planner.StatementNames;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -13,7 +17,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Decides which statements of a project run, and which of them share a pipeline. */
 final class PipelineLayout {
@@ -29,6 +35,9 @@ final class PipelineLayout {
     private final Map<SqlStatement, List<SqlStatement>> groupOf = new HashMap<>();
 
     private final Map<ProjectFile, List<SqlStatement>> fileGroups = new HashMap<>();
+    /** For the statements that have joined another pipeline's file: the pipeline that has their state. */
+    private final Map<SqlStatement, String> keptIn = new HashMap<>();
+
     private final Set<SqlStatement> seen = new HashSet<>();
 
     private PipelineLayout(List<ProjectFile> files, Definitions definitions, ProjectCatalog.Options options) {
@@ -49,6 +58,7 @@ final class PipelineLayout {
             }
         }
         layout.inputs.keySet().forEach(layout::assign);
+        files.forEach(layout::keepStoredPipelines);
         return layout.pipelines();
     }
 
@@ -109,6 +119,86 @@ final class PipelineLayout {
         groupOf.put(statement, group);
     }
 
+    /** The states of several pipelines cannot become one, so a file whose statements come from several keeps them apart. */
+    private void keepStoredPipelines(ProjectFile file) {
+        List<SqlStatement> shared = fileGroups.get(file);
+        if (shared == null) {
+            return;
+        }
+        String own = ProjectFiles.pipelineName(file.path());
+        Map<String, List<SqlStatement>> byWriter = new LinkedHashMap<>();
+        for (SqlStatement statement : shared) {
+            lastWriter(statement, own)
+                    .or(() -> writerUnderAnotherName(statement))
+                    .ifPresent(writer -> byWriter.computeIfAbsent(writer, added -> new ArrayList<>())
+                            .add(statement));
+        }
+        boolean hasOwn = byWriter.containsKey(own)
+                || options.stored().stream()
+                        .anyMatch(version ->
+                                version.isCurrent() && version.pipeline().equals(own));
+        byWriter.remove(
+                hasOwn
+                        ? own
+                        : byWriter.entrySet().stream()
+                                .max(Comparator.comparingInt(
+                                        group -> group.getValue().size()))
+                                .map(Map.Entry::getKey)
+                                .orElse(own));
+        byWriter.forEach((writer, group) -> {
+            shared.removeAll(group);
+            for (SqlStatement statement : group) {
+                groupOf.put(statement, group);
+                keptIn.put(statement, writer);
+            }
+        });
+    }
+
+    private Optional<String> lastWriter(SqlStatement statement, String own) {
+        Set<String> tables = written(statement);
+        List<ProjectFile> others = inputs.keySet().stream()
+                .filter(other -> !Collections.disjoint(written(other), tables))
+                .map(this::fileOf)
+                .filter(file -> !file.equals(fileOf(statement)))
+                .toList();
+        return options.stored().stream()
+                .filter(version -> !Collections.disjoint(version.tables(), tables))
+                // Several pipelines may write to one sink.
+                .filter(version -> version.pipeline().equals(own)
+                        || others.isEmpty()
+                        || (version.sql().contains(statement.words())
+                                && others.stream().noneMatch(file -> ProjectFiles.pipelineName(file.path())
+                                        .equals(version.pipeline()))))
+                .min(Comparator.comparing((ProjectCatalog.StoredVersion version) -> !version.isCurrent())
+                        .thenComparing(version -> !version.pipeline().equals(own)))
+                .map(ProjectCatalog.StoredVersion::pipeline);
+    }
+
+    /** The pipeline that computes the same query for a table that the files no longer have. */
+    private Optional<String> writerUnderAnotherName(SqlStatement statement) {
+        if (statement.kind() != StatementKind.CREATE_TABLE_AS) {
+            return Optional.empty();
+        }
+        String query = statement.tokens().stream()
+                .dropWhile(token -> !token.isWord("AS"))
+                .map(SqlToken::text)
+                .collect(Collectors.joining(" "));
+        Set<String> defined = inputs.keySet().stream()
+                .flatMap(other -> written(other).stream())
+                .collect(Collectors.toSet());
+        return options.stored().stream()
+                .filter(version -> version.isCurrent() && !defined.containsAll(version.tables()))
+                .filter(version -> (version.sql() + ";").contains(query + ";"))
+                .map(ProjectCatalog.StoredVersion::pipeline)
+                .findFirst();
+    }
+
+    private static Set<String> written(SqlStatement statement) {
+        return StatementNames.written(statement).stream()
+                .map(table -> table.name().text())
+                .collect(Collectors.toSet());
+    }
+
     private static boolean hasName(SqlStatement statement) {
         return !StatementNames.written(statement).isEmpty();
     }
@@ -164,7 +254,10 @@ final class PipelineLayout {
     private Pipeline pipeline(List<SqlStatement> group, Set<String> taken) {
         ProjectFile file = fileOf(group.get(0));
         String name = ProjectFiles.pipelineName(file.path());
-        if (!group.equals(fileGroups.get(file))) {
+        String kept = keptIn.get(group.get(0));
+        if (kept != null && taken.add(kept)) {
+            name = kept;
+        } else if (!group.equals(fileGroups.get(file))) {
             // The name is used for a folder and in URLs.
             String table =
                     StatementNames.written(group.get(0)).get(0).name().text().replaceAll("[^\\p{L}\\p{N}_-]", "_");

@@ -15,14 +15,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +40,22 @@ public final class ProjectCatalog {
     private final Definitions definitions = new Definitions();
     private final List<Pipeline> pipelines;
 
+    /** By pipeline: the maintained tables whose queries it computes itself. */
+    private final Map<String, Set<String>> inlined;
+
     /**
      * @param runFolders subfolders whose files run like those at the top; {@code .} means all
      * @param staysOnePipeline whether a file keeps running as one pipeline because its state was computed that way
+     * @param stored the versions that have state. A statement keeps their pipeline when it joins another one's file
      */
-    public record Options(List<String> runFolders, Predicate<ProjectFile> staysOnePipeline) {
+    public record Options(
+            List<String> runFolders, Predicate<ProjectFile> staysOnePipeline, List<StoredVersion> stored) {
         public static final Options DEFAULT = new Options(List.of(), file -> false);
+
+        /** Without stored state. */
+        public Options(List<String> runFolders, Predicate<ProjectFile> staysOnePipeline) {
+            this(runFolders, staysOnePipeline, List.of());
+        }
 
         boolean runs(ProjectFile file) {
             return !file.isInSubfolder()
@@ -52,7 +66,21 @@ public final class ProjectCatalog {
         }
     }
 
+    /**
+     * A version of a pipeline that has state.
+     *
+     * @param tables the names of those that it was the last to write
+     * @param sql see {@link io.millrace.planner.PlannedScript#sql}
+     */
+    public record StoredVersion(String pipeline, boolean isCurrent, Set<String> tables, String sql) {}
+
     public ProjectCatalog(List<ProjectFile> files, Map<String, String> variables, Options options) {
+        this(files, variables, options, Map.of());
+    }
+
+    private ProjectCatalog(
+            List<ProjectFile> files, Map<String, String> variables, Options options, Map<String, Set<String>> inlined) {
+        this.inlined = Map.copyOf(inlined);
         this.files = List.copyOf(files);
         this.variables = Map.copyOf(variables);
         this.options = options;
@@ -127,7 +155,46 @@ public final class ProjectCatalog {
         all.removeIf(other -> other.path().equals(file.path()));
         all.add(file);
         all.sort(Comparator.comparing(ProjectFile::path));
-        return new ProjectCatalog(all, variables, options);
+        return new ProjectCatalog(all, variables, options, inlined);
+    }
+
+    /** The same project as if these plain views were materialized. */
+    public ProjectCatalog withMaterialized(Set<String> views) {
+        return new ProjectCatalog(
+                files.stream().map(file -> file.withMaterialized(views)).toList(), variables, options, inlined);
+    }
+
+    /** The same project with a pipeline that uses these maintained tables as plain views. Those that cannot be views are still read. */
+    public ProjectCatalog withInlined(String pipeline, Set<String> tables) {
+        Map<String, Set<String>> all = new HashMap<>(inlined);
+        all.put(pipeline, Set.copyOf(tables));
+        return new ProjectCatalog(files, variables, options, all);
+    }
+
+    /**
+     * The names that a pipeline uses, directly or through views.
+     *
+     * @param maintained the tables of other pipelines
+     * @param tables all other tables, including its sinks
+     */
+    public record Inputs(Set<String> maintained, Set<String> views, Set<String> tables) {}
+
+    /**
+     * @param asViews maintained tables to look through
+     * @throws MillraceException if a name is ambiguous, or a file cannot be read
+     */
+    public Inputs inputsOf(Pipeline pipeline, Set<String> asViews) {
+        ScriptBuilder script = new ScriptBuilder(definitions, pipeline.statements()).inlining(asViews);
+        pipeline.statements().forEach(script::add);
+        Function<StatementKind, Set<String>> names = kind -> script.statements().stream()
+                .filter(statement ->
+                        statement.kind() == kind && !pipeline.statements().contains(statement))
+                .flatMap(statement -> statement.definedName().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+        return new Inputs(
+                names.apply(StatementKind.CREATE_TABLE_AS),
+                names.apply(StatementKind.CREATE_VIEW),
+                names.apply(StatementKind.CREATE_TABLE));
     }
 
     public ProjectFile fileOf(Definition definition) {
@@ -221,6 +288,7 @@ public final class ProjectCatalog {
     private void addFingerprint(Pipeline pipeline, Set<Object> parts) {
         if (!parts.add(List.of(
                 pipeline.name(),
+                inlined.getOrDefault(pipeline.name(), Set.of()),
                 pipeline.file().source(),
                 pipeline.statements().stream().map(SqlStatement::position).toList()))) {
             return;
@@ -241,7 +309,8 @@ public final class ProjectCatalog {
         if (error != null) {
             throw error;
         }
-        ScriptBuilder script = new ScriptBuilder(definitions, pipeline.statements());
+        ScriptBuilder script = new ScriptBuilder(definitions, pipeline.statements())
+                .inlining(inlined.getOrDefault(pipeline.name(), Set.of()));
         boolean hasAllOfFile = pipeline.file().statements().stream()
                 .allMatch(statement ->
                         !statement.kind().fillsTables() || pipeline.statements().contains(statement));

@@ -6,6 +6,7 @@ import io.millrace.planner.SqlFile;
 import io.millrace.planner.SqlStatement;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,23 @@ public final class ProjectFile {
 
     static ProjectFile of(String path, Script script) {
         return new ProjectFile(path, script.files().get(0), script, null);
+    }
+
+    /** The same with these plain views materialized. */
+    ProjectFile withMaterialized(Set<String> views) {
+        if (script == null) {
+            return this;
+        }
+        List<SqlStatement> statements = script.statements().stream()
+                .map(statement -> statement
+                        .definedName()
+                        .filter(views::contains)
+                        .flatMap(name -> statement.asMaterializedView())
+                        .orElse(statement))
+                .toList();
+        return statements.equals(script.statements())
+                ? this
+                : new ProjectFile(path, source, new Script(script.files(), script.variables(), statements), null);
     }
 
     /** The path within the project, with forward slashes. */

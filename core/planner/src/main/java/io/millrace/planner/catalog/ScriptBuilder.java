@@ -32,6 +32,7 @@ final class ScriptBuilder {
     private final Map<Name, SqlStatement> bound = new HashMap<>();
     private final List<Mention> path = new ArrayList<>();
     private boolean isInDefaultDatabase = true;
+    private Set<String> inlined = Set.of();
 
     ScriptBuilder(Definitions definitions, List<SqlStatement> fills) {
         this(definitions, fills, List.of());
@@ -45,6 +46,12 @@ final class ScriptBuilder {
         this.joined = joined;
         this.definitions = definitions;
         this.fills = Set.copyOf(fills);
+    }
+
+    /** Has the queries of these maintained tables computed within the script, like those of plain views. */
+    ScriptBuilder inlining(Set<String> tables) {
+        inlined = tables;
+        return this;
     }
 
     /** The statements so far. One of {@link #upstream} stands for the declaration of its table. */
@@ -91,12 +98,20 @@ final class ScriptBuilder {
             }
         } else if (known != null) {
             requireSame(use, known, definition);
-        } else if (path.stream().anyMatch(each -> each.statement().equals(definition.create()))) {
+        } else if (path.stream()
+                .anyMatch(each ->
+                        each.statement().position().equals(definition.create().position()))) {
             if (use.name().kind() == StatementNames.Kind.RELATION) {
                 throw cycle(use, definition, path);
             }
         } else if (definition.create().kind() == StatementKind.CREATE_TABLE_AS
                 && !fills.contains(definition.create())) {
+            Optional<SqlStatement> view =
+                    inlined.contains(use.name().text()) ? definition.create().asPlainView() : Optional.empty();
+            if (view.isPresent()) {
+                add(view.get());
+                return;
+            }
             bound.put(use.name(), definition.create());
             upstream.add(definition);
             ordered.add(definition.create());

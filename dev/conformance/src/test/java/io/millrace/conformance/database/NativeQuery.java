@@ -74,7 +74,7 @@ final class NativeQuery {
                 Configuration.fromMap(script.configuration()),
                 new FunctionClasses(NativeQuery.class.getClassLoader(), script.functions()))) {
             graph = compiler.link();
-            fingerprint = compiler.fingerprints(graph, "")
+            fingerprint = compiler.fingerprints(graph, "", List.of())
                     .get(graph.sinks().get(0).index())
                     .exact();
         }

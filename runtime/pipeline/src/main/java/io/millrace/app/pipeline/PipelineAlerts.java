@@ -9,9 +9,11 @@ import io.millrace.serve.notify.Receiver;
 import io.millrace.serve.objective.Objective;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /** Reads from scripts what they want alerts for, and tells whoever raises them. */
@@ -36,6 +38,14 @@ public final class PipelineAlerts {
     /** For a process that raises none. */
     public static PipelineAlerts none() {
         return new PipelineAlerts(declaration -> {}, List.of(), Map.of());
+    }
+
+    /** @param writtenByOthers for a pipeline, the names of the tables that the project's other pipelines write */
+    public PipelineAlerts inProject(Function<String, Set<String>> writtenByOthers) {
+        return new PipelineAlerts(
+                declared -> alerting.accept(declared.withOthers(writtenByOthers.apply(declared.pipeline()))),
+                receivers,
+                objectives);
     }
 
     /** @throws MillraceException if an option of a table, or the objective, cannot be followed */

@@ -8,6 +8,7 @@ import io.millrace.dataflow.DeadLetters;
 import io.millrace.engine.change.StateMapping;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.NodeCoverage;
+import io.millrace.engine.graph.SourceRenaming;
 import io.millrace.engine.run.Follower;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Planner;
@@ -107,11 +108,16 @@ public final class PipelineRuntime implements AutoCloseable {
      * cannot be compiled here, as when a secret that it names is gone.
      */
     public @Nullable StateMapping map(PlannedScript old, PlannedScript next) {
+        return map(old, next, List.of());
+    }
+
+    /** The same for a version that reads some tables of the old one under other names. */
+    public @Nullable StateMapping map(PlannedScript old, PlannedScript next, List<SourceRenaming> renamings) {
         if (!RestartPolicy.of(next, traits).resumes()) {
             return null;
         }
         try {
-            return starter.version(old)
+            return starter.version(old, renamings)
                     .flatMap(from -> starter.version(next).map(to -> new StateMapping(from, to)))
                     .orElse(null);
         } catch (MillraceException e) {

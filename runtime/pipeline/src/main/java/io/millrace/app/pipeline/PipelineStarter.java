@@ -12,6 +12,7 @@ import io.millrace.engine.change.GraphVersion;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphCompiler;
 import io.millrace.engine.graph.NodeCoverage;
+import io.millrace.engine.graph.SourceRenaming;
 import io.millrace.engine.run.Alignment;
 import io.millrace.engine.run.Follower;
 import io.millrace.engine.run.MiniBatch;
@@ -90,11 +91,16 @@ public final class PipelineStarter {
 
     /** A script compiled for comparison with another version; empty if it does not run on the native engine. */
     Optional<GraphVersion> version(PlannedScript script) {
+        return version(script, List.of());
+    }
+
+    Optional<GraphVersion> version(PlannedScript script, List<SourceRenaming> renamings) {
         FunctionClasses functions = functions(script);
         Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
         try (GraphCompiler compiler = prepare(script, plan, functions, ServedVersion.alone())) {
             return compiler.coverage().stream().allMatch(NodeCoverage::isNative)
-                    ? Optional.of(GraphVersion.of(compiler, script.jars() + " " + new TreeMap<>(script.functions())))
+                    ? Optional.of(GraphVersion.of(
+                            compiler, script.jars() + " " + new TreeMap<>(script.functions()), renamings))
                     : Optional.empty();
         }
     }

@@ -224,7 +224,7 @@ public final class PipelineStates {
     public Versions choose(String pipeline, PlannedScript ofFile) {
         PipelineVersions known = versions(pipeline);
         PlannedScript newest = withStoredPlan(pipeline, ofFile);
-        String id = id(newest);
+        String id = idInFile(pipeline, known, newest);
         update(pipeline, versions -> versions.saved(id));
         String wanted = known.wanted(id);
         PlannedScript script = wanted.equals(id) ? newest : runnable(pipeline, wanted);
@@ -253,7 +253,7 @@ public final class PipelineStates {
      * @throws MillraceException if there is none
      */
     public void rollBack(String pipeline, PlannedScript ofFile) {
-        String id = id(withStoredPlan(pipeline, ofFile));
+        String id = idInFile(pipeline, versions(pipeline), withStoredPlan(pipeline, ofFile));
         update(pipeline, versions -> versions.rolledBack(pipeline, id));
     }
 
@@ -299,7 +299,10 @@ public final class PipelineStates {
                     "'millrace history " + pipeline + "' lists its versions.",
                     null);
         }
-        update(pipeline, versions -> versions.rolledBackTo(ids.get(0), id(withStoredPlan(pipeline, ofFile))));
+        update(
+                pipeline,
+                versions -> versions.rolledBackTo(
+                        ids.get(0), idInFile(pipeline, versions, withStoredPlan(pipeline, ofFile))));
     }
 
     /** The SQL file is gone, so no version is current. The state of the last one stays for whichever pipeline writes its tables next. */
@@ -350,7 +353,18 @@ public final class PipelineStates {
 
     /** Whether a version is what the file had when it was rolled back. */
     public boolean isUndone(String pipeline, PlannedScript script) {
-        return versions(pipeline).undone().equals(id(script));
+        PipelineVersions known = versions(pipeline);
+        return known.undone().equals(idInFile(pipeline, known, script));
+    }
+
+    /** A file that was rolled back gets another plan when a table that it reads changes. It is still the file that was rolled back. */
+    private String idInFile(String pipeline, PipelineVersions known, PlannedScript ofFile) {
+        String id = id(ofFile);
+        PlannedScript undone =
+                known.undone().isEmpty() || known.undone().equals(id) ? null : runnable(pipeline, known.undone());
+        return undone != null && !id.equals(known.current()) && InputDeclarations.areOnlyDifference(undone, ofFile)
+                ? known.undone()
+                : id;
     }
 
     /** The version that is to run while the file has this script: the script itself, unless it was rolled back. */
@@ -360,7 +374,7 @@ public final class PipelineStates {
             if (known.undone().isEmpty()) {
                 return ofFile;
             }
-            String id = id(withStoredPlan(pipeline, ofFile));
+            String id = idInFile(pipeline, known, withStoredPlan(pipeline, ofFile));
             String wanted = known.wanted(id);
             return wanted.equals(id) ? ofFile : Objects.requireNonNullElse(runnable(pipeline, wanted), ofFile);
         } catch (MillraceException e) {
@@ -546,7 +560,7 @@ public final class PipelineStates {
     }
 
     /** The same for scripts that compute the same: comments, and where the log listens, do not matter. */
-    String id(PlannedScript script) {
+    public String id(PlannedScript script) {
         String meaning = String.join(
                 "\n",
                 INDEXES.matcher(PipelineAlerts.without(script.planJson())).replaceAll(""),

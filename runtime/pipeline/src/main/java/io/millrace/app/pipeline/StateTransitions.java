@@ -16,6 +16,7 @@ import io.millrace.engine.journal.JournalLayout;
 import io.millrace.engine.journal.RowJournal;
 import io.millrace.engine.recovery.InputProgress;
 import io.millrace.engine.recovery.RestorePoints;
+import io.millrace.engine.recovery.SourceMove;
 import io.millrace.engine.recovery.StateFiles;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.recovery.StateKeeper;
@@ -319,13 +320,19 @@ public final class StateTransitions {
 
     /** Makes a script the current version, with the state and the lineage of the one that was. That must not run. */
     public void carry(String pipeline, PlannedScript script, StateMapping mapping) {
+        carry(pipeline, script, mapping, List.of());
+    }
+
+    /** The same for a version that reads copies of some logs. It may be the current one. */
+    public void carry(String pipeline, PlannedScript script, StateMapping mapping, List<SourceMove> moves) {
         PipelineVersions known = states.versions(pipeline);
         String id = states.id(script);
-        if (id.equals(known.current())) {
+        if (id.equals(known.current()) && moves.isEmpty()) {
             return;
         }
         List<Destination> wanted = destinations(script);
-        Set<String> continued = sharedWithCurrent(pipeline, wanted);
+        Set<String> continued = new TreeSet<>(sharedWithCurrent(pipeline, wanted));
+        wanted.stream().map(Destination::table).filter(mapping::isUnchanged).forEach(continued::add);
         change(pipeline, () -> {
             retireAbandoned(pipeline, "");
             retire(pipeline, known.current(), old -> wanted.stream().noneMatch(old::continues));
@@ -339,7 +346,7 @@ public final class StateTransitions {
             Path from = states.stateFolder(pipeline, known.current());
             states.of(pipeline).replaceState(id, target -> {
                 try (StateFolder source = PipelineStates.open(from, pipeline)) {
-                    StateMigration.run(mapping, source, target, continued);
+                    StateMigration.run(mapping, source, target, continued, moves);
                 }
                 states.savePlan(target, script);
             });
@@ -410,15 +417,42 @@ public final class StateTransitions {
         change(to, () -> delivered(to).copyFrom(delivered(from), destinations));
     }
 
-    /** The same for a pipeline whose only table gets a copy of the rows of another pipeline's only table, which has no key. */
+    /**
+     * Records that a table has what another one has received, because it got a copy of its rows. The writer of that one must not run.
+     *
+     * @param from may be the same pipeline
+     */
     public void copyDeliveryOfRenamed(
-            String from, PlannedScript old, String to, PlannedScript script, PipelineRuntime runtime) {
-        checkDeliveries(from, old, runtime::link);
-        change(to, () -> delivered(to)
-                .copyLog(
-                        delivered(from),
-                        destinations(old).get(0),
-                        destinations(script).get(0)));
+            String from,
+            PlannedScript old,
+            String oldTable,
+            String to,
+            PlannedScript script,
+            String table,
+            PipelineRuntime runtime) {
+        if (destination(script, table).kind() == Destination.Kind.LOG) {
+            retire(from);
+            checkDeliveries(from, old, runtime::link);
+            change(to, () -> delivered(to)
+                    .copyLog(delivered(from), destination(old, oldTable), destination(script, table)));
+        }
+    }
+
+    private Destination destination(PlannedScript script, String table) {
+        return destinations(script).stream()
+                .filter(each -> each.table().equals(table))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Whether the current version has yet to reach the input at which an earlier one stopped writing one of its logs. */
+    public boolean isCatchingUp(String pipeline, PlannedScript current) {
+        return call(pipeline, () -> delivered(pipeline).find(destinations(current))).values().stream()
+                .map(DeliveryRecord::progress)
+                .anyMatch(reached -> reached != null
+                        && reached.last()
+                                .isAheadOf(progress(pipeline, folderOf(pipeline, current))
+                                        .last()));
     }
 
     /** Gives a version a new folder, with a fork of the state in another one, or with no state if there is no refill. */

@@ -5,8 +5,6 @@ import io.millrace.app.pipeline.TableTraits;
 import io.millrace.backbone.TopicInfo;
 import io.millrace.backbone.Topics;
 import io.millrace.connect.kafka.ServedOptions;
-import io.millrace.data.ErrorCode;
-import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.PlannedScript;
@@ -25,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps maintained tables without a key equal to their queries. Such a table cannot be corrected row by row, so a version that computes it
- * from the beginning gets an empty topic. Pipelines that read the table notice the new topic, and rebuild their own tables.
+ * from the beginning gets an empty topic. Pipelines that read the table notice the new topic, and rebuild their own tables. So does a
+ * table whose key changes, since its readers would apply the old rows and their deletions by the new key.
  */
 final class AppendOnlyTables {
     private final Project project;
@@ -70,8 +69,14 @@ final class AppendOnlyTables {
         if (tables.isEmpty()) {
             return null;
         }
-        String expired = expiredSource(script, topics(tables));
-        return expired != null ? "topic '" + expired + "' no longer has its oldest events" : lossBelow(tables);
+        // Flink keeps no state in this process, so a pipeline on it reads its other sources again at every start, and
+        // says so.
+        return script.sources().stream()
+                .filter(source -> traits.isInKafka(source))
+                .map(source -> history.loss(source, script))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseGet(() -> lossBelow(tables));
     }
 
     /** Why a pipeline that reads these tables, directly or not, could not restart from scratch if they were replaced; null if all could. */
@@ -163,26 +168,6 @@ final class AppendOnlyTables {
                 .toList();
     }
 
-    /**
-     * The tables that have to be emptied because a version is about to compute them from the beginning.
-     *
-     * @param isDecided whether a verdict or the user has allowed it
-     */
-    List<PlannedTable> toEmpty(String pipeline, PlannedScript script, Set<String> maintained, boolean isDecided) {
-        List<PlannedTable> replaced = toReplace(pipeline, script, maintained);
-        String loss = isDecided ? null : loss(script, replaced);
-        if (loss != null) {
-            throw new MillraceException(
-                    ErrorCode.DATA,
-                    "This version of " + pipeline + " has to rebuild its tables, but " + loss
-                            + ", so rows would be lost",
-                    "Undo the change, or run 'millrace reset " + pipeline
-                            + "' to rebuild from the events that are left.",
-                    null);
-        }
-        return replaced;
-    }
-
     void empty(PlannedTable table) {
         try (Topics topics = history.topics(table)) {
             topics.delete(ProjectGraph.topic(table));
@@ -207,7 +192,8 @@ final class AppendOnlyTables {
                 .toList();
     }
 
-    private List<PlannedTable> toReplace(String pipeline, PlannedScript script, Set<String> maintained) {
+    /** The tables that have to be emptied because a version is about to compute them from the beginning. */
+    List<PlannedTable> toReplace(String pipeline, PlannedScript script, Set<String> maintained) {
         List<PlannedTable> tables = tables(script, maintained);
         if (tables.isEmpty() || resumes(pipeline, script)) {
             return List.of();
@@ -218,7 +204,8 @@ final class AppendOnlyTables {
             TopicInfo topic = history.describe(table, ProjectGraph.topic(table));
             boolean isKeyed = !table.primaryKey().isEmpty();
             if (topic != null
-                    && (isKeyed != topic.isCompacted() || (!isKeyed && rereads && topic.retainedOffsets() > 0))) {
+                    && (isKeyed != topic.isCompacted()
+                            || (isKeyed ? history.hasOtherKey(table) : rereads && topic.retainedOffsets() > 0))) {
                 replaced.add(table);
             }
         }
@@ -230,14 +217,5 @@ final class AppendOnlyTables {
         return project.engine() != EngineChoice.FLINK
                 && project.states().has(pipeline, script)
                 && project.states().hasResumableState(pipeline, script, traits);
-    }
-
-    /** A source topic that has lost its oldest events; null if there is none. */
-    private @Nullable String expiredSource(PlannedScript script, Set<String> rebuilt) {
-        return script.sources().stream()
-                .map(source -> history.expiredTopic(source, rebuilt))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
     }
 }

@@ -6,8 +6,11 @@ import io.millrace.app.pipeline.StoredVersions;
 import io.millrace.app.service.Predecessors.Predecessor;
 import io.millrace.backbone.BrokerException;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.graph.OptionMeaning;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.serve.pipeline.ChangePlan;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.nio.file.Path;
@@ -50,7 +53,7 @@ final class ChangePlanner {
         this.graph = new ProjectGraph(runtime.traits(), () -> Predecessors.currentVersions(stored, plans));
         this.context = VersionChange.Context.of(runtime, project, graph, plans);
         this.predecessors = new Predecessors(context, plans, graph, stored);
-        this.changes = new VersionChanges(context, plans, predecessors);
+        this.changes = new VersionChanges(context, predecessors, new Renames(context, plans, stored));
         current.putAll(running);
         PipelineStates states = project.states();
         for (String name : states.pipelines()) {
@@ -109,6 +112,48 @@ final class ChangePlanner {
         return new ChangePlan(List.copyOf(found.values()));
     }
 
+    /**
+     * What would happen to one pipeline of a catalog. One that does not change continues, and one that stays rolled back needs a decision.
+     */
+    ChangePlan.Action actionFor(ProjectCatalog catalog, String name) {
+        plans.use(catalog, Set.of());
+        try {
+            PlannedScript script = plans.plan(name);
+            if (script == null) {
+                return ChangePlan.Action.ERROR;
+            } else if (project.states().isUndone(name, script)) {
+                return ChangePlan.Action.DECIDE;
+            }
+            return planPipeline(name, script, null)
+                    .map(ChangePlan.Pipeline::action)
+                    .orElse(ChangePlan.Action.CONTINUE);
+        } catch (MillraceException | BrokerException e) {
+            return ChangePlan.Action.ERROR;
+        }
+    }
+
+    /** Whether a maintained table gets the rows that its query would give in another pipeline. */
+    boolean equalsItsQuery(ProjectCatalog catalog, String table, String reader) {
+        plans.use(catalog, Set.of());
+        try {
+            String writer = catalog.pipelines().stream()
+                    .filter(pipeline -> pipeline.writes().contains(table))
+                    .map(Pipeline::name)
+                    .findFirst()
+                    .orElse("");
+            PlannedScript own = plans.plan(writer);
+            PlannedScript other = plans.plan(reader);
+            return own != null
+                    && other != null
+                    && OptionMeaning.ofSettings(own.configuration())
+                            .equals(OptionMeaning.ofSettings(other.configuration()))
+                    && !project.states().isUndone(writer, own)
+                    && project.states().skips(writer).equals(project.states().skips(reader));
+        } catch (MillraceException e) {
+            return false;
+        }
+    }
+
     private static ChangePlan.Pipeline error(String name, RuntimeException failure) {
         PipelineStatus.Problem problem = Failures.problem(name, failure, 0, null);
         return new ChangePlan.Pipeline(
@@ -143,10 +188,10 @@ final class ChangePlanner {
         MillraceException sinks = changes.undecidedSinks(name, script, found);
         VersionChanges.Verdict verdict =
                 sinks != null ? new VersionChanges.Wait(sinks) : changes.decideOnceApplied(name, change);
-        if (verdict instanceof VersionChanges.Continue) {
-            String note =
-                    change.isExact() ? null : "The new SQL applies from now on, as its 'millrace.on-change' asks.";
-            List<ChangePlan.Dependent> dependents = change.isExact() ? List.of() : dependents(script, Set.of());
+        if (verdict instanceof VersionChanges.Continue continued) {
+            boolean isExact = change.isExact() || continued.isRename();
+            String note = isExact ? null : "The new SQL applies from now on, as its 'millrace.on-change' asks.";
+            List<ChangePlan.Dependent> dependents = isExact ? List.of() : dependents(script, Set.of());
             return Optional.of(new ChangePlan.Pipeline(
                     name, ChangePlan.Action.CONTINUE, note, null, parts.continued(change), dependents, List.of()));
         }
@@ -190,10 +235,6 @@ final class ChangePlanner {
                     List.of());
         }
         String replaces = "It replaces " + found.get(0).describe(name) + ".";
-        if (verdict instanceof VersionChanges.Rename) {
-            return new ChangePlan.Pipeline(
-                    name, ChangePlan.Action.CONTINUE, replaces, null, List.of(), List.of(), List.of());
-        }
         VersionChange change = ((VersionChanges.Inherit) verdict).change();
         boolean keepsAll = change != null
                 && change.refill() != null

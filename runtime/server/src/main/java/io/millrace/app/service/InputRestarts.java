@@ -1,18 +1,14 @@
 package io.millrace.app.service;
 
 import io.millrace.app.pipeline.PipelineStates;
-import io.millrace.backbone.TopicInfo;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +20,7 @@ final class InputRestarts {
     private final VersionChange.Context context;
     private final ProjectGraph graph;
     private final PipelineStates states;
+    private final HistoryRule rule;
 
     /** By pipeline: why its state no longer fits its input. */
     private final Map<String, String> causes = new ConcurrentHashMap<>();
@@ -34,6 +31,7 @@ final class InputRestarts {
     InputRestarts(VersionChange.Context context, ProjectGraph graph) {
         this.context = context;
         this.graph = graph;
+        this.rule = context.rule();
         this.states = context.project().states();
     }
 
@@ -76,28 +74,13 @@ final class InputRestarts {
      */
     @Nullable
     MillraceException obstacle(String pipeline, PlannedScript script, Set<String> maintained) {
-        List<PlannedTable> replaced = context.appendOnly().of(script, maintained);
-        String loss = script.sources().stream()
-                .filter(source -> !hasGainedKey(source))
-                .map(source -> context.history().loss(source, pipeline, script))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElseGet(() -> context.appendOnly().lossBelow(replaced));
-        Set<String> logs = new TreeSet<>(context.appendOnly().logsBelow(replaced));
-        // Other sources continue from the positions that a log has reached, and a changed file counts as new input.
-        if (ProjectGraph.readsServedTables(script)) {
-            RebuildHarms harms = new RebuildHarms(context.runtime(), context.project());
-            script.sinks().stream()
-                    .filter(sink -> harms.isLog(sink, maintained))
-                    .forEach(sink -> logs.add(sink.name()));
-        }
-        String harms = describe(loss, logs);
+        Harms harms = rule.ofRestart(pipeline, script, maintained);
         return harms.isEmpty()
                 ? null
                 : new MillraceException(
                         ErrorCode.DATA,
                         pipeline + " waits for a decision, because " + causes.get(pipeline)
-                                + ". If it restarted from scratch, " + harms,
+                                + ". If it restarted from scratch, " + harms.describe(),
                         "millrace apply " + pipeline + " --rebuild   computes its tables from the input that is left",
                         null);
     }
@@ -111,37 +94,17 @@ final class InputRestarts {
     void requireResettable(String pipeline, PlannedScript script, boolean resends) {
         List<PlannedTable> tables =
                 script.sinks().stream().filter(PlannedTable::isServed).toList();
-        String loss = context.appendOnly().lossBelow(tables);
-        String harms = describe(loss, resends ? Set.of() : context.appendOnly().logsBelow(tables));
+        Harms harms = rule.forReaders(tables, resends);
         if (!harms.isEmpty()) {
             throw new MillraceException(
                     ErrorCode.USAGE,
                     pipeline + " cannot be reset: the pipelines that read its tables would restart from scratch, and "
-                            + harms,
-                    loss == null
+                            + harms.describe(),
+                    harms.loss() == null
                             ? "Add --resend to accept that."
                             : "To accept the loss, put SET '" + OnChange.OPTION.key()
                                     + "' = 'rebuild' into that pipeline's file.",
                     null);
         }
-    }
-
-    /** Such a table was replaced by one that holds its whole result, so its compaction loses nothing. */
-    private boolean hasGainedKey(PlannedTable source) {
-        TopicInfo topic = source.isServed() && source.primaryKey().isEmpty()
-                ? context.history().describe(source, ProjectGraph.topic(source))
-                : null;
-        return topic != null && topic.isCompacted();
-    }
-
-    private static String describe(@Nullable String loss, Set<String> logs) {
-        List<String> harms = new ArrayList<>();
-        if (loss != null) {
-            harms.add("rows would be lost, because " + loss);
-        }
-        if (!logs.isEmpty()) {
-            harms.add(String.join(", ", logs) + " would get earlier rows a second time");
-        }
-        return String.join(", and ", harms);
     }
 }

@@ -51,8 +51,10 @@ public final class LocalPipelines {
         this.runtime = runtime;
         this.statesFolder = statesFolder;
         this.states = new PipelineStates(statesFolder, addresses, true);
-        this.catalog = ProjectCatalog.read(folder, variables, new ProjectCatalog.Options(List.of("."), file -> false));
         Project project = new Project(folder, variables, addresses.log(), false, EngineChoice.AUTO, 1, states);
+        RetainedLayers layout = new RetainedLayers(project, runtime, RemotePipelines.NOTHING);
+        this.catalog = ProjectCatalog.read(
+                folder, variables, new ProjectCatalog.Options(List.of("."), file -> false, layout.storedVersions()));
         this.harms = new RebuildHarms(runtime, project);
         this.stateCheck = new StateCheck(runtime, project);
     }

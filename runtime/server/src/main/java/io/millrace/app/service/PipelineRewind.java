@@ -106,16 +106,9 @@ final class PipelineRewind implements RefillPlan.Tables {
                     + " stay as they are; the rewind corrects only what is appended from now on.");
             return false;
         }
-        String obstacle = script.sources().stream()
-                .map(context.history()::loss)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElseGet(() -> context.appendOnly().loss(script, tables));
-        Set<String> logs = context.appendOnly().logsBelow(tables);
-        if (obstacle == null && !logs.isEmpty() && !request.resends()) {
-            obstacle = String.join(", ", logs) + " would get earlier rows a second time";
-        }
-        if (obstacle != null) {
+        Harms harms = context.rule().ofRewind(script, tables, request.resends());
+        if (!harms.isEmpty()) {
+            String obstacle = Objects.requireNonNullElseGet(harms.loss(), harms::describe);
             throw refusal(
                     "the append-only table " + names + " would have to be computed from the beginning, and " + obstacle,
                     "Add --keep-appended to leave its rows as they are.");

@@ -4,6 +4,7 @@ import io.millrace.app.pipeline.MovedTables;
 import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.StoredVersions;
 import io.millrace.app.pipeline.StoredVersions.Version;
+import io.millrace.connect.kafka.CopiedTopic;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.change.LogContinuity;
 import io.millrace.engine.change.StateMapping;
@@ -107,7 +108,12 @@ final class Predecessors {
         found.sort(Comparator.comparing((Predecessor each) -> !each.canFork())
                 .thenComparing(each -> -each.tables().size()));
         if (current == null && mayBeRenamed(pipeline, script, found)) {
-            underAnotherName(script, versions).ifPresent(renamed -> found.add(0, renamed));
+            underAnotherName(script, versions)
+                    .filter(renamed -> found.isEmpty()
+                            || found.get(0).hasExpired()
+                            || !canResume(found.get(0).version())
+                            || hasCopyOf(renamed.version(), script))
+                    .ifPresent(renamed -> found.add(0, renamed));
         }
         return found;
     }
@@ -121,7 +127,8 @@ final class Predecessors {
         return only.pipeline().equals(pipeline)
                 && only.canFork()
                 && states.computeTheSame(only.version().script(), script)
-                && Collections.disjoint(moved(only.version()), identities(script));
+                && Collections.disjoint(moved(only.version()), identities(script))
+                && canResume(only.version());
     }
 
     private Set<String> identities(PlannedScript script) {
@@ -230,6 +237,11 @@ final class Predecessors {
         return pipeline.statements().isEmpty() && pipeline.file().error() == null;
     }
 
+    /** The events that a stored version includes, through all layers. */
+    LayerHistory historyOf(Version version) {
+        return new LayerHistory(context, plans, this, version);
+    }
+
     /** Whether the project's files no longer define a pipeline. */
     boolean isRemoved(String name) {
         return plans.catalog().pipeline(name).map(Predecessors::isEmpty).orElse(true);
@@ -287,28 +299,39 @@ final class Predecessors {
                 .allMatch(table -> context.history().describe(table, ProjectGraph.topic(table)) != null);
     }
 
-    /** A view that gets its first name back has state of its own, but the events that this state lacks may have expired. */
+    /** A view that gets its first name back has state of its own, but that is outdated if it has run under the other name since. */
     private boolean mayBeRenamed(String pipeline, PlannedScript script, List<Predecessor> found) {
         if (script.sinks().size() != 1 || !script.sinks().get(0).isServed()) {
             return false;
         }
         return found.isEmpty()
                 || found.get(0).hasExpired()
-                || (found.get(0).canFork()
-                        && found.get(0).pipeline().equals(pipeline)
-                        && !canResume(found.get(0).version()));
+                || (found.get(0).canFork() && found.get(0).pipeline().equals(pipeline));
+    }
+
+    /** Whether a version has continued the script's table under another name. */
+    private boolean hasCopyOf(Version version, PlannedScript script) {
+        PlannedTable copy = version.script().sinks().get(0);
+        return context.history().describe(copy, ProjectGraph.topic(copy)) != null
+                && CopiedTopic.isCopy(
+                        new TableCopy(context.project().bootstrapServers()).clients(),
+                        ProjectGraph.topic(script.sinks().get(0)),
+                        ProjectGraph.topic(copy));
     }
 
     private boolean canResume(Version version) {
         try {
-            return context.history()
-                            .lossSince(
-                                    version.script(),
-                                    context.transitions().progress(version.pipeline(), stored.folder(version)))
-                    == null;
+            return gapSince(version) == null;
         } catch (MillraceException e) {
             return false; // its state is damaged
         }
+    }
+
+    /** Why a version that has state could not go on from where it stopped; null if it could. */
+    @Nullable
+    String gapSince(Version version) {
+        return context.history()
+                .gapSince(version.script(), context.transitions().progress(version.pipeline(), stored.folder(version)));
     }
 
     /** The removed pipeline that has computed the same table, and has come furthest. */

@@ -13,9 +13,6 @@ import io.millrace.app.pipeline.StoredVersions;
 import io.millrace.app.pipeline.TopicColumns;
 import io.millrace.app.pipeline.WarmingRun;
 import io.millrace.app.service.Predecessors.Predecessor;
-import io.millrace.backbone.BrokerException;
-import io.millrace.backbone.TopicSpec;
-import io.millrace.backbone.Topics;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.align.Member;
 import io.millrace.kafka.ServedFormat;
@@ -27,10 +24,7 @@ import io.millrace.planner.SqlFile;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,8 +37,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the pipelines of a project. */
 final class ProjectPipelineFactory implements PipelineFactory {
-    private static final Duration ANSWER = Duration.ofSeconds(10);
-
     private final PipelineRuntime runtime;
     private final Project project;
     private final ServedTables served;
@@ -59,6 +51,9 @@ final class ProjectPipelineFactory implements PipelineFactory {
     private final Predecessors predecessors;
     private final Inheritance inheritance;
     private final InputRestarts restarts;
+    private final Renames renames;
+    private final HeldVersions held;
+    private final ProjectTopics topics;
     private final VersionChanges changes;
     private final VersionStarts starts;
     private final EditableTables editable;
@@ -78,6 +73,8 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.project = project;
         this.served = served;
         this.notices = notices;
+        this.topics = new ProjectTopics(project, runtime.traits(), notices);
+        this.held = new HeldVersions(project.states(), runtime);
         this.shown = new ShownTables(served);
         this.plans = new ProjectPlans(runtime, project, this::runningFor);
         StoredVersions stored = new StoredVersions(project.states());
@@ -88,7 +85,8 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.predecessors = new Predecessors(context, plans, graph, stored);
         this.inheritance = new Inheritance(context, predecessors);
         this.restarts = new InputRestarts(context, graph);
-        this.changes = new VersionChanges(context, plans, predecessors);
+        this.renames = new Renames(context, plans, stored);
+        this.changes = new VersionChanges(context, predecessors, renames);
         this.starts = new VersionStarts(context, restarts, notices);
         this.stateCheck = new StateCheck(runtime, project);
         this.editable = new EditableTables(this, served, notices);
@@ -161,7 +159,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     /** Deletes the rows of a maintained table and the state of its pipeline, which has ended. */
     void deleteTable(String pipeline, String table) {
         project.states().delete(pipeline);
-        deleteTopics(Set.of(ServedFormat.topic(table)));
+        topics.delete(Set.of(ServedFormat.topic(table)));
     }
 
     Project project() {
@@ -179,10 +177,10 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     /** Said before pipelines start. The alerts of those whose files have gone since the last process end. */
     void alertWith(PipelineAlerts newAlerts, Predicate<String> runsElsewhere) {
-        alerts = newAlerts;
+        alerts = newAlerts.inProject(plans::writtenByOthers);
         project.states().pipelines().stream()
                 .filter(name -> plans.catalog().pipeline(name).isEmpty() && !runsElsewhere.test(name))
-                .forEach(newAlerts::end);
+                .forEach(alerts::end);
     }
 
     @Override
@@ -198,7 +196,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
         planned.tables().stream().filter(PlannedTable::isServed).forEach(Serving::descriptor); // checks their indexes
         alerts.check(name, planned);
         owners.claim(name, served(planned));
-        graph.planned(name, project.states().afterRollback(name, planned));
+        graph.planned(name, held.afterRollback(name, planned));
         return planned;
     }
 
@@ -208,7 +206,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
             return plans.plan(name);
         } catch (SqlError e) {
             if (e.getCause() instanceof TopicColumns.NoEventsException empty) {
-                createTopics(
+                topics.create(
                         name,
                         List.of(new PlannedTable("", "", false, List.of(), List.of(), empty.options(), true, false)));
             }
@@ -250,44 +248,24 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     @Override
     public void prepare(String name, PlannedScript script) {
-        createTopics(name, script.tables());
-    }
-
-    private void createTopics(String name, List<PlannedTable> tables) {
-        if (!project.ownsLog()) {
-            return;
-        }
-        List<TopicSpec> wanted = NamedTopics.on(project.bootstrapServers(), tables, runtime.traits());
-        if (wanted.isEmpty()) {
-            return;
-        }
-        try (Topics topics = new Topics(project.bootstrapServers(), ANSWER)) {
-            List<String> existing = topics.list();
-            List<String> made = new ArrayList<>();
-            for (TopicSpec topic : wanted) {
-                if (!existing.contains(topic.name()) && topics.create(topic)) {
-                    made.add(topic.name());
-                }
-            }
-            if (!made.isEmpty()) {
-                notices.say(
-                        name,
-                        (made.size() == 1 ? "Created topic " : "Created topics ") + String.join(", ", made) + ".");
-            }
-        }
+        topics.create(name, script.tables());
     }
 
     @Override
     public Versions versions(String name, PlannedScript newest) {
         undecided.remove(name);
-        PipelineStates.Versions chosen = project.states().choose(name, newest);
+        PipelineStates.Versions chosen = held.choose(name, newest);
         if (restarts.cause(name) != null) {
             PlannedScript last = Objects.requireNonNullElse(chosen.now(), chosen.wanted());
+            Versions inCopy = continueInCopy(name, last, chosen);
+            if (inCopy != null) {
+                return inCopy;
+            }
             MillraceException obstacle = restart(name, last, chosen.wanted());
             if (obstacle != null) {
                 return withoutStart(name, last, obstacle);
             }
-            chosen = project.states().choose(name, newest);
+            chosen = held.choose(name, newest);
         }
         PlannedScript now = chosen.now();
         PlannedScript wanted = chosen.wanted();
@@ -315,6 +293,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
             return new Versions(now, null, false, sinks);
         }
         inheritance.begin(name, wanted, found, changes.restartedSinks(name, wanted, found));
+        renames.awaitCopies(name, now, wanted, false);
         VersionChanges.Verdict verdict = decide(name, now, wanted);
         if (verdict instanceof VersionChanges.Wait wait) {
             return new Versions(now, null, false, wait.reason());
@@ -324,6 +303,23 @@ final class ProjectPipelineFactory implements PipelineFactory {
                 || (verdict instanceof VersionChanges.Rebuild rebuild
                         && rebuild.change().canRunBeside());
         return isBeside ? new Versions(now, wanted, chosen.isUndone()) : new Versions(wanted, null, chosen.isUndone());
+    }
+
+    /** Null unless the input of a pipeline was replaced because columns were renamed. */
+    private @Nullable Versions continueInCopy(String name, PlannedScript last, PipelineStates.Versions chosen) {
+        PlannedScript wanted = chosen.wanted();
+        renames.awaitCopies(name, last, wanted, true);
+        VersionChanges.Verdict verdict =
+                changes.decideAfterReplacement(name, changes.compare(name, last, wanted, plans.maintainedBy(name)));
+        if (verdict instanceof VersionChanges.Wait wait) {
+            return withoutStart(name, last, wait.reason());
+        } else if (verdict == null) {
+            return null;
+        }
+        restarts.dropped(name);
+        graph.planned(name, wanted);
+        starts.decided(name, wanted, verdict);
+        return new Versions(wanted, null, chosen.isUndone());
     }
 
     private Versions withoutStart(String name, PlannedScript script, MillraceException reason) {
@@ -375,7 +371,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     /** The version whose tables readers get for a file: after a rollback or while it waits for a decision, an earlier one. */
     private PlannedScript runningFor(String name, PlannedScript ofFile) {
         PipelineStates states = project.states();
-        PlannedScript script = states.afterRollback(name, ofFile);
+        PlannedScript script = held.afterRollback(name, ofFile);
         PlannedScript now = states.hasOther(name, script)
                 ? states.folderOf(name)
                         .map(folder -> states.scriptOf(name, folder))
@@ -391,7 +387,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     @Override
     public void choose(String name, PlannedScript newest, OnChange choice) {
         if (!stateCheck.choose(name, choice)) {
-            changes.choose(name, project.states().choose(name, newest).wanted(), choice);
+            changes.choose(name, held.choose(name, newest).wanted(), choice);
         }
     }
 
@@ -498,7 +494,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     @Override
     public void requireResettable(String name, PlannedScript script, boolean resends) {
-        restarts.requireResettable(name, project.states().afterRollback(name, script), resends);
+        restarts.requireResettable(name, held.afterRollback(name, script), resends);
     }
 
     @Override
@@ -509,7 +505,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     /** @param resends whether every sink gets all rows again */
     void clear(String name, PlannedScript script, boolean resends) {
         shown.hide(name);
-        PlannedScript running = project.states().afterRollback(name, script);
+        PlannedScript running = held.afterRollback(name, script);
         graph.planned(name, running);
         try {
             inheritance.begin(name, running, predecessors.of(name, running), Set.of());
@@ -541,27 +537,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
         dropped(name);
         restarts.acceptForReadersOf(
                 running.sinks().stream().filter(PlannedTable::isServed).toList());
-        deleteTopics(deleted.keySet());
-    }
-
-    /** Deletes the topics of tables, with those of their versions. */
-    private void deleteTopics(Set<String> tableTopics) {
-        try (Topics topics = new Topics(project.bootstrapServers(), ANSWER)) {
-            Set<String> own = new HashSet<>(tableTopics);
-            topics.list().stream()
-                    .filter(topic -> own.stream().anyMatch(table -> ServedFormat.isVersionTopic(topic, table)))
-                    .toList()
-                    .forEach(own::add);
-            for (String topic : own) {
-                try {
-                    topics.delete(topic);
-                } catch (BrokerException e) {
-                    if (e.reason() != BrokerException.Reason.TOPIC_MISSING) {
-                        throw e;
-                    }
-                }
-            }
-        }
+        topics.delete(deleted.keySet());
     }
 
     @Override

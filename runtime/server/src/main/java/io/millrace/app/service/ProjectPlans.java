@@ -50,6 +50,10 @@ final class ProjectPlans implements ProjectPlanner.Placement {
         planner = plannerOf(catalog());
     }
 
+    PipelineRuntime runtime() {
+        return runtime;
+    }
+
     Set<String> remoteFiles() {
         return remoteFiles;
     }
@@ -111,6 +115,20 @@ final class ProjectPlans implements ProjectPlanner.Placement {
     boolean isMaintained(String table) {
         return catalog().pipelines().stream()
                 .anyMatch(pipeline -> maintainedBy(pipeline.name()).contains(table));
+    }
+
+    /** Whether a pipeline of the project fills a table. */
+    boolean isWritten(String table) {
+        return catalog().pipelines().stream()
+                .anyMatch(pipeline -> pipeline.writes().contains(table));
+    }
+
+    /** The names of the tables that all pipelines but one fill. */
+    Set<String> writtenByOthers(String name) {
+        return catalog().pipelines().stream()
+                .filter(pipeline -> !pipeline.name().equals(name))
+                .flatMap(pipeline -> pipeline.writes().stream())
+                .collect(Collectors.toSet());
     }
 
     /** The names of the maintained tables that a pipeline reads without declaring them. */

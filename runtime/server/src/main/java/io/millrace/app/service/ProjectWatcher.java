@@ -34,6 +34,7 @@ final class ProjectWatcher {
     private final SqlFolder folder;
     private final RemotePipelines elsewhere;
     private final ProjectPlans plans;
+    private final RetainedLayers layout;
     private final Consumer<SqlFolder.Change> onFileChange;
     private final Map<String, ProjectFile> files = new TreeMap<>();
     private final Map<String, Reported> reported = new LinkedHashMap<>();
@@ -58,6 +59,7 @@ final class ProjectWatcher {
         this.folder = new SqlFolder(project.folder());
         this.elsewhere = elsewhere;
         this.plans = plans;
+        this.layout = new RetainedLayers(project, plans.runtime(), elsewhere);
         this.onFileChange = onFileChange;
     }
 
@@ -98,6 +100,17 @@ final class ProjectWatcher {
         }
     }
 
+    /** A command has changed a pipeline, so layers that were kept for its state or for that of its readers may no longer be. */
+    void reconsiderLayers() {
+        layout.forgetOutcomes();
+        isOutdated |= !layout.notes().isEmpty();
+    }
+
+    /** See {@link RetainedLayers#notes}. */
+    Map<String, String> notes() {
+        return layout.notes();
+    }
+
     boolean exists(ProjectFile file) {
         return files.containsKey(file.path());
     }
@@ -122,10 +135,11 @@ final class ProjectWatcher {
     }
 
     private List<Change> update() {
-        ProjectCatalog catalog = new ProjectCatalog(
+        ProjectCatalog written = new ProjectCatalog(
                 List.copyOf(files.values()),
                 project.variables(),
-                new ProjectCatalog.Options(project.runFolders(), this::hasStateAsOnePipeline));
+                new ProjectCatalog.Options(project.runFolders(), this::hasStateAsOnePipeline, layout.storedVersions()));
+        ProjectCatalog catalog = layout.adapt(written, remoteFiles());
         plans.use(catalog, remoteFiles());
         Map<String, Pipeline> local = new LinkedHashMap<>();
         catalog.pipelines().stream()

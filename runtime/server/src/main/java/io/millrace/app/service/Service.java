@@ -85,6 +85,7 @@ public final class Service implements PipelineControl, AutoCloseable {
     /** Removed pipelines that no longer run, but whose end has not been recorded yet. */
     private final Set<String> ending = new HashSet<>();
 
+    private Map<String, String> layoutNotes = Map.of();
     private final Startup startup = new Startup();
 
     private record Started(EditableTables tables, ViewFiles views, StateExpiry expiry, ChangeControl changes) {}
@@ -251,11 +252,19 @@ public final class Service implements PipelineControl, AutoCloseable {
         steps.attempt("plan the readers of a changed table", () -> {
             for (String name = decided.peek(); name != null; name = decided.peek()) {
                 replanReaders(name, factory);
+                files.reconsiderLayers();
                 decided.remove();
             }
         });
         steps.attempt("update the editable tables", factory.editable()::update);
         sayWhatDoesNotRun(factory.plans().catalog());
+        Map<String, String> notes = files.notes();
+        notes.forEach((pipeline, note) -> {
+            if (!note.equals(layoutNotes.get(pipeline))) {
+                notices.say(pipeline, note);
+            }
+        });
+        layoutNotes = notes;
     }
 
     private void apply(ProjectWatcher.Change change, ProjectWatcher files, ProjectPipelineFactory factory) {

@@ -4,7 +4,9 @@ import io.millrace.app.pipeline.TableTraits;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicInfo;
 import io.millrace.backbone.Topics;
+import io.millrace.base.Json;
 import io.millrace.connect.Reread;
+import io.millrace.connect.kafka.CopiedTopic;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
@@ -24,7 +26,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -162,6 +166,18 @@ final class SourceHistory {
                 .orElse(null);
     }
 
+    /** The same for the script's topics alone. Its other sources report a gap themselves when they are read. */
+    @Nullable
+    String gapSince(PlannedScript script, InputProgress progress) {
+        return script.sources().stream()
+                .filter(source ->
+                        traits.isInKafka(source) && !source.options().containsKey("properties.auto.offset.reset"))
+                .map(source -> gapSince(topicInfos(source), progress))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
     private @Nullable String lossSince(PlannedTable source, InputProgress progress) {
         List<TopicInfo> topics = topicInfos(source);
         List<TopicInfo> opened = topics.stream()
@@ -169,9 +185,11 @@ final class SourceHistory {
                         .anyMatch(partition -> progress.position(split(topic.name(), partition))
                                 .isPresent()))
                 .toList();
-        if (opened.isEmpty()) {
-            return loss(source); // the state is from before its first read
-        }
+        // Without any, the state is from before its first read.
+        return opened.isEmpty() ? loss(source) : gapSince(topics, progress);
+    }
+
+    private static @Nullable String gapSince(List<TopicInfo> topics, InputProgress progress) {
         for (TopicInfo topic : topics) {
             for (Map.Entry<Integer, Long> earliest : topic.earliestOffsets().entrySet()) {
                 long position = progress.position(split(topic.name(), earliest.getKey()))
@@ -207,29 +225,8 @@ final class SourceHistory {
                 .toList();
     }
 
-    private boolean isPlainTopic(PlannedTable source) {
-        return traits.namedTopics(source).stream().anyMatch(topic -> !topic.holdsUpserts());
-    }
-
     private static boolean isOnlyCompacted(TopicInfo topic) {
         return topic.config().getOrDefault("cleanup.policy", "").equals("compact");
-    }
-
-    /** A topic of a source that has lost events, to retention or to a compaction that the source does not expect; null if there is none. */
-    @Nullable
-    String expiredTopic(PlannedTable source, Set<String> ignored) {
-        for (String name : topicsOf(source)) {
-            TopicInfo topic = ignored.contains(name) ? null : describe(source, name);
-            if (topic == null) {
-                continue;
-            }
-            if ((!isOnlyCompacted(topic)
-                            && topic.earliestOffsets().values().stream().anyMatch(offset -> offset > 0))
-                    || (topic.isCompacted() && isPlainTopic(source) && topic.retainedOffsets() > 0)) {
-                return name;
-            }
-        }
-        return null;
     }
 
     private List<String> topicsOf(PlannedTable source) {
@@ -249,10 +246,43 @@ final class SourceHistory {
         }
     }
 
+    /** Whether the topic of a served table, which must exist, begins with rows whose key has other columns than the table's. */
+    boolean hasOtherKey(PlannedTable table) {
+        try {
+            return CopiedTopic.firstRecords(clients(table), ProjectGraph.topic(table)).values().stream()
+                    .map(row -> fieldNames(row.key()))
+                    .anyMatch(names -> !names.isEmpty() && !names.equals(Set.copyOf(table.primaryKey())));
+        } catch (KafkaException e) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "the rows of " + table.name() + " cannot be read: " + e.getMessage(),
+                    null,
+                    e);
+        }
+    }
+
+    private static Set<String> fieldNames(byte @Nullable [] json) {
+        try {
+            return json == null
+                    ? Set.of()
+                    : Json.mapper()
+                            .readTree(json)
+                            .propertyStream()
+                            .map(Map.Entry::getKey)
+                            .collect(Collectors.toSet());
+        } catch (IOException e) {
+            return Set.of(); // another producer has written it, and the table's readers report it
+        }
+    }
+
     /** A client of the table's broker. */
     Topics topics(PlannedTable table) {
+        return new Topics(clients(table), ANSWER);
+    }
+
+    private KafkaClients clients(PlannedTable table) {
         Map<String, String> properties = new HashMap<>(BrokerAndFileProbe.clientProperties(table));
         properties.putIfAbsent("bootstrap.servers", project.bootstrapServers());
-        return new Topics(KafkaClients.of(Secrets.resolve(properties), "millrace-tables"), ANSWER);
+        return KafkaClients.of(Secrets.resolve(properties), "millrace-tables");
     }
 }

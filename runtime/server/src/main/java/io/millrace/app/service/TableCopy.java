@@ -1,8 +1,12 @@
 package io.millrace.app.service;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import io.millrace.backbone.TopicInfo;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
+import io.millrace.base.Json;
+import io.millrace.connect.kafka.CopiedTopic;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
@@ -10,41 +14,107 @@ import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
+import io.millrace.kafka.ServedFormat;
 import io.millrace.kafka.TopicScanner;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
-/** Copies the rows of a served table without a key to the topic of its new name. */
+/**
+ * Copies the rows of a served table when it or one of its columns is renamed. Each keeps its partition and says where it was, so that readers
+ * can {@linkplain CopiedTopic continue in the copy}.
+ *
+ * <p>A table that keeps its topic is copied twice: to a staging topic before the new version becomes the current one, and back afterwards.
+ */
 final class TableCopy {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final String STAGING = InternalTopics.VERSION_PREFIX + "rename-";
     private static final Set<String> SETTINGS = Set.of(
             TopicConfig.CLEANUP_POLICY_CONFIG,
             TopicConfig.RETENTION_MS_CONFIG,
             TopicConfig.SEGMENT_BYTES_CONFIG,
             TopicConfig.SEGMENT_MS_CONFIG,
+            TopicConfig.MIN_CLEANABLE_DIRTY_RATIO_CONFIG,
             TopicConfig.MAX_MESSAGE_BYTES_CONFIG);
 
-    private TableCopy() {}
+    private final KafkaClients clients;
 
-    /** Replaces the topic {@code to}. The old one is left as it is, and must have no writer. Can be repeated after a failure. */
-    static void run(String bootstrapServers, String from, String to) {
-        KafkaClients clients = KafkaClients.of(bootstrapServers, "millrace-rename");
+    TableCopy(String bootstrapServers) {
+        this.clients = KafkaClients.of(bootstrapServers, "millrace-rename");
+    }
+
+    KafkaClients clients() {
+        return clients;
+    }
+
+    /** Replaces the table's new topic. The old one is left as it is, and must have no writer. Can be repeated after a failure. */
+    void toNewTopic(RenamedTable table) {
+        copy(table.fromTopic(), table.toTopic(), table.columns(), true);
+    }
+
+    /** Copies a table that keeps its topic aside, for the version with this id. Can be repeated after a failure. */
+    void stage(RenamedTable table, String version) {
+        copy(table.fromTopic(), staging(version, table.toTopic()), table.columns(), true);
+    }
+
+    private static String staging(String version, String topic) {
+        return STAGING + version + "." + topic;
+    }
+
+    /** Whether a table may not have all its rows back yet. */
+    boolean isStaged(String topic) {
+        try (Topics topics = new Topics(clients, TIMEOUT)) {
+            return !staged(topics.list(), topic).isEmpty();
+        }
+    }
+
+    private static List<String> staged(List<String> all, String topic) {
+        return all.stream()
+                .filter(name -> name.startsWith(STAGING) && ServedFormat.isVersionTopic(name, topic))
+                .toList();
+    }
+
+    /** Puts what was staged for the current version in place, and deletes what was staged for others. */
+    void finish(List<String> tableTopics, String currentVersion) {
+        if (tableTopics.isEmpty()) {
+            return;
+        }
+        try (Topics topics = new Topics(clients, TIMEOUT)) {
+            List<String> all = topics.list();
+            for (String topic : tableTopics) {
+                for (String staged : staged(all, topic)) {
+                    if (staged.equals(staging(currentVersion, topic))) {
+                        copy(staged, topic, Map.of(), false);
+                    }
+                    topics.delete(staged);
+                }
+            }
+        }
+    }
+
+    private void copy(String from, String to, Map<String, String> columns, boolean addsOrigin) {
         TopicInfo source;
         try (Topics topics = new Topics(clients, TIMEOUT)) {
             source = topics.describe(from);
             // A reader may have created it already, and would have to start again if it were replaced.
-            if (topics.list().contains(to) && !isUnused(topics.describe(to), source.partitions())) {
+            if (topics.list().contains(to) && !isUnused(topics.describe(to), source)) {
                 topics.delete(to);
             }
             Map<String, String> config = new HashMap<>(source.config());
@@ -52,7 +122,7 @@ final class TableCopy {
             topics.create(new TopicSpec(to, source.partitions(), config));
         }
         try {
-            copyRows(clients, source, to);
+            copyRows(source, to, columns, addsOrigin ? CopiedTopic.idOf(clients, from) : null);
         } catch (KafkaException e) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
@@ -62,42 +132,86 @@ final class TableCopy {
         }
     }
 
-    private static boolean isUnused(TopicInfo topic, int partitions) {
-        return topic.partitions() == partitions
+    private static boolean isUnused(TopicInfo topic, TopicInfo source) {
+        return topic.partitions() == source.partitions()
+                && topic.isCompacted() == source.isCompacted()
                 && topic.endOffsets().values().stream().allMatch(end -> end == 0);
     }
 
-    private static void copyRows(KafkaClients clients, TopicInfo source, String to) {
+    /** @param origin the id of the source; null to add no header */
+    private void copyRows(TopicInfo source, String to, Map<String, String> columns, @Nullable Uuid origin) {
         AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
+        Map<Integer, Long> next = new HashMap<>(source.earliestOffsets());
         try (Consumer<byte[], byte[]> consumer = clients.consumer(ConsumerProfile.SCAN);
                 Producer<byte[], byte[]> producer = clients.with(
                                 ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 2 * Limits.MAX_EVENT_BYTES)
                         .producer(ProducerProfile.BULK)) {
+            Predicate<ConsumerRecord<byte[], byte[]>> send = row -> {
+                // These describe transactions on the old topic.
+                Headers headers =
+                        row.headers().remove(InternalTopics.EPOCH_HEADER).remove(InternalTopics.VERSION_HEADER);
+                if (origin != null) {
+                    headers.add(CopiedTopic.originHeader(origin, next.getOrDefault(row.partition(), 0L), row.offset()));
+                    next.put(row.partition(), row.offset() + 1);
+                }
+                long timestamp =
+                        Math.min(row.timestamp(), System.currentTimeMillis()); // the broker refuses one in the future
+                ProducerRecord<byte[], byte[]> copy = new ProducerRecord<>(
+                        to,
+                        row.partition(),
+                        timestamp,
+                        renamed(row.key(), columns),
+                        renamed(row.value(), columns),
+                        headers);
+                var unused = producer.send(copy, (written, error) -> failure.compareAndSet(null, error));
+                return failure.get() == null;
+            };
             new TopicScanner(consumer, source.name(), TIMEOUT)
-                    .scan(
-                            offsets(source, source.earliestOffsets()),
-                            offsets(source, source.endOffsets()),
-                            null,
-                            row -> {
-                                // The header describes a transaction on the old topic. The broker refuses a timestamp
-                                // in the future.
-                                ProducerRecord<byte[], byte[]> copy = new ProducerRecord<>(
-                                        to,
-                                        row.partition(),
-                                        Math.min(row.timestamp(), System.currentTimeMillis()),
-                                        row.key(),
-                                        row.value(),
-                                        row.headers().remove(InternalTopics.EPOCH_HEADER));
-                                var unused =
-                                        producer.send(copy, (written, error) -> failure.compareAndSet(null, error));
-                                return failure.get() == null;
-                            });
+                    .scan(offsets(source, source.earliestOffsets()), offsets(source, source.endOffsets()), null, send);
             producer.flush();
         }
         Exception error = failure.get();
         if (error != null) {
             throw new KafkaException(error.getMessage(), error);
         }
+    }
+
+    /**
+     * A JSON object with other names for some of its fields. All other bytes stay, since compaction compares keys by their bytes. What is not
+     * JSON stays as it is, for its readers to report.
+     */
+    static byte @Nullable [] renamed(byte @Nullable [] json, Map<String, String> columns) {
+        if (json == null || columns.isEmpty()) {
+            return json;
+        }
+        ByteArrayOutputStream result = new ByteArrayOutputStream(json.length);
+        int copied = 0;
+        try (JsonParser parser = Json.mapper().createParser(json)) {
+            boolean isObject = parser.nextToken() == JsonToken.START_OBJECT;
+            while (isObject && parser.nextToken() == JsonToken.FIELD_NAME) {
+                String name = columns.get(parser.currentName());
+                if (name != null) {
+                    int start = (int) parser.currentTokenLocation().getByteOffset();
+                    result.write(json, copied, start - copied);
+                    result.writeBytes(Json.mapper().writeValueAsBytes(name));
+                    copied = endOfString(json, start);
+                }
+                parser.nextToken();
+                parser.skipChildren();
+            }
+        } catch (IOException e) {
+            return json;
+        }
+        result.write(json, copied, json.length - copied);
+        return result.toByteArray();
+    }
+
+    private static int endOfString(byte[] json, int quote) {
+        int at = quote + 1;
+        while (json[at] != '"') {
+            at += json[at] == '\\' ? 2 : 1;
+        }
+        return at + 1;
     }
 
     private static Map<TopicPartition, Long> offsets(TopicInfo topic, Map<Integer, Long> byPartition) {

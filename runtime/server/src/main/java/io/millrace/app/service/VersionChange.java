@@ -16,6 +16,7 @@ import io.millrace.engine.recovery.InputProgress;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,13 +51,21 @@ final class VersionChange implements RefillPlan.Tables {
 
     private final @Nullable RefillPlan refill;
 
-    /** What changes are judged by. */
+    /** The served tables with a new name, which start with a copy of their rows. */
+    private final List<RenamedTable> copied = new ArrayList<>();
+
+    /**
+     * What changes are judged by.
+     *
+     * @param isWritten whether a pipeline of the project fills a table, by name
+     */
     record Context(
             PipelineRuntime runtime,
             Project project,
             StateTransitions transitions,
             SourceHistory history,
-            AppendOnlyTables appendOnly) {
+            AppendOnlyTables appendOnly,
+            Predicate<String> isWritten) {
         static Context of(PipelineRuntime runtime, Project project, ProjectGraph graph, ProjectPlans plans) {
             SourceHistory history = new SourceHistory(project, runtime.traits());
             return new Context(
@@ -64,7 +73,12 @@ final class VersionChange implements RefillPlan.Tables {
                     project,
                     new StateTransitions(project.states(), runtime.traits()),
                     history,
-                    new AppendOnlyTables(project, runtime.traits(), history, graph, plans::isMaintained));
+                    new AppendOnlyTables(project, runtime.traits(), history, graph, plans::isMaintained),
+                    plans::isWritten);
+        }
+
+        HistoryRule rule() {
+            return new HistoryRule(this);
         }
     }
 
@@ -91,12 +105,22 @@ final class VersionChange implements RefillPlan.Tables {
                 || (allowsNative && context.runtime().coverage(wanted).stream().allMatch(NodeCoverage::isNative));
         context.transitions().destinations(wanted).forEach(each -> kinds.put(each.table(), each.kind()));
         continued.addAll(context.transitions().continuedLogs(pipeline, wanted));
-        this.returning = context.transitions().returningLogs(pipeline, wanted);
+        this.returning = new TreeSet<>(context.transitions().returningLogs(pipeline, wanted));
         continued.removeIf(table -> !isLog(table) && (mapping == null || !mapping.isUnchanged(table)));
+        if (mapping != null) {
+            copied.addAll(Renames.inNewTopics(context, old, wanted, mapping));
+        }
+        for (RenamedTable table : copied) {
+            if (kinds.get(table.to().name()) == Destination.Kind.LOG) {
+                continued.add(table.to().name());
+                returning.remove(table.to().name());
+            }
+        }
         RefillPlan hoped = mapping == null ? null : RefillPlan.exact(mapping, this);
         List<String> broken =
                 continued.stream().filter(table -> !canContinue(table, hoped)).toList();
         broken.forEach(continued::remove);
+        copied.removeIf(table -> broken.contains(table.to().name()));
         broken.stream().filter(this::isLog).forEach(repeated::add);
         this.refill = mapping == null || broken.isEmpty() ? hoped : RefillPlan.exact(mapping, this);
     }
@@ -124,9 +148,21 @@ final class VersionChange implements RefillPlan.Tables {
         List<PlannedTable> sources = wanted.sources().stream()
                 .filter(source -> read.contains(source.name()))
                 .toList();
-        return !sources.isEmpty()
-                && Stream.concat(sources.stream(), old.sources().stream()).anyMatch(PlannedTable::isServed)
-                && sources.stream().noneMatch(this::isShared);
+        List<PlannedTable> added =
+                sources.stream().filter(source -> !isShared(source)).toList();
+        Map<String, Long> pathsBefore = hoped.mapping().from().pathsTo(table);
+        Map<String, Long> paths = hoped.mapping().to().pathsTo(table);
+        List<PlannedTable> replaced = old.sources().stream()
+                .filter(before -> pathsBefore.isEmpty() || pathsBefore.containsKey(before.name()))
+                .filter(before ->
+                        sources.stream().noneMatch(source -> context.history().overlap(source, before))
+                                // Such as one branch of a union.
+                                || paths.getOrDefault(before.name(), Long.MAX_VALUE)
+                                        < pathsBefore.getOrDefault(before.name(), 0L))
+                .toList();
+        return !added.isEmpty()
+                && !replaced.isEmpty()
+                && Stream.concat(added.stream(), replaced.stream()).anyMatch(PlannedTable::isServed);
     }
 
     private PlannedTable sink(String table) {
@@ -166,6 +202,11 @@ final class VersionChange implements RefillPlan.Tables {
         return context.project().states().folderOf(pipeline).orElseThrow();
     }
 
+    /** The one that has run the old version. */
+    String pipeline() {
+        return pipeline;
+    }
+
     PlannedScript old() {
         return old;
     }
@@ -196,10 +237,14 @@ final class VersionChange implements RefillPlan.Tables {
         return continued;
     }
 
+    List<RenamedTable> copied() {
+        return copied;
+    }
+
     /** Whether a rebuild can run while the old version still does. */
     boolean canRunBeside() {
         RestartPolicy policy = RestartPolicy.of(wanted, traits());
-        if (!isNative || wanted.sinks().stream().anyMatch(this::gainsOrLosesKey)) {
+        if (!isNative || !copied.isEmpty() || wanted.sinks().stream().anyMatch(this::changesKey)) {
             return false;
         } else if (policy.allowsShadow()) {
             return true;
@@ -214,13 +259,23 @@ final class VersionChange implements RefillPlan.Tables {
     }
 
     /** Such a served table gets another topic, which the old version must not be writing. */
-    private boolean gainsOrLosesKey(PlannedTable table) {
-        return table.isServed()
-                && old.sinks().stream()
-                        .anyMatch(before -> before.isServed()
-                                && ProjectGraph.topic(before).equals(ProjectGraph.topic(table))
-                                && before.primaryKey().isEmpty()
-                                        != table.primaryKey().isEmpty());
+    private boolean changesKey(PlannedTable table) {
+        if (!table.isServed()) {
+            return false;
+        }
+        Set<String> key = Set.copyOf(table.primaryKey());
+        boolean isMaintained = maintained.contains(table.name());
+        String topic = ProjectGraph.topic(table);
+        return old.sinks().stream()
+                        .filter(before ->
+                                before.isServed() && ProjectGraph.topic(before).equals(topic))
+                        .map(before -> Set.copyOf(before.primaryKey()))
+                        .anyMatch(before -> isMaintained ? !before.equals(key) : before.isEmpty() != key.isEmpty())
+                // An earlier release has left rows with several keys in one topic.
+                || (isMaintained
+                        && !key.isEmpty()
+                        && context.history().describe(table, topic) != null
+                        && context.history().hasOtherKey(table));
     }
 
     /** Whether the new version has state of its own, with which it can catch up beside the old one. */

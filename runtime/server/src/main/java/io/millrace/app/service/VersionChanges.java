@@ -1,18 +1,13 @@
 package io.millrace.app.service;
 
-import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.StoredVersions.Version;
 import io.millrace.app.service.Predecessors.Predecessor;
-import io.millrace.backbone.BrokerException;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.engine.change.RefillPlan;
 import io.millrace.engine.change.StateMapping;
 import io.millrace.engine.delivery.Destination;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class VersionChanges {
     private final VersionChange.Context context;
-    private final ProjectPlans plans;
     private final Predecessors predecessors;
+    private final Renames renames;
 
     /** By pipeline: what the user chose for one version. It is not stored; the version file shows a change that has begun. */
     private final Map<String, Choice> choices = new ConcurrentHashMap<>();
@@ -47,8 +42,21 @@ final class VersionChanges {
     /** How the new version starts. */
     sealed interface Verdict {}
 
-    /** With the state and the lineage of the old one, where that stops. */
-    record Continue(StateMapping mapping) implements Verdict {}
+    /**
+     * With the state and the lineage of the old one, where that stops.
+     *
+     * @param sources the tables that it goes on reading in a copy
+     * @param rewritten its own tables whose rows get new column names
+     */
+    record Continue(StateMapping mapping, List<RenamedTable> sources, List<RenamedTable> rewritten) implements Verdict {
+        Continue(StateMapping mapping) {
+            this(mapping, List.of(), List.of());
+        }
+
+        boolean isRename() {
+            return !sources.isEmpty() || !rewritten.isEmpty();
+        }
+    }
 
     /** With state of its own, beside the old one. */
     record Resume(VersionChange change) implements Verdict {}
@@ -65,14 +73,11 @@ final class VersionChanges {
     record Inherit(List<Predecessor> predecessors, @Nullable VersionChange change, Set<String> movedSinks)
             implements Verdict {}
 
-    /** With the state of a view without a key that had another name, and a copy of its rows. */
-    record Rename(Predecessor from, RefillPlan refill) implements Verdict {}
-
     /** Not yet. */
     record Wait(MillraceException reason) implements Verdict {}
 
-    VersionChanges(VersionChange.Context context, ProjectPlans plans, Predecessors predecessors) {
-        this.plans = plans;
+    VersionChanges(VersionChange.Context context, Predecessors predecessors, Renames renames) {
+        this.renames = renames;
         this.predecessors = predecessors;
         this.context = context;
     }
@@ -123,7 +128,22 @@ final class VersionChanges {
 
     /** What happens now. */
     Verdict decide(String pipeline, VersionChange change) {
-        Verdict verdict = decideOnceApplied(pipeline, change);
+        return onceApplied(pipeline, change, decideOnceApplied(pipeline, change));
+    }
+
+    /** For a pipeline that has found one of its tables in a new topic; null unless that is a copy in which it can continue. */
+    @Nullable
+    Verdict decideAfterReplacement(String pipeline, VersionChange change) {
+        Continue verdict = renames.continuation(pipeline, change, false, true);
+        if (verdict == null || verdict.sources().isEmpty()) {
+            return null;
+        }
+        return context.project().states().has(pipeline, change.wanted())
+                ? verdict
+                : onceApplied(pipeline, change, verdict);
+    }
+
+    private Verdict onceApplied(String pipeline, VersionChange change, Verdict verdict) {
         if (!waitsForApply
                 || verdict instanceof Wait
                 || command(pipeline, change.wanted()).isPresent()
@@ -139,26 +159,26 @@ final class VersionChanges {
 
     /** What happens when the edit is let through. */
     Verdict decideOnceApplied(String pipeline, VersionChange change) {
+        Verdict verdict = renames.continuation(pipeline, change, false, false);
+        verdict = verdict != null ? verdict : decideByState(pipeline, change);
+        return verdict instanceof Wait
+                ? Objects.requireNonNullElse(renames.continuation(pipeline, change, true, false), verdict)
+                : verdict;
+    }
+
+    private Verdict decideByState(String pipeline, VersionChange change) {
         StateMapping mapping = change.mapping();
         if (mapping != null && change.isExact() && !mapping.dropsState()) {
             return new Continue(mapping);
         } else if (change.canResumeOwnState()) {
             return new Resume(change);
         }
-        List<String> harms = new ArrayList<>();
-        boolean onlyDrops = false;
-        try {
-            String dropped = isSplit(pipeline, change) ? null : change.droppedHistory();
-            if (mapping != null && change.isExact() && dropped == null) {
-                return new Continue(mapping);
-            }
-            String lost = lostHistory(
-                    change, predecessors.current(pipeline).orElse(null), predecessors.of(pipeline, change.wanted()));
-            addHarms(change, lost == null ? dropped : lost, harms);
-            onlyDrops = lost == null && dropped != null && harms.size() == 1;
-        } catch (BrokerException | MillraceException e) {
-            harms.add("rows might be lost; the sources cannot be checked: " + e.getMessage());
+        HistoryRule.OfEdit cost = context.rule().ofEdit(change, predecessors);
+        Harms harms = cost.harms();
+        if (mapping != null && change.isExact() && harms.isEmpty()) {
+            return new Continue(mapping);
         }
+        boolean onlyDrops = cost.onlyDropsState();
         OnChange choice = choiceFor(pipeline, change.wanted());
         if (harms.isEmpty() || (choice == OnChange.REBUILD && !change.isExact())) {
             return new Rebuild(change);
@@ -172,56 +192,6 @@ final class VersionChanges {
         return choice == OnChange.WAIT
                 ? new Wait(reason(pipeline, harms, keepingState(mapping, onlyDrops)))
                 : new Continue(mapping);
-    }
-
-    /** Whether the state that a change drops belongs to tables that move to new pipelines, which start from it. */
-    private boolean isSplit(String pipeline, VersionChange change) {
-        return change.isExact() && predecessors.haveMoved(pipeline, change.old(), change.wanted());
-    }
-
-    /**
-     * Why a table would include fewer events after a change than before; null if none would.
-     *
-     * @param old the version that the change starts from, if it is stored
-     * @param others the predecessors whose state the change does not start from
-     */
-    private @Nullable String lostHistory(VersionChange change, @Nullable Version old, List<Predecessor> others) {
-        RefillPlan refill = change.refill();
-        List<PlannedTable> reread = change.wanted().sources().stream()
-                .filter(source ->
-                        refill == null || refill.historySources(change::isLog).contains(source.name()))
-                .toList();
-        // The change itself compares the sources that both versions read.
-        List<PlannedTable> added = reread.stream()
-                .filter(source -> change.old().sources().stream()
-                        .noneMatch(before -> context.history().overlap(source, before)))
-                .toList();
-        String loss = change.lostHistory();
-        if (loss == null && old != null && !added.isEmpty()) {
-            loss = new LayerHistory(context, plans, predecessors, old).loss(added);
-        }
-        return loss != null ? loss : lossSince(others, reread);
-    }
-
-    private @Nullable String lossSince(List<Predecessor> earlier, List<PlannedTable> reread) {
-        return earlier.stream()
-                .map(each -> new LayerHistory(context, plans, predecessors, each.version()).loss(reread))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
-    }
-
-    private static void addHarms(@Nullable VersionChange change, @Nullable String loss, List<String> harms) {
-        if (loss != null) {
-            harms.add("rows would be lost, because " + loss);
-        }
-        if (change != null) {
-            addHarm(change.repeatedLogs(), "%s would get earlier rows a second time", harms);
-            addHarm(change.uncorrectedTables(), "rows that only the old SQL produced would stay in %s", harms);
-            if (harms.isEmpty()) {
-                harms.addAll(change.harmsOnFlink());
-            }
-        }
     }
 
     /**
@@ -277,15 +247,13 @@ final class VersionChanges {
                             + " --rebuild   runs the SQL in the file",
                     null));
         }
-        RefillPlan renamed = found.get(0).tables().isEmpty()
-                ? withCopiedRows(found.get(0).version().script(), script)
-                : null;
-        if (renamed != null) {
-            return new Rename(found.get(0), renamed);
-        }
         Set<String> restarted = restartedSinks(pipeline, script, found);
-        Version first =
-                found.get(0).canFork() && restarted.isEmpty() ? found.get(0).version() : null;
+        String gap = found.get(0).canFork() && choiceFor(pipeline, script) != OnChange.KEEP_STATE
+                ? predecessors.gapSince(found.get(0).version())
+                : null;
+        Version first = found.get(0).canFork() && restarted.isEmpty() && gap == null
+                ? found.get(0).version()
+                : null;
         VersionChange change = first == null
                 ? null
                 : new VersionChange(
@@ -296,25 +264,26 @@ final class VersionChanges {
                         maintained,
                         () -> context.runtime().map(first.script(), script));
         List<Predecessor> others = found.subList(first == null ? 0 : 1, found.size());
-        List<String> harms = new ArrayList<>();
-        if (choiceFor(pipeline, script) != OnChange.REBUILD) {
-            addHarms(
-                    change,
-                    change == null ? lossSince(others, script.sources()) : lostHistory(change, first, others),
-                    harms);
-        }
-        if (choiceFor(pipeline, script) == OnChange.WAIT) {
-            addHarm(
+        OnChange choice = choiceFor(pipeline, script);
+        Harms harms = choice == OnChange.REBUILD
+                ? Harms.NONE
+                : context.rule().ofSuccession(script, change, first, others, predecessors);
+        if (choice == OnChange.WAIT) {
+            harms = harms.and(
                     predecessors.logsAfterExpiry(pipeline, script, maintained, found),
-                    "%s might get earlier rows a second time",
-                    harms);
+                    "%s might get earlier rows a second time");
         }
         if (!harms.isEmpty()) {
             return new Wait(new MillraceException(
                     ErrorCode.DATA,
                     pipeline + " waits for a decision. If it replaced "
-                            + found.get(0).describe(pipeline) + ", " + String.join(", and ", harms),
-                    "Undo the change, or choose:\nmillrace apply " + pipeline
+                            + found.get(0).describe(pipeline) + ", " + harms.describe(),
+                    "Undo the change, or choose:\n"
+                            + (gap == null
+                                    ? ""
+                                    : "millrace apply " + pipeline + " --keep-state   keeps the state, although " + gap
+                                            + "\n")
+                            + "millrace apply " + pipeline
                             + " --rebuild   computes what has changed from the input that is left",
                     null));
         }
@@ -326,33 +295,11 @@ final class VersionChanges {
         return new Inherit(found, change, movedSinks);
     }
 
-    /** The state of a renamed table that continues after a copy of its rows; null if it has a key, or its rows would not be the same. */
-    private @Nullable RefillPlan withCopiedRows(PlannedScript old, PlannedScript script) {
-        PlannedTable before = old.sinks().get(0);
-        PlannedTable table = script.sinks().get(0);
-        boolean isSame = table.primaryKey().isEmpty()
-                && context.project().engine() != EngineChoice.FLINK
-                && table.columns().equals(before.columns())
-                && table.options().equals(before.options())
-                && !ProjectGraph.topic(table).equals(ProjectGraph.topic(before))
-                && context.history().describe(before, ProjectGraph.topic(before)) != null;
-        StateMapping mapping = isSame ? context.runtime().map(old, script) : null;
-        RefillPlan refill = mapping == null ? null : RefillPlan.exact(mapping, RefillPlan.Tables.CONTINUED);
-        return refill != null && refill.rereadSources().isEmpty() ? refill : null;
-    }
-
-    private static void addHarm(List<String> tables, String format, List<String> harms) {
-        if (!tables.isEmpty()) {
-            harms.add(format.replace("%s", String.join(", ", tables)));
-        }
-    }
-
-    private static MillraceException reason(String pipeline, List<String> harms, String keepingState) {
+    private static MillraceException reason(String pipeline, Harms harms, String keepingState) {
         String apply = "millrace apply " + pipeline;
         return new MillraceException(
                 ErrorCode.DATA,
-                "The new version of " + pipeline + " waits for a decision. If it were rebuilt, "
-                        + String.join(", and ", harms),
+                "The new version of " + pipeline + " waits for a decision. If it were rebuilt, " + harms.describe(),
                 "Undo the change, or choose:\n"
                         + apply + " --keep-state   " + keepingState + "\n"
                         + apply + " --rebuild      computes what has changed from the input that is left",

@@ -6,13 +6,16 @@ import io.millrace.app.pipeline.StateTransitions;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.change.RefillPlan;
+import io.millrace.engine.recovery.SourceMove;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +28,7 @@ final class VersionStarts {
     private final AppendOnlyTables appendOnly;
     private final InputRestarts restarts;
     private final Notices notices;
+    private final TableCopy copies;
 
     /** By pipeline: the verdict for a version that has not started yet. */
     private final Map<String, Decided> decided = new ConcurrentHashMap<>();
@@ -40,6 +44,7 @@ final class VersionStarts {
         this.transitions = context.transitions();
         this.appendOnly = context.appendOnly();
         this.notices = notices;
+        this.copies = new TableCopy(context.project().bootstrapServers());
     }
 
     void decided(String pipeline, PlannedScript script, VersionChanges.Verdict verdict) {
@@ -66,18 +71,14 @@ final class VersionStarts {
     void prepare(String pipeline, PlannedScript script, Set<String> maintained, boolean isBeside, boolean acceptsLoss) {
         Decided pending = decided.get(pipeline);
         PipelineStates states = context.project().states();
-        VersionChanges.Verdict verdict =
-                pending != null && pending.script().equals(script) && !states.has(pipeline, script)
-                        ? pending.verdict()
-                        : null;
-        if (verdict instanceof VersionChanges.Rename rename) {
-            rename(pipeline, script, rename);
-            return;
-        } else if (verdict instanceof VersionChanges.Continue continued) {
-            transitions.carry(pipeline, script, continued.mapping());
-            notices.say(
-                    pipeline,
-                    "The new version of " + pipeline + " keeps the state, and continues where the old one stopped.");
+        VersionChanges.Verdict verdict = pending != null
+                        && pending.script().equals(script)
+                        && (pending.verdict() instanceof VersionChanges.Continue || !states.has(pipeline, script))
+                ? pending.verdict()
+                : null;
+        finishCopies(pipeline);
+        if (verdict instanceof VersionChanges.Continue continued) {
+            carry(pipeline, script, continued);
         }
         VersionChange change = verdict instanceof VersionChanges.Rebuild rebuild
                 ? rebuild.change()
@@ -87,9 +88,13 @@ final class VersionStarts {
         Set<String> replaced = new TreeSet<>(maintained);
         if (change != null) {
             replaced.removeAll(change.continued());
+            copyRenamed(pipeline, change);
         }
         boolean resumes = appendOnly.resumes(pipeline, script);
-        List<PlannedTable> emptied = appendOnly.toEmpty(pipeline, script, replaced, acceptsLoss || verdict != null);
+        List<PlannedTable> emptied = appendOnly.toReplace(pipeline, script, replaced);
+        if (!acceptsLoss && verdict == null) {
+            requireReplaceable(pipeline, script, emptied);
+        }
         if (acceptsLoss) {
             restarts.acceptForReadersOf(emptied);
         }
@@ -122,6 +127,77 @@ final class VersionStarts {
         }
     }
 
+    private void requireReplaceable(String pipeline, PlannedScript script, List<PlannedTable> tables) {
+        String loss = context.rule().ofEmptyStart(script, tables).loss();
+        if (loss != null) {
+            throw new MillraceException(
+                    ErrorCode.DATA,
+                    "This version of " + pipeline + " has to rebuild its tables, but " + loss
+                            + ", so rows would be lost",
+                    "Undo the change, or run 'millrace reset " + pipeline
+                            + "' to rebuild from the events that are left.",
+                    null);
+        }
+    }
+
+    private void carry(String pipeline, PlannedScript script, VersionChanges.Continue verdict) {
+        PipelineStates states = context.project().states();
+        List<SourceMove> moves = new ArrayList<>();
+        for (RenamedTable table : verdict.sources()) {
+            moves.add(new ReaderMove(
+                    table.from().name(),
+                    Renames.copyFor(context, pipeline, Objects.requireNonNull(currentScript(pipeline)), table),
+                    states.skips(pipeline)));
+        }
+        verdict.rewritten().forEach(table -> copies.stage(table, states.id(script)));
+        transitions.carry(pipeline, script, verdict.mapping(), moves);
+        decided.remove(pipeline);
+        if (!verdict.rewritten().isEmpty()) {
+            finishCopies(pipeline);
+        }
+        notices.say(
+                pipeline,
+                "The new version of " + pipeline + " keeps the state, and continues where the old one stopped.");
+    }
+
+    private @Nullable PlannedScript currentScript(String pipeline) {
+        PipelineStates states = context.project().states();
+        return states.folderOf(pipeline)
+                .map(folder -> states.scriptOf(pipeline, folder))
+                .orElse(null);
+    }
+
+    /** A crash may have interrupted the renaming of columns. */
+    private void finishCopies(String pipeline) {
+        PlannedScript current = currentScript(pipeline);
+        if (current != null) {
+            copies.finish(
+                    current.sinks().stream()
+                            .filter(PlannedTable::isServed)
+                            .map(ProjectGraph::topic)
+                            .toList(),
+                    context.project().states().id(current));
+        }
+    }
+
+    private void copyRenamed(String pipeline, VersionChange change) {
+        for (RenamedTable table : change.copied()) {
+            transitions.copyDeliveryOfRenamed(
+                    change.pipeline(),
+                    change.old(),
+                    table.from().name(),
+                    pipeline,
+                    change.wanted(),
+                    table.to().name(),
+                    context.runtime());
+            copies.toNewTopic(table);
+            notices.say(
+                    pipeline,
+                    "The table " + table.to().name() + " starts with the rows of "
+                            + table.from().name() + ".");
+        }
+    }
+
     private void rebuild(String pipeline, PlannedScript script, @Nullable RefillPlan refill) {
         if (refill == null || !refill.keepsAnything()) {
             transitions.discard(pipeline, script);
@@ -136,18 +212,6 @@ final class VersionStarts {
                         + (reread.isEmpty()
                                 ? "."
                                 : ", and reads " + String.join(", ", reread) + " from the beginning."));
-    }
-
-    private void rename(String pipeline, PlannedScript script, VersionChanges.Rename verdict) {
-        Predecessors.Predecessor from = verdict.from();
-        PlannedScript old = from.version().script();
-        transitions.copyDeliveryOfRenamed(from.pipeline(), old, pipeline, script, context.runtime());
-        TableCopy.run(
-                context.project().bootstrapServers(),
-                ProjectGraph.topic(old.sinks().get(0)),
-                ProjectGraph.topic(script.sinks().get(0)));
-        transitions.inherit(pipeline, script, from.folder(), verdict.refill());
-        notices.say(pipeline, pipeline + " starts from the state and the rows of " + from.pipeline() + ".");
     }
 
     private void inherit(String pipeline, PlannedScript script, VersionChanges.Inherit verdict) {

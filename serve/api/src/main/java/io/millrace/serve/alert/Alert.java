@@ -45,6 +45,10 @@ public record Alert(
         return new Alert(id, source, problem, nowMillis, nowMillis, null, Map.of(), Set.of(), Map.of());
     }
 
+    Alert of(Source newSource) {
+        return new Alert(id, newSource, problem, startedMillis, seenMillis, resolvedMillis, told, owed, refused);
+    }
+
     Alert seen(Problem now, long nowMillis) {
         return new Alert(id, source, now, startedMillis, nowMillis, null, told, owed, refused);
     }

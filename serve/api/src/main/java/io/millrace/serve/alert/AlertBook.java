@@ -69,6 +69,11 @@ final class AlertBook {
         policy = newPolicy;
     }
 
+    /** Takes the alerts that the same table has raised in another pipeline. */
+    void adopt(AlertBook other) {
+        other.byId.values().forEach(alert -> put(alert.of(source)));
+    }
+
     /**
      * These are all problems that there are now, by fingerprint.
      *

@@ -6,9 +6,23 @@ import io.millrace.data.NearestName;
 import io.millrace.serve.notify.Receiver;
 import io.millrace.serve.objective.Objective;
 import java.util.List;
+import java.util.Set;
 
-/** All that a pipeline wants alerts for. */
-public record Declaration(String pipeline, List<AlertRule> rules, List<Objective> objectives) {
+/**
+ * All that a pipeline wants alerts for.
+ *
+ * @param writtenByOthers the names of the tables of the project's other pipelines. The alerts of one that has moved there stay open
+ */
+public record Declaration(
+        String pipeline, List<AlertRule> rules, List<Objective> objectives, Set<String> writtenByOthers) {
+    public Declaration(String pipeline, List<AlertRule> rules, List<Objective> objectives) {
+        this(pipeline, rules, objectives, Set.of());
+    }
+
+    public Declaration withOthers(Set<String> tables) {
+        return new Declaration(pipeline, rules, objectives, tables);
+    }
+
     /** Of a pipeline that is gone: its alerts end. */
     public static Declaration nothing(String pipeline) {
         return new Declaration(pipeline, List.of(), List.of());

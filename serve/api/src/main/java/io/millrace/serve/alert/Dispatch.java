@@ -11,8 +11,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * thread. It touches the alerts of declared pipelines only, since other projects may share the log.
  */
 final class Dispatch implements AlertBook.Surroundings {
+    /** How long the alerts of a table stay open for the pipeline that it has moved to. */
+    private static final long MOVE_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
     private final AlertLog log;
     private final AlertBoard board;
     private final ServedTables tables;
@@ -28,6 +33,11 @@ final class Dispatch implements AlertBook.Surroundings {
 
     private final Map<Alert.Source, AlertBook> books = new LinkedHashMap<>();
     private final Map<Alert.Source, TableWatch> watches = new HashMap<>();
+    private final Map<Alert.Source, Long> movingSinceMillis = new HashMap<>();
+
+    /** The sources whose alerts another one has adopted. The log may still show them. */
+    private final Map<Alert.Source, Alert.Source> successors = new HashMap<>();
+
     private final Map<String, ObjectiveWatch> objectives = new TreeMap<>();
     private final Map<String, TableWatch.Position> positions;
 
@@ -48,13 +58,14 @@ final class Dispatch implements AlertBook.Surroundings {
         this.leftOver = new ArrayList<>(log.outbox.all().values());
     }
 
-    /** In place of what the pipeline had. Alerts of tables that it has no longer end. */
+    /** In place of what the pipeline had. Alerts of tables that it has no longer end, unless those have moved to another pipeline. */
     void declare(Declaration declared, long nowMillis) {
         String pipeline = declared.pipeline();
         watches.keySet().removeIf(source -> source.pipeline().equals(pipeline));
         for (AlertRule rule : declared.rules()) {
             Alert.Source source =
                     new Alert.Source(pipeline, rule.table().name(), rule.table().topic());
+            adopt(source);
             book(source).follow(rule.policy());
             watches.put(source, new TableWatch(rule, book(source), tables.current(rule.table())));
         }
@@ -64,13 +75,50 @@ final class Dispatch implements AlertBook.Surroundings {
                         name -> new ObjectiveWatch(
                                 name, book(Alert.Source.ofObjectives(name)), log.budgets, this::note))
                 .follow(declared.objectives(), nowMillis);
-        Set<Alert.Source> known = new HashSet<>(books.keySet());
-        log.alerts.all().values().forEach(alert -> known.add(alert.source()));
-        for (Alert.Source source : known) {
+        for (Alert.Source source : knownSources()) {
             if (source.pipeline().equals(pipeline) && source.topic() != null && !watches.containsKey(source)) {
-                book(source).present(Map.of(), true, nowMillis);
+                if (declared.writtenByOthers().contains(source.name())) {
+                    movingSinceMillis.putIfAbsent(source, nowMillis);
+                } else {
+                    book(source).present(Map.of(), true, nowMillis);
+                }
             }
         }
+    }
+
+    private Set<Alert.Source> knownSources() {
+        Set<Alert.Source> known = new HashSet<>(books.keySet());
+        log.alerts.all().values().forEach(alert -> known.add(alert.source()));
+        known.removeAll(successors.keySet());
+        return known;
+    }
+
+    /** A topic has one writer, so what was raised for it under another pipeline's name now belongs to this one. */
+    private void adopt(Alert.Source source) {
+        movingSinceMillis.remove(source);
+        successors.remove(source);
+        for (Alert.Source former : knownSources()) {
+            if (!former.equals(source)
+                    && former.name().equals(source.name())
+                    && Objects.equals(former.topic(), source.topic())) {
+                book(source).adopt(book(former));
+                books.remove(former);
+                watches.remove(former);
+                movingSinceMillis.remove(former);
+                successors.replaceAll((earlier, later) -> later.equals(former) ? source : later);
+                successors.put(former, source);
+            }
+        }
+    }
+
+    private void endUnadopted(long nowMillis) {
+        movingSinceMillis.entrySet().removeIf(moving -> {
+            boolean isOver = nowMillis - moving.getValue() >= MOVE_MILLIS;
+            if (isOver) {
+                book(moving.getKey()).present(Map.of(), true, nowMillis);
+            }
+            return isOver;
+        });
     }
 
     private AlertBook book(Alert.Source source) {
@@ -94,6 +142,7 @@ final class Dispatch implements AlertBook.Surroundings {
                 watch.look(pipelines.get(pipeline), nowMillis);
             }
         });
+        endUnadopted(nowMillis);
         books.values().forEach(book -> book.advance(nowMillis));
         flush();
         for (Notifier notifier : notifiers) {
@@ -134,7 +183,7 @@ final class Dispatch implements AlertBook.Surroundings {
     /** Finishes what was begun for a receiver; whether its notifier is now sending it. */
     private boolean resume(Notifier notifier) {
         for (OutboxEntry entry : List.copyOf(leftOver)) {
-            AlertBook book = books.get(entry.source());
+            AlertBook book = books.get(successors.getOrDefault(entry.source(), entry.source()));
             if (book != null && entry.receiver().equals(notifier.receiver().name())) {
                 leftOver.remove(entry);
                 Notification message = book.write(entry, pageUrl);

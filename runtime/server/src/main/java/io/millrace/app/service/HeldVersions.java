@@ -1,0 +1,47 @@
+package io.millrace.app.service;
+
+import io.millrace.app.pipeline.InputDeclarations;
+import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.PipelineStates.Versions;
+import io.millrace.data.MillraceException;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.Script;
+import java.util.Objects;
+
+/** Says which version runs for a file. One that a rollback has returned to keeps its SQL, but follows the columns of the tables it reads. */
+final class HeldVersions {
+    private final PipelineStates states;
+    private final PipelineRuntime runtime;
+
+    HeldVersions(PipelineStates states, PipelineRuntime runtime) {
+        this.states = states;
+        this.runtime = runtime;
+    }
+
+    /** See {@link PipelineStates#choose}. */
+    Versions choose(String pipeline, PlannedScript ofFile) {
+        Versions chosen = states.choose(pipeline, ofFile);
+        PlannedScript wanted = chosen.isUndone() ? onCurrentInputs(chosen.wanted(), ofFile) : chosen.wanted();
+        if (wanted.equals(chosen.wanted()) || states.computeTheSame(wanted, chosen.wanted())) {
+            return chosen;
+        }
+        boolean isRunning = states.hasOther(pipeline, wanted);
+        return new Versions(isRunning ? Objects.requireNonNullElse(chosen.now(), chosen.wanted()) : null, wanted, true);
+    }
+
+    /** See {@link PipelineStates#afterRollback}. */
+    PlannedScript afterRollback(String pipeline, PlannedScript ofFile) {
+        PlannedScript held = states.afterRollback(pipeline, ofFile);
+        return held.equals(ofFile) ? held : onCurrentInputs(held, ofFile);
+    }
+
+    private PlannedScript onCurrentInputs(PlannedScript held, PlannedScript ofFile) {
+        try {
+            String sql = InputDeclarations.updatedSql(held, ofFile);
+            return sql == null ? held : runtime.plan(Script.of("the version that was rolled back to", sql));
+        } catch (MillraceException e) {
+            return held; // it needs a column that is gone, which its run reports
+        }
+    }
+}

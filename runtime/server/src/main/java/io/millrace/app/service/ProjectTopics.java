@@ -1,0 +1,73 @@
+package io.millrace.app.service;
+
+import io.millrace.app.pipeline.TableTraits;
+import io.millrace.backbone.BrokerException;
+import io.millrace.backbone.TopicSpec;
+import io.millrace.backbone.Topics;
+import io.millrace.kafka.ServedFormat;
+import io.millrace.planner.PlannedTable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Creates the topics that a project's tables name, and deletes those of its served tables. */
+final class ProjectTopics {
+    private static final Duration ANSWER = Duration.ofSeconds(10);
+
+    private final Project project;
+    private final TableTraits traits;
+    private final Notices notices;
+
+    ProjectTopics(Project project, TableTraits traits, Notices notices) {
+        this.project = project;
+        this.traits = traits;
+        this.notices = notices;
+    }
+
+    /** Creates nothing on a cluster that others run. */
+    void create(String name, List<PlannedTable> tables) {
+        if (!project.ownsLog()) {
+            return;
+        }
+        List<TopicSpec> wanted = NamedTopics.on(project.bootstrapServers(), tables, traits);
+        if (wanted.isEmpty()) {
+            return;
+        }
+        try (Topics topics = new Topics(project.bootstrapServers(), ANSWER)) {
+            List<String> existing = topics.list();
+            List<String> made = new ArrayList<>();
+            for (TopicSpec topic : wanted) {
+                if (!existing.contains(topic.name()) && topics.create(topic)) {
+                    made.add(topic.name());
+                }
+            }
+            if (!made.isEmpty()) {
+                notices.say(
+                        name,
+                        (made.size() == 1 ? "Created topic " : "Created topics ") + String.join(", ", made) + ".");
+            }
+        }
+    }
+
+    /** Deletes the topics of tables, with those of their versions. */
+    void delete(Set<String> tableTopics) {
+        try (Topics topics = new Topics(project.bootstrapServers(), ANSWER)) {
+            Set<String> own = new HashSet<>(tableTopics);
+            topics.list().stream()
+                    .filter(topic -> own.stream().anyMatch(table -> ServedFormat.isVersionTopic(topic, table)))
+                    .toList()
+                    .forEach(own::add);
+            for (String topic : own) {
+                try {
+                    topics.delete(topic);
+                } catch (BrokerException e) {
+                    if (e.reason() != BrokerException.Reason.TOPIC_MISSING) {
+                        throw e;
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.millrace.app.service;
+
+import io.millrace.connect.kafka.CopiedTopic;
+import io.millrace.engine.recovery.SourceMove;
+import io.millrace.engine.recovery.Transition;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Takes the stopped reader of a renamed table to the copy of its rows. */
+final class ReaderMove implements SourceMove {
+    private final String table;
+    private final CopiedTopic copy;
+
+    /** Reads the copy. */
+    ReaderMove(String table, CopiedTopic copy, List<Transition.Skip> skips) {
+        this.table = table;
+        this.copy = copy;
+        Map<String, Set<Long>> skipped = new HashMap<>();
+        skips.forEach(skip -> skipped.computeIfAbsent(skip.split(), split -> new HashSet<>())
+                .addAll(List.of(skip.from(), skip.to())));
+        copy.locate(skipped);
+    }
+
+    @Override
+    public String table() {
+        return table;
+    }
+
+    @Override
+    public boolean hasSplit(String split) {
+        return copy.hasSplit(split);
+    }
+
+    @Override
+    public String split(String split) {
+        return copy.split(split);
+    }
+
+    @Override
+    public long position(String split, long position) {
+        return copy.position(split, position);
+    }
+
+    @Override
+    public String notes(String notes) {
+        return copy.notes(notes);
+    }
+}

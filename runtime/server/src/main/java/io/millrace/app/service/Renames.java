@@ -1,0 +1,271 @@
+package io.millrace.app.service;
+
+import io.millrace.app.pipeline.StoredVersions;
+import io.millrace.app.pipeline.StoredVersions.Version;
+import io.millrace.backbone.BrokerException;
+import io.millrace.connect.kafka.CopiedTopic;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.engine.change.StateMapping;
+import io.millrace.engine.graph.SourceRenaming;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
+import io.millrace.planner.catalog.Pipeline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether a version differs from the last one only in the names of served tables and their columns, so that it can continue with
+ * the same state once their rows have been {@linkplain TableCopy copied}. It changes nothing. Thread-safe.
+ */
+final class Renames {
+    private static final Duration WRITER_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    private final VersionChange.Context context;
+    private final ProjectPlans plans;
+    private final StoredVersions stored;
+    private final TableCopy copies;
+
+    Renames(VersionChange.Context context, ProjectPlans plans, StoredVersions stored) {
+        this.context = context;
+        this.plans = plans;
+        this.stored = stored;
+        this.copies = new TableCopy(context.project().bootstrapServers());
+    }
+
+    /**
+     * Null if nothing was renamed, or something else has changed too.
+     *
+     * @param isLastResort whether the version would wait otherwise. Consumers of a keyed table's topic are better served by a rebuild, which
+     *     sends them the rows under their new names
+     * @param wasReplaced whether the pipeline has found one of its tables in a new topic
+     */
+    VersionChanges.@Nullable Continue continuation(
+            String pipeline, VersionChange change, boolean isLastResort, boolean wasReplaced) {
+        StateMapping plain = change.mapping();
+        if (plain == null) {
+            return null;
+        }
+        try {
+            List<RenamedTable> sources = sources(pipeline, change, wasReplaced);
+            StateMapping mapping = sources.isEmpty()
+                    ? plain
+                    : context.runtime()
+                            .map(
+                                    change.old(),
+                                    change.wanted(),
+                                    sources.stream().map(RenamedTable::asSource).toList());
+            if (mapping == null) {
+                return null;
+            }
+            List<RenamedTable> rewritten = pairs(
+                            change.old().sinks(), change.wanted().sinks())
+                    .stream()
+                    .filter(table -> table.keepsTopic()
+                            && !table.columns().isEmpty()
+                            && !change.isLog(table.to().name())
+                            && mapping.hasSameRows(table.to().name())
+                            && (isLastResort || !sources.isEmpty() || needsCopy(table))
+                            && table.canBeCopied(context.history()))
+                    .toList();
+            StateMapping renamed = mapping.withRewritten(
+                    rewritten.stream().map(table -> table.to().name()).collect(Collectors.toSet()));
+            boolean continues = !(sources.isEmpty() && rewritten.isEmpty())
+                    && renamed.isExact(change::isLog)
+                    && !renamed.dropsState();
+            return continues ? new VersionChanges.Continue(renamed, sources, rewritten) : null;
+        } catch (BrokerException | KafkaException e) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "the renamed tables of " + pipeline + " cannot be checked: " + e.getMessage(),
+                    null,
+                    e);
+        }
+    }
+
+    /** Whether a rebuild would replace the table's topic as well, or would harm its readers. */
+    private boolean needsCopy(RenamedTable table) {
+        return table.to().primaryKey().isEmpty()
+                || !table.from().primaryKey().equals(table.to().primaryKey())
+                || !context.rule().forReaders(List.of(table.to()), false).isEmpty();
+    }
+
+    /** The served tables of two versions that may be the same: they have the same topic, or topics that the other version lacks. */
+    private static List<RenamedTable> pairs(List<PlannedTable> before, List<PlannedTable> after) {
+        List<RenamedTable> pairs = new ArrayList<>();
+        for (PlannedTable from : before) {
+            for (PlannedTable to : after) {
+                RenamedTable pair = new RenamedTable(from, to);
+                if (pair.differsOnlyInNames()
+                        && (pair.keepsTopic()
+                                || !(topics(after).contains(pair.fromTopic())
+                                        || topics(before).contains(pair.toTopic())))) {
+                    pairs.add(pair);
+                }
+            }
+        }
+        return pairs;
+    }
+
+    private static Set<String> topics(List<PlannedTable> tables) {
+        return tables.stream()
+                .filter(PlannedTable::isServed)
+                .map(ProjectGraph::topic)
+                .collect(Collectors.toSet());
+    }
+
+    /** A declaration that someone wrote may list any columns, so their positions say nothing about which is which. */
+    private List<RenamedTable> candidates(
+            String pipeline, PlannedScript old, PlannedScript wanted, boolean wasReplaced) {
+        return pairs(old.sources(), wanted.sources()).stream()
+                .filter(table -> table.columns().isEmpty()
+                        ? wasReplaced || !table.keepsTopic()
+                        : plans.readByName(pipeline).contains(table.to().name()))
+                .toList();
+    }
+
+    /** The tables that the new version reads in a copy, or will once their writers have started. */
+    private List<RenamedTable> sources(String pipeline, VersionChange change, boolean wasReplaced) {
+        List<RenamedTable> found = new ArrayList<>();
+        for (RenamedTable table : candidates(pipeline, change.old(), change.wanted(), wasReplaced)) {
+            boolean isFree = found.stream()
+                    .noneMatch(other ->
+                            other.from().equals(table.from()) || other.to().equals(table.to()));
+            if (isFree && (isAboutToBeCopied(table) || isCopied(pipeline, change.old(), table))) {
+                found.add(table);
+            }
+        }
+        // What its logs have received would be recorded as positions in the old topics.
+        return found.isEmpty() || context.transitions().isCatchingUp(pipeline, change.old()) ? List.of() : found;
+    }
+
+    private boolean isCopied(String pipeline, PlannedScript old, RenamedTable table) {
+        if (context.history().describe(table.to(), table.toTopic()) == null) {
+            return false;
+        }
+        CopiedTopic copy = copyFor(context, pipeline, old, table);
+        Version writer = currentWriter(table.to());
+        return copy.canContinue() || (copy.isUnread() && writer != null && computesTheSame(table, writer.script()));
+    }
+
+    /** The copy of a table, as the state of one of its readers sees it. */
+    static CopiedTopic copyFor(VersionChange.Context context, String pipeline, PlannedScript old, RenamedTable table) {
+        return new CopiedTopic(
+                new TableCopy(context.project().bootstrapServers()).clients(),
+                table.fromTopic(),
+                table.toTopic(),
+                context.history().coverage(table.from(), pipeline, old));
+    }
+
+    private boolean isAboutToBeCopied(RenamedTable table) {
+        if (currentWriter(table.to()) != null
+                || (table.keepsTopic()
+                        ? !needsCopy(table)
+                        : context.isWritten().test(table.from().name()))) {
+            return false;
+        }
+        Pipeline writer = plans.catalog().pipelines().stream()
+                .filter(pipeline -> pipeline.writes().contains(table.to().name()) && !plans.isRemote(pipeline))
+                .findFirst()
+                .orElse(null);
+        try {
+            PlannedScript script = writer == null ? null : plans.plan(writer.name());
+            return script != null && computesTheSame(table, script) && table.canBeCopied(context.history());
+        } catch (MillraceException e) {
+            return false; // its own supervisor reports it
+        }
+    }
+
+    /** The current version of a pipeline that writes a table with all these columns; null if there is none. */
+    private @Nullable Version currentWriter(PlannedTable table) {
+        return stored.all().stream()
+                .filter(version -> version.isCurrent() && sinkFor(version.script(), table) != null)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static @Nullable PlannedTable sinkFor(PlannedScript writer, PlannedTable table) {
+        return writer.sinks().stream()
+                .filter(sink -> sink.isServed()
+                        && ProjectGraph.topic(sink).equals(ProjectGraph.topic(table))
+                        && RenamedTable.names(sink).containsAll(RenamedTable.names(table)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Whether a script gives the new table the rows that a stored version has given the old one. */
+    private boolean computesTheSame(RenamedTable table, PlannedScript writer) {
+        PlannedTable sink = sinkFor(writer, table.to());
+        return sink != null
+                && stored.all().stream()
+                        .map(Version::script)
+                        .filter(old -> sinkFor(old, table.from()) != null)
+                        .map(old -> context.runtime().map(old, writer, renamedInputs(old, writer)))
+                        .filter(Objects::nonNull)
+                        .anyMatch(mapping -> table.keepsTopic()
+                                ? mapping.hasSameRows(sink.name())
+                                : mapping.formerName(sink.name()) != null);
+    }
+
+    /** A column that is renamed in one table is renamed in those that select it. */
+    private static List<SourceRenaming> renamedInputs(PlannedScript old, PlannedScript writer) {
+        return pairs(old.sources(), writer.sources()).stream()
+                .filter(table -> table.keepsTopic() && !table.columns().isEmpty())
+                .map(RenamedTable::asSource)
+                .toList();
+    }
+
+    /**
+     * Returns when the renamed tables that a version reads have their rows.
+     *
+     * @throws MillraceException if that takes long; the decision is retried then
+     */
+    void awaitCopies(String pipeline, PlannedScript old, PlannedScript wanted, boolean wasReplaced) {
+        long beganNanos = System.nanoTime();
+        for (RenamedTable table : candidates(pipeline, old, wanted, wasReplaced)) {
+            boolean isExpected = isAboutToBeCopied(table);
+            while ((isExpected && currentWriter(table.to()) == null)
+                    || (table.keepsTopic() && copies.isStaged(table.toTopic()))) {
+                if (System.nanoTime() - beganNanos > WRITER_TIMEOUT.toNanos()) {
+                    throw new MillraceException(
+                            ErrorCode.IN_USE,
+                            "The table " + table.to().name() + " has been renamed, and does not have its rows yet",
+                            pipeline
+                                    + " continues when the pipeline that writes it has started; see 'millrace status'.",
+                            null);
+                }
+                pause();
+            }
+        }
+    }
+
+    private static void pause() {
+        try {
+            TimeUnit.MILLISECONDS.sleep(POLL.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new MillraceException(ErrorCode.UNAVAILABLE, "the start was interrupted", null, e);
+        }
+    }
+
+    /** The served tables that a version writes under a new name, and that can get a copy of their rows. */
+    static List<RenamedTable> inNewTopics(
+            VersionChange.Context context, PlannedScript old, PlannedScript wanted, StateMapping mapping) {
+        return pairs(old.sinks(), wanted.sinks()).stream()
+                .filter(table -> !table.keepsTopic()
+                        && table.from()
+                                .name()
+                                .equals(mapping.formerName(table.to().name()))
+                        && !context.isWritten().test(table.from().name())
+                        && table.canBeCopied(context.history()))
+                .toList();
+    }
+}
