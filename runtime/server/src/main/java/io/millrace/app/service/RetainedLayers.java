@@ -160,7 +160,11 @@ final class RetainedLayers {
         }
         for (Version origin : origins(catalog, pipeline, all)) {
             Set<String> gone = gone(origin, inputs);
-            Set<String> found = gone.isEmpty()
+            // Otherwise each new pipeline would be tried against every removed one.
+            boolean isRelated = origin.pipeline().equals(pipeline.name())
+                    || !Collections.disjoint(names(origin.script().sinks()), pipeline.writes())
+                    || !Collections.disjoint(gone, inputs.views());
+            Set<String> found = gone.isEmpty() || !isRelated
                     ? Set.of()
                     : remembered(
                             "keep",
