@@ -221,7 +221,7 @@ class EditsKeepHistoryTest {
                 CREATE TABLE %1$s_events (shop STRING, cents INT) WITH ('connector' = 'served');
                 EXECUTE STATEMENT SET BEGIN
                 INSERT INTO %1$s SELECT shop, %2$s(cents) FROM sales GROUP BY shop;
-                INSERT INTO %1$s_events SELECT shop, cents FROM sales;
+                INSERT INTO %1$s_events SELECT shop, cents FROM sales WHERE shop <> '%2$s';
                 END""";
         write("sales.sql", SALES.formatted(""));
         write("report.sql", totals.formatted("sums", "SUM"));

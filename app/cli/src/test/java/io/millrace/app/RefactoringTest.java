@@ -288,7 +288,7 @@ class RefactoringTest {
     @Test
     void aRollbackHoldsWhenItsInputChangesAndAFileThatReturnsTooLateWaits() throws Exception {
         String totals = "CREATE MATERIALIZED VIEW $totals AS SELECT shop, %s AS n FROM $sales GROUP BY shop";
-        String scaled = "CREATE MATERIALIZED VIEW $scaled AS SELECT shop, n * %d AS n FROM $totals";
+        String scaled = "CREATE MATERIALIZED VIEW $scaled AS SELECT shop, n * %d AS n FROM $totals WHERE shop <> '< >'";
         begin("n_");
         write("$totals.sql", totals.formatted("COUNT(*)"));
         write("$scaled.sql", scaled.formatted(2));
@@ -426,6 +426,22 @@ class RefactoringTest {
         assertThat(reset.exitCode()).isNotZero();
         sell(4);
         awaitRows("$totals", "7");
+    }
+
+    @Test
+    void theCopyOfAFileSendsNothingUntilTheOriginalIsGone() throws Exception {
+        begin("o_");
+        write("$first.sql", "INSERT INTO $hook SELECT cents FROM $sales");
+        awaitRunning("$first");
+        sell(1);
+        awaitReceived(1);
+
+        write("$second.sql", "INSERT INTO $hook SELECT cents FROM $sales");
+        awaitProblem("$second", "$first writes the same query to the same sink");
+        Files.delete(folder.resolve(named("$first.sql")));
+        awaitRunning("$second");
+        sell(2);
+        awaitReceived(1, 2);
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 
 /** One project that a user changes step by step, through its files and the HTTP API alone. */
@@ -412,10 +413,14 @@ final class TextLife {
 
     /** The tables that some pipelines write, and all that are computed from those. */
     private Set<String> tablesOf(Set<String> pipelines) {
-        return text().downstream(writers.entrySet().stream()
+        Stream<String> written = writers.entrySet().stream()
                 .filter(writer -> writer.getValue().stream().anyMatch(pipelines::contains))
-                .map(Map.Entry::getKey)
-                .toList());
+                .map(Map.Entry::getKey);
+        // A plain view has a pipeline if it stays materialized for its readers.
+        Stream<String> views = text().tables().stream()
+                .filter(table -> table.kind() == Kind.VIEW && pipelines.contains(table.name()))
+                .map(Table::id);
+        return text().downstream(Stream.concat(written, views).toList());
     }
 
     /** Sends events, which have to pass through every layer, and settles. */

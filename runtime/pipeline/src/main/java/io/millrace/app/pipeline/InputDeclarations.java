@@ -8,25 +8,28 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** The statements of a script that declare the served tables it reads. They change with the writers of those tables. */
 public final class InputDeclarations {
+    /** Quoted text, or an operator whose two characters the stored SQL has as two tokens. */
+    private static final Pattern SPLIT_OPERATOR = Pattern.compile("('[^']*+'|`[^`]*+`)|< >|[<>!] =|= >|\\| \\|");
+
     private InputDeclarations() {}
 
-    /** Whether two scripts differ at most in these declarations, and the file that holds their queries is unchanged. */
+    /** Whether two scripts differ at most in these declarations. */
     static boolean areOnlyDifference(PlannedScript one, PlannedScript other) {
-        return !one.files().isEmpty()
-                && !other.files().isEmpty()
-                && one.files().get(0).text().equals(other.files().get(0).text())
-                && replaced(one, of(other)).equals(replaced(other, Map.of()));
+        return replaced(one, of(other)).equals(replaced(other, Map.of()));
     }
 
-    /** The SQL of a script with the declarations of a newer one; null if they are the same. */
-    public static @Nullable String updatedSql(PlannedScript script, PlannedScript newer) {
-        List<String> updated = replaced(script, of(newer));
-        return updated.equals(replaced(script, Map.of())) ? null : String.join(";\n", updated);
+    /** The SQL of a script with the declarations of another one. It is made from tokens, so it lacks hints, for example. */
+    public static String sqlWithThoseOf(PlannedScript script, PlannedScript other) {
+        return SPLIT_OPERATOR
+                .matcher(String.join(";\n", replaced(script, of(other))))
+                .replaceAll(match -> Matcher.quoteReplacement(
+                        match.group(1) != null ? match.group() : match.group().replace(" ", "")));
     }
 
     private static List<String> replaced(PlannedScript script, Map<String, String> declarations) {

@@ -38,10 +38,16 @@ final class HeldVersions {
 
     private PlannedScript onCurrentInputs(PlannedScript held, PlannedScript ofFile) {
         try {
-            String sql = InputDeclarations.updatedSql(held, ofFile);
-            return sql == null ? held : runtime.plan(Script.of("the version that was rolled back to", sql));
+            String before = InputDeclarations.sqlWithThoseOf(held, held);
+            String after = InputDeclarations.sqlWithThoseOf(held, ofFile);
+            // The stored SQL is used only if it still gives the stored plan.
+            return after.equals(before) || !states.computeTheSame(plan(before), held) ? held : plan(after);
         } catch (MillraceException e) {
             return held; // it needs a column that is gone, which its run reports
         }
+    }
+
+    private PlannedScript plan(String sql) {
+        return runtime.plan(Script.of("the version that was rolled back to", sql));
     }
 }

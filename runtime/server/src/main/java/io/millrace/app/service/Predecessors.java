@@ -13,6 +13,7 @@ import io.millrace.engine.graph.OptionMeaning;
 import io.millrace.engine.recovery.StoredProgress;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
+import io.millrace.planner.SqlFile;
 import io.millrace.planner.catalog.Pipeline;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -209,13 +210,47 @@ final class Predecessors {
                 .map(Destination::table)
                 .filter(table -> !sink(script, table).isServed())
                 .toList();
-        if (sinks.isEmpty() || predecessor.pipeline().equals(pipeline)) {
+        // An edit can move a statement to another pipeline of its file.
+        boolean isEdit = predecessor.pipeline().equals(pipeline)
+                || fileOf(predecessor.version().script())
+                        .filter(file -> fileOf(script).equals(Optional.of(file)))
+                        .isPresent();
+        if (sinks.isEmpty() || isEdit) {
             return List.of();
         }
         StateMapping mapping = context.runtime().map(predecessor.version().script(), script);
         return sinks.stream()
                 .filter(table -> mapping == null || !(mapping.isUnchanged(table) || mapping.formerName(table) != null))
                 .toList();
+    }
+
+    private static Optional<String> fileOf(PlannedScript script) {
+        return script.files().stream().findFirst().map(SqlFile::name);
+    }
+
+    /** Another pipeline that has sent a sink of a new script the results of the same query, and still does, as after a file was copied. */
+    Optional<String> original(String pipeline, PlannedScript script) {
+        if (!stored.of(pipeline).isEmpty()) {
+            return Optional.empty();
+        }
+        List<Destination> sinks = destinations(script).stream()
+                .filter(each ->
+                        each.place().size() > 1 && !sink(script, each.table()).isServed())
+                .toList();
+        for (Version other : sinks.isEmpty() ? List.<Version>of() : stored.all()) {
+            Set<String> written =
+                    other.isCurrent() && !isRemoved(other.pipeline()) ? identities(other.script()) : Set.of();
+            List<Destination> shared = sinks.stream()
+                    .filter(each -> written.contains(MovedTables.identity(each)))
+                    .toList();
+            StateMapping mapping = shared.isEmpty() || !hasState(other)
+                    ? null
+                    : context.runtime().map(other.script(), script);
+            if (mapping != null && shared.stream().anyMatch(each -> mapping.isUnchanged(each.table()))) {
+                return Optional.of(other.pipeline());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Whether another pipeline of the project is about to write each table that only the old version has. */

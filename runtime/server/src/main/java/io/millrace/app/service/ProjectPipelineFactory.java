@@ -283,6 +283,9 @@ final class ProjectPipelineFactory implements PipelineFactory {
         }
         List<Predecessor> found = startingEmpty.contains(name) ? List.of() : predecessors.of(name, wanted);
         if (now == null) {
+            if (found.isEmpty()) {
+                changes.requireNoCopy(name, wanted);
+            }
             MillraceException obstacle = found.isEmpty() ? null : succeed(name, wanted, found);
             return obstacle == null
                     ? new Versions(wanted, null, chosen.isUndone())

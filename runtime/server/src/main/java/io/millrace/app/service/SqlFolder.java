@@ -125,9 +125,17 @@ final class SqlFolder {
             files.forEach((file, known) -> known.see(there.contains(file) ? read(file, known) : null));
             boolean isQuiet = files.values().stream().allMatch(known -> !known.hasChanged() || known.isSettled());
             restlessLooks = isQuiet ? 0 : restlessLooks + 1;
+            int longestUnsettled = files.values().stream()
+                    .filter(known -> known.hasChanged() && !known.isSettled())
+                    .mapToInt(known -> known.looks)
+                    .max()
+                    .orElse(0);
             for (Map.Entry<Path, Known> each : files.entrySet()) {
                 Known known = each.getValue();
-                if (known.hasChanged() && known.isSettled() && (isQuiet || restlessLooks > MAX_RESTLESS_LOOKS)) {
+                // The new half of a rename must not come before the removal, which takes more looks.
+                boolean isOverdue = restlessLooks > MAX_RESTLESS_LOOKS
+                        && (known.seen == null || known.looks > longestUnsettled + 1);
+                if (known.hasChanged() && known.isSettled() && (isQuiet || isOverdue)) {
                     known.told = known.seen;
                     changes.add(new Change(each.getKey(), known.told));
                 }

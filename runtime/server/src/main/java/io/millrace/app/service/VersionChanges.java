@@ -221,6 +221,23 @@ final class VersionChanges {
         return null;
     }
 
+    /** Fails if a new pipeline would send a sink what another one has sent it. The start is retried, since the other's file may be about to go. */
+    void requireNoCopy(String pipeline, PlannedScript script) {
+        Optional<String> original = choiceFor(pipeline, script) == OnChange.REBUILD
+                ? Optional.empty()
+                : predecessors.original(pipeline, script);
+        if (original.isPresent()) {
+            throw new MillraceException(
+                    ErrorCode.IN_USE,
+                    pipeline + " would send earlier rows a second time, because " + original.get()
+                            + " writes the same query to the same sink",
+                    "Remove the statement from " + original.get() + ", and " + pipeline
+                            + " continues where that has stopped. To send all rows twice, put SET '"
+                            + OnChange.OPTION.key() + "' = 'rebuild' into the new file.",
+                    null);
+        }
+    }
+
     /** The sinks for which the user has chosen that they get all rows, whatever their predecessors have delivered. */
     Set<String> restartedSinks(String pipeline, PlannedScript script, List<Predecessor> found) {
         return choiceFor(pipeline, script) != OnChange.REBUILD
