@@ -92,12 +92,19 @@ final class Merge {
             return;
         }
         try {
-            result.complete(isCancelled ? null : write());
+            result.complete(writeAndReleaseInputs());
         } catch (IOException e) {
             LOG.debug("Runs are merged later.", e);
             result.complete(null);
         } catch (RuntimeException | Error e) {
             result.completeExceptionally(e);
+        }
+    }
+
+    /** The inputs are released before the result is known, so that their files are gone when a store has been closed. */
+    private @Nullable Run writeAndReleaseInputs() throws IOException {
+        try {
+            return isCancelled ? null : write();
         } finally {
             inputs.forEach(run -> run.file().release());
         }
