@@ -99,13 +99,15 @@ class LeakCheckTest {
             var unused = new Resources();
             CountDownLatch stopping = new CountDownLatch(1);
             Semaphore stopped = new Semaphore(0);
-            Runtime.getRuntime().addShutdownHook(Threads.nonDaemon("shutdown", () -> {
+            Thread hook = Threads.nonDaemon("shutdown", () -> {
                 stopping.countDown();
                 stopped.acquireUninterruptibly();
-            }));
+            });
+            Runtime.getRuntime().addShutdownHook(hook);
             System.out.println("ready");
             stopping.await();
             stopped.release();
+            hook.join();
             System.exit(0);
         }
     }
