@@ -110,6 +110,22 @@ class SqlFolderTest {
     }
 
     @Test
+    void reportsTheRemovalOfARenameNoLaterThanItsNewFileWhileAnotherKeepsChanging() throws Exception {
+        List<String> told = new ArrayList<>();
+        for (int look = 0; look < 30; look++) {
+            Files.writeString(directory.resolve("busy.sql"), "SELECT " + look);
+            if (look == 15) {
+                Files.copy(orders, directory.resolve("sales.sql"));
+            } else if (look == 16) {
+                Files.delete(orders);
+            }
+            told.addAll(texts(folder.look()));
+        }
+
+        assertThat(told).containsExactly("orders.sql: gone", "sales.sql: SELECT 1");
+    }
+
+    @Test
     void saysThatAFileIsNoFolder() {
         assertThatThrownBy(() -> new SqlFolder(orders).first()).hasMessageContaining("is not a folder");
     }
