@@ -137,7 +137,7 @@ class MaintainedTablePlansTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             SELECT region, n FROM regions WHERE region = 'watch'                                | region
             SELECT n FROM regions WHERE region = 'watch' AND n > 3                              | ""
-            SELECT region, n FROM regions WHERE region <> 'watch'                               |
+            SELECT region, n FROM regions WHERE region <> 'watch'                               | region
             SELECT n FROM regions WHERE region = 'watch' OR n > 3                               |
             SELECT region, hall, n FROM halls WHERE region = 'watch'                            | region,hall
             SELECT country, COUNT(*) AS n FROM sales WHERE country = 'DE' GROUP BY country      | country
