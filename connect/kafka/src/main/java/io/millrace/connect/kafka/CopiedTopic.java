@@ -121,7 +121,8 @@ public final class CopiedTopic {
     /** Whether the reader's state includes no event of the original. */
     public boolean isUnread() {
         return scans.stream()
-                .allMatch(scan -> scan.later().stream().allMatch(range -> range.events() == 0)
+                .allMatch(scan -> SplitNotes.incompleteTopics(scan.notes()).isEmpty()
+                        && scan.later().stream().allMatch(range -> range.events() == 0)
                         && SplitNotes.read(scan.notes()).entrySet().stream()
                                 .allMatch(note -> note.getValue()
                                                 .coverageAt(scan.positions().get(note.getKey()))

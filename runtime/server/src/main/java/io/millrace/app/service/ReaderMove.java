@@ -1,6 +1,8 @@
 package io.millrace.app.service;
 
 import io.millrace.connect.kafka.CopiedTopic;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.SourceMove;
 import io.millrace.engine.recovery.Transition;
 import java.util.HashMap;
@@ -18,6 +20,14 @@ final class ReaderMove implements SourceMove {
     ReaderMove(String table, CopiedTopic copy, List<Transition.Skip> skips) {
         this.table = table;
         this.copy = copy;
+        // The verdict was given while the reader ran, and possibly before the copy was complete.
+        if (!copy.canContinue() && !copy.isUnread()) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "The position of this pipeline in the renamed table " + table + " cannot be found",
+                    "The change is judged again; see 'millrace status'.",
+                    null);
+        }
         Map<String, Set<Long>> skipped = new HashMap<>();
         skips.forEach(skip -> skipped.computeIfAbsent(skip.split(), split -> new HashSet<>())
                 .addAll(List.of(skip.from(), skip.to())));
