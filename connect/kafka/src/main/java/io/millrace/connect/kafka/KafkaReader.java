@@ -391,7 +391,6 @@ final class KafkaReader implements SourceReader {
         if (renewed.isEmpty()) {
             return false;
         }
-        source.requireUnreplaced(renewed.keySet());
         List<TopicPartition> there = TopicDirectory.partitions(renewed.values());
         List<TopicPartition> again = new ArrayList<>();
         List<PartitionSplit> gone = new ArrayList<>();

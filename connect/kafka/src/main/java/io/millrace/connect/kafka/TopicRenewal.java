@@ -22,6 +22,7 @@ final class TopicRenewal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TopicRenewal.class);
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
+    private final KafkaSource source;
     private final ClientProperties properties;
     private final BrokerRetries retries;
     private final String table;
@@ -39,6 +40,7 @@ final class TopicRenewal implements AutoCloseable {
      * @param updates the deserializer of the reader's consumer, which hears of new metadata
      */
     TopicRenewal(KafkaSource source, BrokerRetries retries, SliceDeserializer updates) {
+        this.source = source;
         this.properties = source.scan().properties();
         this.retries = retries;
         this.table = source.request().table().name();
@@ -76,11 +78,13 @@ final class TopicRenewal implements AutoCloseable {
             }
             missing.remove(topic);
             Uuid before = ids.put(topic, now.topicId());
-            sourceIds.put(topic, now.topicId());
             if (before != null && !before.equals(now.topicId())) {
+                // Before the source has the new id, or a snapshot could store it with positions of the old topic.
+                source.requireUnreplaced(Set.of(topic));
                 LOG.warn("Topic '{}' was recreated; reading continues at its beginning (table={}).", topic, table);
                 renewed.put(topic, now);
             }
+            sourceIds.put(topic, now.topicId());
         }
         return renewed;
     }
