@@ -362,7 +362,7 @@ final class Predecessors {
         }
     }
 
-    /** Why a version that has state could not go on from where it stopped; null if it could. */
+    /** Why a version that has state could not resume where it stopped; null if it could. */
     @Nullable
     String gapSince(Version version) {
         return context.history()
