@@ -263,6 +263,11 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     /** An epoch has taken this. */
     void took(EpochRecord epoch) {
         positions.took(epoch);
+        // Until a snapshot has the source's notes, nothing says which log such a position belongs to, or what was
+        // skipped.
+        if (epoch.opened().stream().anyMatch(opened -> opened.position() > 0)) {
+            requestSnapshot();
+        }
     }
 
     /** Whether a sink had its rows of an epoch before the restart, or from another version. From any thread. */

@@ -23,6 +23,7 @@ final class SimulatedLog {
 
     private final boolean saysLag;
     private boolean isFinished;
+    private long firstPosition;
 
     record Event(long key, long id, long timeMillis) {}
 
@@ -42,6 +43,11 @@ final class SimulatedLog {
 
     void append(int split, Event event) {
         splits.get(split).add(event);
+    }
+
+    /** New readers start at this position of every split. */
+    void expireBefore(long position) {
+        firstPosition = position;
     }
 
     /** No event will follow. */
@@ -149,7 +155,7 @@ final class SimulatedLog {
                 Map<String, Long> found = new TreeMap<>();
                 for (int split = 0; split < splits.size(); split++) {
                     if (split >= known && split % readers == first) {
-                        long position = start.getOrDefault(name(split), 0L);
+                        long position = start.getOrDefault(name(split), firstPosition);
                         found.put(name(split), position);
                         positions.put(split, (int) position);
                     }

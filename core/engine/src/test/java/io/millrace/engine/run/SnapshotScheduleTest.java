@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.engine.recovery.Chance;
 import io.millrace.engine.recovery.SimulatedDisk;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When snapshots are taken, on a simulated clock. */
 class SnapshotScheduleTest {
@@ -26,14 +29,7 @@ class SnapshotScheduleTest {
     @Test
     void anOutageOfASinkDoesNotPostponeLaterSnapshots() throws Exception {
         log.addSplit();
-        SimulatedDisk disk = new SimulatedDisk(chance, SimulatedDisk.Fault.NONE, () -> nowMillis);
-        StateSettings state = new StateSettings(disk.open("numbers", 100, 1), INTERVAL.toMillis(), () -> 0, false);
-        PipelineSettings settings =
-                new PipelineSettings(1, 100, letters -> {}, () -> Instant.ofEpochMilli(nowMillis), state);
-        EpochLoop loop = new EpochLoop(
-                "numbers",
-                SimulatedProgram.NUMBERS.graph(List.of(log.source(1)), List.of(topic.sink(all -> {})), () -> 0),
-                settings);
+        EpochLoop loop = loop();
         try {
             loop.open();
             run(loop, INTERVAL.minus(TICK.multipliedBy(2)), true);
@@ -49,6 +45,33 @@ class SnapshotScheduleTest {
         } finally {
             loop.close();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1})
+    void aSplitThatStartsAfterItsBeginningIsInASnapshotAtOnce(long firstPosition) throws Exception {
+        log.addSplit();
+        log.append(0, new SimulatedLog.Event(0, ++lastId, nowMillis));
+        log.expireBefore(firstPosition);
+        try (EpochLoop loop = loop()) {
+            loop.open();
+            long empty = lastSnapshot(loop);
+
+            run(loop, INTERVAL.dividedBy(2), true);
+
+            assertThat(lastSnapshot(loop) > empty).isEqualTo(firstPosition > 0);
+        }
+    }
+
+    private EpochLoop loop() throws IOException {
+        SimulatedDisk disk = new SimulatedDisk(chance, SimulatedDisk.Fault.NONE, () -> nowMillis);
+        StateSettings state = new StateSettings(disk.open("numbers", 100, 1), INTERVAL.toMillis(), () -> 0, false);
+        PipelineSettings settings =
+                new PipelineSettings(1, 100, letters -> {}, () -> Instant.ofEpochMilli(nowMillis), state);
+        return new EpochLoop(
+                "numbers",
+                SimulatedProgram.NUMBERS.graph(List.of(log.source(1)), List.of(topic.sink(all -> {})), () -> 0),
+                settings);
     }
 
     private static long lastSnapshot(EpochLoop loop) {
