@@ -1,8 +1,9 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.planner.PlannedScript;
-import io.millrace.planner.SqlFile;
-import java.util.Optional;
+import io.millrace.planner.SqlLexer;
+import io.millrace.planner.SqlToken;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,13 @@ record Rollback(PlannedScript undone, @Nullable PlannedScript held) {
                 && !InputDeclarations.areOnlyDifference(undone, ofFile);
     }
 
-    private static Optional<String> ownText(PlannedScript script) {
-        return script.files().stream().findFirst().map(SqlFile::text);
+    /** The tokens of its own file. A version is not stored again for an edit of comments or layout, so those must not count. */
+    private static List<String> ownText(PlannedScript script) {
+        String text = script.files().isEmpty() ? "" : script.files().get(0).text();
+        try {
+            return SqlLexer.tokens(text).stream().map(SqlToken::text).toList();
+        } catch (SqlLexer.UnclosedException e) {
+            return List.of(text);
+        }
     }
 }
