@@ -121,7 +121,7 @@ record AggregateFunction(String name, Function<GroupWords, Accumulators> accumul
             return new AggregateFunction(name, accumulators, true);
         }
         return ofObject(
-                RuntimeAggregates.of(name, argumentTypes, needsRetraction),
+                RuntimeAggregates.of(name, argumentTypes, call.ignoreNulls(), needsRetraction),
                 argumentTypes,
                 call.type(),
                 needsRetraction,

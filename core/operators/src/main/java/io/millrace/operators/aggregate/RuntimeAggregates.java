@@ -35,11 +35,12 @@ final class RuntimeAggregates {
     private RuntimeAggregates() {}
 
     /** @param needsRetraction whether rows are taken back, for functions of which there are two forms */
-    static ObjectAggregate of(String name, List<LogicalType> argumentTypes, boolean needsRetraction) {
+    static ObjectAggregate of(
+            String name, List<LogicalType> argumentTypes, boolean ignoresNulls, boolean needsRetraction) {
         LogicalType[] types = argumentTypes.toArray(LogicalType[]::new);
         Supplier<BuiltInAggregateFunction<?, ?>> function =
                 switch (name) {
-                    case "LAG" -> lag(types, needsRetraction);
+                    case "LAG" -> lag(types, ignoresNulls, needsRetraction);
                     case "PERCENTILE" -> percentile(types);
                     // Flink has versions in the names of functions of its own.
                     case "$WELFORD_M2$1" -> welford(types[0]);
@@ -52,11 +53,12 @@ final class RuntimeAggregates {
         return ObjectAggregate.ofRuntime(name, function);
     }
 
-    private static Supplier<BuiltInAggregateFunction<?, ?>> lag(LogicalType[] types, boolean needsRetraction) {
+    private static Supplier<BuiltInAggregateFunction<?, ?>> lag(
+            LogicalType[] types, boolean ignoresNulls, boolean needsRetraction) {
         if (needsRetraction) {
             throw new NotNativeException("LAG cannot take rows back");
         }
-        return () -> new LagAggFunction<>(types);
+        return () -> ignoresNulls ? new LagIgnoringNulls(types) : new LagAggFunction<>(types);
     }
 
     private static Supplier<BuiltInAggregateFunction<?, ?>> percentile(LogicalType[] types) {

@@ -27,13 +27,16 @@ class WindowFunctionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"""
+    @ValueSource(
+            strings = {"""
                 SELECT id, SUM(n) OVER (), MAX(g) OVER (PARTITION BY n), NTILE(3) OVER (ORDER BY id),
                   AVG(x) OVER (ORDER BY id ROWS BETWEEN 1 PRECEDING AND 2 FOLLOWING),
                   NTH_VALUE(n, 2) OVER (ORDER BY id ROWS BETWEEN 1 PRECEDING AND 2 FOLLOWING),
                   PERCENT_RANK() OVER (ORDER BY n), CUME_DIST() OVER (ORDER BY n), LEAD(x, 2, 0) OVER (ORDER BY id DESC),
                   COUNT(*) OVER (ORDER BY d RANGE BETWEEN INTERVAL '12' HOUR PRECEDING AND INTERVAL '1' DAY FOLLOWING)
                 FROM accounts""", "SELECT id, LAG(n) OVER (ORDER BY ts), SUM(n) OVER (ORDER BY ts) FROM rates", """
+                SELECT id, n, [[LAG(n, 2, 0) IGNORE NULLS::LAG(n, 2, 0 IGNORE NULLS)]] OVER (ORDER BY id, n)
+                FROM notes""", """
                 SELECT g, LISTAGG(shelf, '-' ORDER BY n DESC, shelf), MEDIAN(m), BOOL_OR(n > 3), COVAR_POP(m, n),
                   PERCENTILE_DISC(0.3) WITHIN GROUP (ORDER BY shelf), SUM(COUNT(*)) OVER ()
                 FROM (SELECT *, MOD(id, 2) AS g FROM stock) GROUP BY g"""})
@@ -52,6 +55,7 @@ class WindowFunctionsTest {
                 "SELECT x, MIN(g) OVER (ORDER BY x RANGE BETWEEN 0.25 FOLLOWING AND UNBOUNDED FOLLOWING) FROM accounts",
                 "SELECT id, COUNT(*) OVER (ORDER BY CAST(d AS DATE) RANGE INTERVAL '1' DAY PRECEDING) FROM accounts",
                 "SELECT id, LAG(p, 1, 0) OVER (ORDER BY id), LAG(n, 2, id) OVER (ORDER BY id) FROM items",
+                "SELECT id, n, [[LEAD(n) IGNORE NULLS::LEAD(n IGNORE NULLS)]] OVER (ORDER BY id, n) FROM notes",
                 "SELECT id, LAG(n, MOD(id, 3)) OVER (ORDER BY id), COUNT(*) OVER () FROM items",
                 "SELECT id, [[LAG(n) IGNORE NULLS::LAG(n IGNORE NULLS)]] OVER (ORDER BY id), COUNT(*) OVER () FROM items",
                 "SELECT id, FIRST_VALUE(n[[:: IGNORE NULLS]]) OVER w, LAST_VALUE(g[[:: IGNORE NULLS]]) OVER w FROM items WINDOW w AS (ORDER BY id ROWS BETWEEN 1 PRECEDING AND 1 FOLLOWING)",
