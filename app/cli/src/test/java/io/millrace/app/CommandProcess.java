@@ -71,14 +71,36 @@ public final class CommandProcess implements AutoCloseable {
             Map<String, String> environment,
             String... arguments)
             throws IOException {
+        return start(folder, input, output, command(folder, main, options, arguments), environment);
+    }
+
+    private static CommandProcess start(
+            Path folder,
+            ProcessBuilder.Redirect input,
+            ProcessBuilder.Redirect output,
+            List<String> command,
+            Map<String, String> environment)
+            throws IOException {
         Path err = folder.resolve("stderr.txt");
-        ProcessBuilder builder = new ProcessBuilder(command(folder, main, options, arguments))
+        ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectInput(input)
                 .redirectOutput(output)
                 .redirectError(err.toFile());
         builder.environment().putAll(environment);
         return new CommandProcess(builder.start(), folder.resolve("stdout.txt"), err);
+    }
+
+    /** Runs another build, such as an unpacked package or an earlier release, through its {@code millrace} script. */
+    public static CommandProcess launch(Path launcher, Path folder, List<String> options, String... arguments)
+            throws IOException {
+        return start(
+                folder,
+                ProcessBuilder.Redirect.PIPE,
+                ProcessBuilder.Redirect.to(folder.resolve("stdout.txt").toFile()),
+                Stream.concat(Stream.of(launcher.toString()), Stream.of(arguments))
+                        .toList(),
+                Map.of("MILLRACE_JAVA_OPTIONS", ShortLivedJvm.TEXT + " -Xmx1g " + String.join(" ", options)));
     }
 
     /** The command of such a process, for a test in which another program starts it. */

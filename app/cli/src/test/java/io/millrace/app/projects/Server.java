@@ -36,6 +36,9 @@ import org.apache.kafka.common.TopicPartition;
 final class Server implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(3);
 
+    /** The absolute path of the {@code millrace} script of another build to test; empty for this one. */
+    private static final String LAUNCHER = System.getProperty("oracle.launcher", "");
+
     private final HttpClient http = HttpClient.newHttpClient();
     private final CommandProcess process;
     private final FolderClaim.Place place;
@@ -50,17 +53,18 @@ final class Server implements AutoCloseable {
     }
 
     Server(Path folder, int brokerPort, List<String> jvmOptions) throws Exception {
-        process = CommandProcess.start(
-                folder,
-                Main.class,
-                jvmOptions,
-                "up",
-                folder.toString(),
-                "--port=0",
-                "--sql-port=0",
-                "--broker-port=" + brokerPort,
-                "--registry-port=0",
-                "--workers=1");
+        String[] arguments = {
+            "up",
+            folder.toString(),
+            "--port=0",
+            "--sql-port=0",
+            "--broker-port=" + brokerPort,
+            "--registry-port=0",
+            "--workers=1"
+        };
+        process = LAUNCHER.isEmpty()
+                ? CommandProcess.start(folder, Main.class, jvmOptions, arguments)
+                : CommandProcess.launch(Path.of(LAUNCHER), folder, jvmOptions, arguments);
         try {
             Await.until(
                     "the server listens",

@@ -43,6 +43,9 @@ final class TextLife {
     /** The status of pipelines is sampled once a second, so one observation may be from before the step. */
     private static final int AGREEING_OBSERVATIONS = 3;
 
+    /** For release c78e0081, whose project graph has no plain views. */
+    private static final boolean ARE_VIEWS_HIDDEN = Boolean.getBoolean("oracle.hiddenViews");
+
     private static final int MAX_DECISIONS = 8;
     private static final int MAX_DRAWS = 50;
 
@@ -340,7 +343,7 @@ final class TextLife {
         for (Table table : text.tables()) {
             String statement = table.file() + ": " + text.statement(table);
             all.add(statement);
-            if (text.isUsed(table)) {
+            if (text.isUsed(table) && !(ARE_VIEWS_HIDDEN && table.kind() == Kind.VIEW)) {
                 used.add(statement);
             }
         }
