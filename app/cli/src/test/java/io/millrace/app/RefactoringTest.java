@@ -115,6 +115,35 @@ class RefactoringTest extends RefactoringCase {
     }
 
     @Test
+    void aRollbackHoldsInAPipelineThatComputesAnExtractedLayerItself() throws Exception {
+        String totals =
+                "CREATE MATERIALIZED VIEW $totals AS SELECT shop, SUM(cents) + %d AS cents FROM %s GROUP BY shop";
+        begin("inlined_");
+        write("$totals.sql", totals.formatted(0, "$sales"));
+        awaitRunning("$totals");
+        sell(1, 2);
+        awaitRows("$totals", "north 3");
+        expire("$totals");
+        write("$all.sql", "CREATE MATERIALIZED VIEW $all AS SELECT * FROM $sales");
+        write("$totals.sql", totals.formatted(0, "$all"));
+        awaitSaid("$totals goes on computing $all itself");
+        write("$totals.sql", totals.formatted(100, "$all"));
+        awaitRows("$totals", "north 103");
+
+        up.post(named("/api/pipelines/$totals/rollback"), Map.of());
+        awaitRows("$totals", "north 3");
+
+        // Any change of the project has the layers decided again.
+        write("$copy.sql", "CREATE MATERIALIZED VIEW $copy AS SELECT * FROM $totals");
+        sell(4);
+        awaitRows("$copy", "north 7");
+        assertThat(up.get(named("/api/pipelines/$totals"))
+                        .at("/problem/message")
+                        .asText())
+                .isEmpty();
+    }
+
+    @Test
     void aLayerThatIsKeptForALogOutlastsItsReset() throws Exception {
         String layer = "CREATE MATERIALIZED VIEW $all AS SELECT * FROM $sales";
         begin("kept_");
@@ -329,7 +358,9 @@ class RefactoringTest extends RefactoringCase {
     @Test
     void aRolledBackQueryDoesNotReturnWhenAViewThatItUsesChanges() throws Exception {
         String valid = "CREATE VIEW $valid AS SELECT * FROM $sales WHERE cents > %d";
-        String scaled = "CREATE MATERIALIZED VIEW $scaled AS SELECT shop, COUNT(*) * %d AS n FROM $valid GROUP BY shop";
+        String scaled = """
+                CREATE TABLE $own (n INT) WITH ('connector' = 'kafka', 'topic' = '$own', 'format' = 'json', 'properties.bootstrap.servers' = '${BROKER}');
+                CREATE MATERIALIZED VIEW $scaled AS SELECT shop, COUNT(*) * %d AS n FROM $valid GROUP BY shop""";
         begin("held_");
         write("$valid.sql", valid.formatted(0));
         write("$scaled.sql", scaled.formatted(2));

@@ -372,7 +372,7 @@ public final class PipelineStates {
         }
         String held = known.wanted(known.undone());
         return Optional.ofNullable(runnable(pipeline, known.undone()))
-                .map(undone -> new Rollback(undone, held.isEmpty() ? null : runnable(pipeline, held)));
+                .map(undone -> new Rollback(undone, held.isEmpty() ? null : runnable(pipeline, held), addresses));
     }
 
     /** Whether a file was rolled back, and views or sources that it takes from other files have changed since. */

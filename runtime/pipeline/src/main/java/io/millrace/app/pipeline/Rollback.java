@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param held the version that runs in place of the undone one; null if its plan is gone
  */
-record Rollback(PlannedScript undone, @Nullable PlannedScript held) {
+record Rollback(PlannedScript undone, @Nullable PlannedScript held, Addresses addresses) {
     boolean holdsFor(PlannedScript ofFile) {
         return InputDeclarations.areOnlyDifference(undone, ofFile) || hasOtherDefinitions(ofFile);
     }
@@ -25,8 +25,10 @@ record Rollback(PlannedScript undone, @Nullable PlannedScript held) {
     }
 
     /** The tokens of its own file. A version is not stored again for an edit of comments or layout, so those must not count. */
-    private static List<String> ownText(PlannedScript script) {
-        String text = script.files().isEmpty() ? "" : script.files().get(0).text();
+    private List<String> ownText(PlannedScript script) {
+        // A stored version has today's addresses where its file had their variables.
+        String text = addresses.named(
+                script.files().isEmpty() ? "" : script.files().get(0).text());
         try {
             return SqlLexer.tokens(text).stream().map(SqlToken::text).toList();
         } catch (SqlLexer.UnclosedException e) {

@@ -144,6 +144,19 @@ final class ChangePlanner {
         }
     }
 
+    /** Whether a pipeline of a catalog is the version that was rolled back, with the same layers. */
+    boolean isRolledBackVersion(ProjectCatalog catalog, String name) {
+        plans.use(catalog, Set.of());
+        try {
+            PlannedScript script = plans.plan(name);
+            return script != null
+                    && project.states().isUndone(name, script)
+                    && !project.states().isUndoneWithOtherDefinitions(name, script);
+        } catch (MillraceException e) {
+            return false;
+        }
+    }
+
     /** What the logs of a pipeline have, if it has no state yet after a reset, and its user has not accepted a rebuild. */
     private List<InputProgress> deliveredBeforeReset(String name, PlannedScript script) {
         PlannedScript old = current.get(name);

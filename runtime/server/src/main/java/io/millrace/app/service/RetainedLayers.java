@@ -270,8 +270,7 @@ final class RetainedLayers {
             Set<String> tables = new TreeSet<>(choice);
             tables.retainAll(inputs(catalog, pipeline, choice).views());
             if (!tables.isEmpty()
-                    && accepted.contains(
-                            trials().actionFor(catalog.withInlined(pipeline.name(), tables), pipeline.name()))
+                    && fits(catalog.withInlined(pipeline.name(), tables), pipeline, accepted)
                     && tables.stream().allMatch(table -> trials().equalsItsQuery(catalog, table, pipeline.name()))) {
                 return tables;
             }
@@ -280,7 +279,14 @@ final class RetainedLayers {
     }
 
     private boolean continues(ProjectCatalog catalog, Pipeline pipeline) {
-        return trials().actionFor(catalog, pipeline.name()) == Action.CONTINUE;
+        return fits(catalog, pipeline, Set.of(Action.CONTINUE));
+    }
+
+    /** A pipeline that was rolled back keeps the layers that it had then; with others, its file would count as changed. */
+    private boolean fits(ProjectCatalog catalog, Pipeline pipeline, Set<Action> accepted) {
+        Action action = trials().actionFor(catalog, pipeline.name());
+        return accepted.contains(action)
+                || (action == Action.DECIDE && trials().isRolledBackVersion(catalog, pipeline.name()));
     }
 
     private Set<String> remembered(
