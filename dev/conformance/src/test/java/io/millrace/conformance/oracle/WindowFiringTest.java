@@ -37,6 +37,7 @@ class WindowFiringTest {
     /** Quarters add up exactly. Flink keeps the rounding errors of retracted rows, and the engine does not. */
     private static final String AGGREGATES =
             "COUNT(*) AS c, SUM(v) AS s, MIN(v) AS m, COUNT(DISTINCT v) AS d, AVG(CAST(v AS DOUBLE) / 4) AS a";
+
     private static final String TUMBLE = "SELECT k, " + AGGREGATES + ", TUMBLE_END(ts, INTERVAL '10' SECOND) AS e"
             + " FROM t GROUP BY k, TUMBLE(ts, INTERVAL '10' SECOND)";
     private static final String HOP = "SELECT k, " + AGGREGATES
