@@ -181,6 +181,15 @@ public final class ServedTable {
         prepare(record).run();
     }
 
+    /** Takes the rows of a commit, with the same result as if each of their records were applied. */
+    public void apply(ColumnChanges changes) {
+        synchronized (lock) {
+            for (int row = 0; row < changes.rows().size(); row++) {
+                apply(changes.records().apply(row));
+            }
+        }
+    }
+
     /** Does the slow part of {@link #apply}, and returns the rest. */
     public Runnable prepare(TableRecord record) {
         try {
