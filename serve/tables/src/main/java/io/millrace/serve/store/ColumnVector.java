@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * The cells of one column in one segment.
  *
  * <p>A vector grows only at its end, so a {@link #view} shares its arrays and stays valid while the writer appends. A {@link #packed}
- * vector stores each number as its distance from the smallest, in as few bytes as the largest distance needs.
+ * vector stores each number as its distance from the smallest, in as few bytes as the largest distance needs. A growing one takes
+ * no bytes for its numbers as long as they are all equal.
  */
 public final class ColumnVector {
     private static final VarHandle CHARS = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.LITTLE_ENDIAN);
@@ -24,8 +25,8 @@ public final class ColumnVector {
     private static final int OBJECT_BYTES = 96;
 
     private final boolean hasBytes;
-    private final int width;
-    private final long base;
+    private int width;
+    private long base;
     private int size;
 
     /** The values; where cells are bytes, the end of each in {@link #data}. */
@@ -50,7 +51,7 @@ public final class ColumnVector {
     }
 
     static ColumnVector ofCells(boolean hasBytes) {
-        return new ColumnVector(hasBytes, hasBytes ? Integer.BYTES : Long.BYTES, 0, 0, NONE, NONE, NONE);
+        return new ColumnVector(hasBytes, 0, 0, 0, NONE, NONE, NONE);
     }
 
     /** For the row numbers of an index. */
@@ -99,6 +100,10 @@ public final class ColumnVector {
         return row < flags.length && flags[row] == INVALID;
     }
 
+    boolean hasBytes() {
+        return hasBytes;
+    }
+
     boolean mayHaveNulls() {
         return flags.length > 0;
     }
@@ -118,6 +123,35 @@ public final class ColumnVector {
         return cell instanceof byte[] other
                 ? Arrays.equals(data, start(row), (int) number(row), other, 0, other.length)
                 : cell instanceof Long value && value == number(row);
+    }
+
+    /** Whether a row has exactly the bytes {@code other[from..to)}. */
+    boolean has(int row, byte[] other, int from, int to) {
+        return Arrays.equals(data, start(row), (int) number(row), other, from, to);
+    }
+
+    boolean isEmpty(int row) {
+        return start(row) == number(row);
+    }
+
+    /** Reads a little of a row, so that the processor has it in its cache. The result has no meaning. */
+    long touch(int row) {
+        long number = number(row);
+        return hasBytes && number > 0 ? data[(int) number - 1] : number;
+    }
+
+    /** Compares two rows in the order of a term. */
+    int compareRows(int left, int right, ValueType type, SortKey term) {
+        if (isNull(left) || isNull(right)) {
+            return term.order(isNull(left), isNull(right), 0);
+        }
+        return term.order(
+                false,
+                false,
+                hasBytes
+                        ? Arrays.compareUnsigned(
+                                data, start(left), (int) number(left), data, start(right), (int) number(right))
+                        : type.compareNumbers(number(left), number(right)));
     }
 
     /** Compares a row with a cell in the order of a term. */
@@ -143,7 +177,27 @@ public final class ColumnVector {
         }
     }
 
-    void addFrom(ColumnVector other, int row) {
+    /**
+     * Appends {@code rows[0..count)} of another vector.
+     *
+     * @param scratch has room for so many numbers
+     */
+    void addFrom(ColumnVector other, int[] rows, int count, long[] scratch) {
+        if (other.mayHaveNulls() || other.dataBytes() > 0) {
+            for (int i = 0; i < count; i++) {
+                addFrom(other, rows[i]);
+            }
+        } else if (hasBytes) {
+            addEmpty(count);
+        } else if (other.width == 0) {
+            addRepeated(other.base, count);
+        } else {
+            other.gather(rows, count, scratch);
+            addNumbers(scratch, count);
+        }
+    }
+
+    private void addFrom(ColumnVector other, int row) {
         if (other.isNull(row)) {
             addFlagged(other.flags[row]);
         } else if (hasBytes) {
@@ -153,35 +207,138 @@ public final class ColumnVector {
         }
     }
 
-    void addNumber(long value) {
-        numbers = withRoom(numbers, (size + 1) * width);
-        setNumber(size++, value);
+    /** {@link #number} for {@code rows[0..count)}, with one loop for each common width. */
+    void gather(int[] rows, int count, long[] into) {
+        byte[] source = numbers;
+        long least = base;
+        switch (width) {
+            case 2 -> {
+                for (int i = 0; i < count; i++) {
+                    into[i] = least + (char) CHARS.get(source, 2 * rows[i]);
+                }
+            }
+            case 4 -> {
+                for (int i = 0; i < count; i++) {
+                    into[i] = least + Integer.toUnsignedLong((int) INTS.get(source, 4 * rows[i]));
+                }
+            }
+            default -> {
+                for (int i = 0; i < count; i++) {
+                    into[i] = number(rows[i]);
+                }
+            }
+        }
     }
 
-    private void addBytes(byte[] source, int from, int to) {
+    void addNumber(long value) {
+        if (width == 0 && (size == 0 || value == base)) {
+            base = value;
+            size++;
+        } else {
+            reserve(1);
+            setNumber(size++, value);
+        }
+    }
+
+    /** Appends {@code values[0..count)} to a vector of numbers. */
+    void addNumbers(long[] values, int count) {
+        if (width == 0 && areAll(size == 0 ? values[0] : base, values, count)) {
+            addRepeated(values[0], count);
+            return;
+        }
+        reserve(count);
+        byte[] target = numbers;
+        int first = size;
+        for (int i = 0; i < count; i++) {
+            LONGS.set(target, 8 * (first + i), values[i]);
+        }
+        size += count;
+    }
+
+    private static boolean areAll(long value, long[] values, int count) {
+        int equal = 0;
+        while (equal < count && values[equal] == value) {
+            equal++;
+        }
+        return equal == count;
+    }
+
+    private void addRepeated(long value, int count) {
+        if (width == 0 && (size == 0 || value == base)) {
+            base = value;
+        } else {
+            reserve(count);
+            for (int row = size; row < size + count; row++) {
+                setNumber(row, value);
+            }
+        }
+        size += count;
+    }
+
+    /** Appends so many cells without any bytes. */
+    void addEmpty(int count) {
+        addRepeated(start(size), count);
+    }
+
+    /** Makes room for so many more numbers, which may differ from those so far. */
+    private void reserve(int count) {
+        if (width == 0) {
+            long repeated = base;
+            width = hasBytes ? Integer.BYTES : Long.BYTES;
+            base = 0;
+            numbers = withRoom(NONE, (size + count) * width);
+            for (int row = 0; row < size; row++) {
+                setNumber(row, repeated);
+            }
+        } else if ((size + count) * width > numbers.length) {
+            numbers = withRoom(numbers, (size + count) * width);
+        }
+    }
+
+    void addBytes(byte[] source, int from, int to) {
         int start = start(size);
-        data = withRoom(data, start + to - from);
+        if (start + to - from > data.length) {
+            data = withRoom(data, start + to - from);
+        }
         System.arraycopy(source, from, data, start, to - from);
         addNumber((long) start + to - from);
     }
 
+    void addNull() {
+        addFlagged(NULL);
+    }
+
     private void addFlagged(byte flag) {
-        flags = withRoom(flags, size + 1);
+        if (size >= flags.length) {
+            flags = withRoom(flags, size + 1);
+        }
         flags[size] = flag;
         addNumber(size == 0 ? 0 : number(size - 1)); // repeating a number does not widen the packed vector
     }
 
-    /** Inserts a row number into an index. */
-    void insert(int position, int row) {
-        numbers = withRoom(isShared ? numbers.clone() : numbers, (size + 1) * width);
+    /**
+     * Inserts row numbers into an index.
+     *
+     * @param positions ascending; for each row, how many of the present entries precede it
+     */
+    void insert(int[] positions, int[] rows) {
+        numbers = withRoom(isShared ? numbers.clone() : numbers, (size + rows.length) * width);
         isShared = false;
-        System.arraycopy(numbers, position * width, numbers, (position + 1) * width, (size - position) * width);
-        setNumber(position, row);
-        size++;
+        int end = size;
+        for (int i = rows.length - 1; i >= 0; i--) {
+            int position = positions[i];
+            System.arraycopy(numbers, position * width, numbers, (position + i + 1) * width, (end - position) * width);
+            setNumber(position + i, rows[i]);
+            end = position;
+        }
+        size += rows.length;
     }
 
+    /** Lengths are powers of two, so that the numbers of a full segment fit exactly, in whatever steps they were added. */
     private static byte[] withRoom(byte[] array, int length) {
-        return length <= array.length ? array : Arrays.copyOf(array, Math.max(length, 2 * array.length));
+        return length <= array.length
+                ? array
+                : Arrays.copyOf(array, Math.max(length, Integer.highestOneBit(length - 1) << 1));
     }
 
     ColumnVector view() {
@@ -192,9 +349,10 @@ public final class ColumnVector {
     ColumnVector packed() {
         long min = size == 0 ? 0 : number(0);
         long max = min;
-        for (int row = 1; row < size; row++) {
-            min = Math.min(min, number(row));
-            max = Math.max(max, number(row));
+        for (int row = 1; width > 0 && row < size; row++) {
+            long number = number(row);
+            min = Math.min(min, number);
+            max = Math.max(max, number);
         }
         int bytes = (Long.SIZE - Long.numberOfLeadingZeros(max - min) + 7) / 8;
         int narrow = bytes <= 2 ? bytes : bytes <= 4 ? 4 : 8;
@@ -206,10 +364,28 @@ public final class ColumnVector {
                 new byte[size * narrow],
                 Arrays.copyOf(data, dataBytes()),
                 Arrays.copyOf(flags, Math.min(size, flags.length)));
-        for (int row = 0; row < size; row++) {
-            packed.setNumber(row, number(row));
-        }
+        packed.fillFrom(this);
         return packed;
+    }
+
+    private void fillFrom(ColumnVector wide) {
+        byte[] source = wide.numbers;
+        byte[] target = numbers;
+        long shift = wide.base - base;
+        int count = size;
+        if (wide.width == Long.BYTES && width == Character.BYTES) {
+            for (int row = 0; row < count; row++) {
+                CHARS.set(target, 2 * row, (char) ((long) LONGS.get(source, 8 * row) + shift));
+            }
+        } else if (wide.width == Long.BYTES && width == Integer.BYTES) {
+            for (int row = 0; row < count; row++) {
+                INTS.set(target, 4 * row, (int) ((long) LONGS.get(source, 8 * row) + shift));
+            }
+        } else if (width > 0) {
+            for (int row = 0; row < count; row++) {
+                setNumber(row, wide.number(row));
+            }
+        }
     }
 
     private int dataBytes() {

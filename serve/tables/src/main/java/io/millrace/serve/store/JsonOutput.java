@@ -32,7 +32,7 @@ final class JsonOutput {
         return put(raw, 0, raw.length);
     }
 
-    private JsonOutput put(byte[] raw, int from, int to) {
+    JsonOutput put(byte[] raw, int from, int to) {
         reserve(to - from);
         System.arraycopy(raw, from, bytes, size, to - from);
         size += to - from;
@@ -44,16 +44,28 @@ final class JsonOutput {
     }
 
     JsonOutput number(long value) {
-        return value < 0 ? ascii(Long.toString(value)) : digits(value, 1);
+        if (value >= 0) {
+            return digits(value, 1);
+        }
+        return value == Long.MIN_VALUE ? ascii(Long.toString(value)) : put('-').digits(-value, 1);
+    }
+
+    /** As {@link java.math.BigDecimal#toPlainString} writes it; it has at most 18 digits. */
+    JsonOutput decimal(long unscaled, int scale) {
+        if (scale == 0) {
+            return number(unscaled);
+        }
+        if (unscaled < 0) {
+            put('-');
+        }
+        long unit = JsonLengths.powerOfTen(scale);
+        long magnitude = Math.abs(unscaled);
+        return digits(magnitude / unit, 1).put('.').digits(magnitude % unit, scale);
     }
 
     /** A number that is not negative, padded with leading zeros. */
     JsonOutput digits(long value, int minDigits) {
-        int count = 1;
-        for (long limit = 10; count < 19 && value >= limit; limit *= 10) {
-            count++;
-        }
-        count = Math.max(count, minDigits);
+        int count = Math.max(JsonLengths.digits(value), minDigits);
         reserve(count);
         long rest = value;
         for (int at = size + count - 1; at >= size; at--) {
@@ -96,6 +108,20 @@ final class JsonOutput {
         for (int shift = 12; shift >= 0; shift -= 4) {
             put((char) HEX[(unit >> shift) & 0xF]);
         }
+    }
+
+    int size() {
+        return size;
+    }
+
+    /** The buffer, which is valid up to {@link #size} and until more is written. */
+    byte[] bytes() {
+        return bytes;
+    }
+
+    JsonOutput clear() {
+        size = 0;
+        return this;
     }
 
     boolean matches(byte[] other) {

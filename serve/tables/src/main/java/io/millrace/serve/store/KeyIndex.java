@@ -11,15 +11,58 @@ final class KeyIndex {
 
     private int size;
 
+    @SuppressWarnings("UnusedVariable") // see consume
+    private long prefetched;
+
     /** The first location with this hash that the caller accepts; -1 if there is none. */
     int find(int hash, IntPredicate isKey) {
+        int slot = firstSlot(hash);
+        while (slot >= 0 && !isKey.test(location(slot))) {
+            slot = nextSlot(hash, slot);
+        }
+        return slot < 0 ? -1 : location(slot);
+    }
+
+    /** The first slot with this hash; -1 if there is none. A slot is valid until a key is added or removed. */
+    int firstSlot(int hash) {
+        return nextSlot(hash, hash - 1);
+    }
+
+    int nextSlot(int hash, int after) {
         int mask = entries.length - 1;
-        for (int at = hash & mask; entries[at] != 0; at = (at + 1) & mask) {
-            if (hash(entries[at]) == hash && isKey.test((int) entries[at] - 1)) {
-                return (int) entries[at] - 1;
+        for (int at = (after + 1) & mask; entries[at] != 0; at = (at + 1) & mask) {
+            if (hash(entries[at]) == hash) {
+                return at;
             }
         }
         return -1;
+    }
+
+    int location(int slot) {
+        return (int) entries[slot] - 1;
+    }
+
+    void setLocation(int slot, int location) {
+        entries[slot] = entry(hash(entries[slot]), location);
+    }
+
+    /**
+     * Loads the slots of these hashes into the processor's cache. No read depends on another, so their cache misses overlap; in a loop
+     * that also probes, they do not.
+     */
+    void prefetch(long[] hashes, int from, int to) {
+        long[] table = entries;
+        int mask = table.length - 1;
+        long sum = 0;
+        for (int i = from; i < to; i++) {
+            sum += table[(int) hashes[i] & mask];
+        }
+        consume(sum);
+    }
+
+    /** Keeps the compiler from removing reads that are made only to fill the cache. */
+    void consume(long value) {
+        prefetched += value;
     }
 
     void add(int hash, int location) {

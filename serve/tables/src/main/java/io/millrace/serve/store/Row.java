@@ -25,6 +25,15 @@ public final class Row {
         return verbatim.length > 0 ? new RowKey(verbatim) : reader.codec().key(this::cell);
     }
 
+    /** A copy that does not keep the row's segment in memory. */
+    DetachedRow detach() {
+        @Nullable Object[] cells = new Object[reader.codec().layout().visibleColumns()];
+        for (int column = 0; column < cells.length; column++) {
+            cells[column] = cell(column);
+        }
+        return new DetachedRow(reader.codec(), cells, reader.bytes(Field.VERBATIM, row), jsonLength(), origin());
+    }
+
     /** A quick test that implies equal keys; they may be equal without it. */
     boolean hasKeyCellsOf(DecodedRow other) {
         if (other.isKeyVerbatim() || reader.vector(Field.KEY).bytes(row).length > 0) {

@@ -53,6 +53,11 @@ public final class RowCodec {
         return layout;
     }
 
+    /** {@link RowLayout#key} as an array, which must not be changed. */
+    int[] keyColumns() {
+        return key;
+    }
+
     /**
      * Decodes a row. Its key is the one that its cells give.
      *
@@ -188,6 +193,17 @@ public final class RowCodec {
 
     byte[] json(Cells cells, int expectedBytes) {
         return write(visible, cells, expectedBytes).toByteArray();
+    }
+
+    /** The key columns as a JSON object, which is the key of the row's record. */
+    byte[] keyJson(Cells cells) {
+        return write(key, cells, 32).toByteArray();
+    }
+
+    /** The length of a row's JSON without its values. */
+    int frameLength() {
+        return 1
+                + IntStream.of(visible).map(column -> 1 + labels[column].length).sum();
     }
 
     private JsonOutput write(int[] order, Cells cells, int expectedBytes) {

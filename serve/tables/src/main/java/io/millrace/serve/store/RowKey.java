@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
  * order of a record's JSON key do not matter.
  */
 public final class RowKey {
+    /** The state of the hash before the first part of a key. */
+    static final long NO_PARTS = 0xCBF29CE484222325L;
+
     private final byte[] bytes;
     private final int hash;
 
     RowKey(byte[] bytes) {
         this.bytes = bytes;
-        this.hash = hash(bytes);
+        this.hash = finish(hash(NO_PARTS, bytes, 0, bytes.length));
     }
 
     /** @param parts in the order of the primary key */
@@ -39,13 +42,34 @@ public final class RowKey {
         }
     }
 
-    /** FNV-1a with a final mix. Segment files store it, so it must not change. */
-    private static int hash(byte[] bytes) {
-        long hash = 0xCBF29CE484222325L;
-        for (byte next : bytes) {
-            hash = (hash ^ next) * 0x100000001B3L;
+    /** Continues a hash with the bytes that {@link #add} writes for the part {@code text[from..to)}. */
+    static long hashPart(long state, byte[] text, int from, int to) {
+        return hash(hash(hashDigits(state, to - from), ':'), text, from, to);
+    }
+
+    static long hashNull(long state) {
+        return hash(state, '-');
+    }
+
+    private static long hashDigits(long state, int number) {
+        return number < 10 ? hash(state, '0' + number) : hash(hashDigits(state, number / 10), '0' + number % 10);
+    }
+
+    private static long hash(long state, byte[] bytes, int from, int to) {
+        long hash = state;
+        for (int at = from; at < to; at++) {
+            hash = hash(hash, bytes[at]);
         }
-        return (int) (((hash ^ (hash >>> 32)) * 0x9E3779B97F4A7C15L) >>> 32);
+        return hash;
+    }
+
+    /** FNV-1a, which {@link #finish} mixes. Segment files store the result, so neither must change. */
+    private static long hash(long state, int next) {
+        return (state ^ next) * 0x100000001B3L;
+    }
+
+    static int finish(long state) {
+        return (int) (((state ^ (state >>> 32)) * 0x9E3779B97F4A7C15L) >>> 32);
     }
 
     /** They must not be changed. */

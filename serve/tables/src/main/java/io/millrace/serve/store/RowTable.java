@@ -26,6 +26,9 @@ public final class RowTable {
     private static final int ROW_BITS = 14;
     public static final int SEGMENT_ROWS = 1 << ROW_BITS;
 
+    /** Rows are written and moved in passes over at most so many, whose data stays in the processor's cache. */
+    static final int PASS_ROWS = 1024;
+
     private static final long SEGMENT_JSON_BYTES = 8 << 20;
 
     private final RowCodec codec;
@@ -58,7 +61,8 @@ public final class RowTable {
         this(codec, SEGMENT_ROWS);
     }
 
-    RowTable(RowCodec codec, int segmentRows) {
+    /** @param segmentRows at most {@link #SEGMENT_ROWS} */
+    public RowTable(RowCodec codec, int segmentRows) {
         this.codec = codec;
         this.isKeyed = !codec.layout().isAppendOnly();
         this.segmentRows = segmentRows;
@@ -81,14 +85,27 @@ public final class RowTable {
             compactIfSparse(segment);
             return;
         }
-        SegmentReader reader = segment.reader();
-        int number = part.segment().isSealed() ? add(segment) : -1;
-        for (int row = part.nextRow(0); row >= 0 && (isKeyed || number < 0); row = part.nextRow(row + 1)) {
-            int location = number < 0 ? copy(reader, row) : location(number, row);
-            if (isKeyed) {
-                keys.add(reader.row(row).keyHash(), location);
-            }
+        if (!part.segment().isSealed()) {
+            moveRows(segment, -1);
+            return;
         }
+        int number = add(segment);
+        ColumnVector hashes = segment.reader().vector(Field.KEY_HASH);
+        for (int row = part.nextRow(0); isKeyed && row >= 0; row = part.nextRow(row + 1)) {
+            keys.add((int) hashes.number(row), location(number, row));
+        }
+    }
+
+    /**
+     * Applies the regular rows {@code from..to} of a batch in order, like {@link #put} and {@link #remove}, and notes in the batch what each
+     * has changed. If it throws, the batch still says which rows were applied.
+     *
+     * @param sequence the number of the table's last change
+     * @param keepsRemoved whether the batch gets a copy of each row that is deleted
+     */
+    public void apply(CellBatch cells, int from, int to, long sequence, boolean keepsRemoved) {
+        snapshot = null;
+        new BatchWriter(this, keys, cells, sequence, keepsRemoved).write(from, to);
     }
 
     /** Appends a row, or replaces the one with its key; whether it replaced one. */
@@ -204,8 +221,7 @@ public final class RowTable {
             if (number >= 0) {
                 keys.remove(stored.keyHash(), location(number, row));
             }
-            segment.delete(row, stored.jsonLength());
-            rows--;
+            markDeleted(segment, row, stored.jsonLength());
         }
         segment.setFirstOffset(partition, firstKept);
     }
@@ -319,8 +335,13 @@ public final class RowTable {
         });
     }
 
-    private @Nullable Row findCold(RowKey key) {
-        if (coldKeys.runs().isEmpty()) {
+    boolean hasColdKeys() {
+        return !coldKeys.runs().isEmpty();
+    }
+
+    @Nullable
+    Row findCold(RowKey key) {
+        if (!hasColdKeys()) {
             return null;
         }
         return coldKeys.find(key, (segmentId, row) -> {
@@ -332,7 +353,8 @@ public final class RowTable {
         });
     }
 
-    private @Nullable SegmentWriter segmentWithId(long id) {
+    @Nullable
+    SegmentWriter segmentWithId(long id) {
         int low = 0;
         int high = segments.size();
         while (low < high) {
@@ -350,11 +372,11 @@ public final class RowTable {
         return segmentNumber << ROW_BITS | row;
     }
 
-    private SegmentWriter segmentAt(int location) {
+    SegmentWriter segmentAt(int location) {
         return Objects.requireNonNull(numbered.get(location >>> ROW_BITS));
     }
 
-    private Row rowAt(int location) {
+    Row rowAt(int location) {
         return segmentAt(location).reader().row(location & (SEGMENT_ROWS - 1));
     }
 
@@ -363,12 +385,17 @@ public final class RowTable {
     }
 
     private void delete(SegmentWriter segment, Row row) {
-        segment.delete(row.number(), row.jsonLength());
-        rows--;
+        markDeleted(segment, row.number(), row.jsonLength());
         compactIfSparse(segment);
     }
 
-    private void compactIfSparse(SegmentWriter segment) {
+    /** The caller has to {@link #compactIfSparse} afterwards. */
+    void markDeleted(SegmentWriter segment, int row, int jsonLength) {
+        segment.delete(row, jsonLength);
+        rows--;
+    }
+
+    void compactIfSparse(SegmentWriter segment) {
         int deleted = segment.size() - segment.rows();
         // A small table that changes often must not start a new segment with every change.
         boolean isSparse = isKeyed && deleted >= segment.rows() && (!segment.isOpen() || deleted >= segmentRows / 32);
@@ -384,16 +411,7 @@ public final class RowTable {
             open = null;
         }
         int number = numbered.indexOf(segment);
-        SegmentReader reader = segment.reader();
-        for (int row = segment.nextRow(0); row >= 0; row = segment.nextRow(row + 1)) {
-            int copy = copy(reader, row);
-            int hash = reader.row(row).keyHash();
-            if (number < 0) {
-                keys.add(hash, copy);
-            } else {
-                keys.move(hash, location(number, row), copy);
-            }
-        }
+        moveRows(segment, number);
         segments.remove(segment);
         sparse.remove(segment);
         if (number >= 0) {
@@ -401,14 +419,53 @@ public final class RowTable {
         }
     }
 
-    /** Returns the location of the copy. */
-    private int copy(SegmentReader source, int row) {
-        int number = writable().append(source, row);
-        return location(openNumber, number);
+    /**
+     * Copies the rows of a segment to the end of the table, and points their keys there.
+     *
+     * @param number what the key index knows the segment by; -1 if it does not have its keys
+     */
+    private void moveRows(SegmentWriter source, int number) {
+        SegmentReader reader = source.reader();
+        int[] moved = new int[Math.min(PASS_ROWS, source.rows())];
+        long[] scratch = new long[moved.length];
+        for (int row = source.nextRow(0); row >= 0; ) {
+            ColumnVector lengths = reader.vector(Field.JSON_LENGTH);
+            SegmentWriter target = writable();
+            int count = 0;
+            for (long bytes = 0; row >= 0 && count < moved.length && hasRoom(target, count, bytes); count++) {
+                moved[count] = row;
+                bytes += lengths.number(row);
+                row = source.nextRow(row + 1);
+            }
+            int first = location(openNumber, target.append(reader, moved, count, scratch));
+            if (isKeyed) {
+                reader.vector(Field.KEY_HASH).gather(moved, count, scratch);
+                keys.prefetch(scratch, 0, count);
+                for (int i = 0; i < count; i++) {
+                    if (number < 0) {
+                        keys.add((int) scratch[i], first + i);
+                    } else {
+                        keys.move((int) scratch[i], location(number, moved[i]), first + i);
+                    }
+                }
+            }
+        }
     }
 
-    private SegmentWriter writable() {
-        if (open != null && (open.size() >= segmentRows || open.appendedBytes() >= SEGMENT_JSON_BYTES)) {
+    /** Appends rows of a batch to the {@link #writable} segment, without their keys, and returns the location of the first. */
+    int append(SegmentWriter target, CellBatch cells, int[] added, int count, long[] scratch) {
+        rows += count;
+        return location(openNumber, target.append(cells, added, count, scratch));
+    }
+
+    /** Whether the open segment takes another row after so many more, with so much JSON. */
+    boolean hasRoom(SegmentWriter target, int moreRows, long moreBytes) {
+        return target.size() + moreRows < segmentRows && target.appendedBytes() + moreBytes < SEGMENT_JSON_BYTES;
+    }
+
+    /** The open segment, which has room for a row. */
+    SegmentWriter writable() {
+        if (open != null && !hasRoom(open, 0, 0)) {
             seal(open);
         }
         if (open == null) {

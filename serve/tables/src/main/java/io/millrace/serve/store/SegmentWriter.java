@@ -3,7 +3,6 @@ package io.millrace.serve.store;
 import io.millrace.serve.store.RowLayout.Field;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -112,6 +111,11 @@ final class SegmentWriter {
         return reader;
     }
 
+    /** Of a resident segment. */
+    ColumnVector vector(int number) {
+        return segment.vector(number);
+    }
+
     /** The first row at or after this one that is not deleted; -1 if there is none. */
     int nextRow(int from) {
         int row = deleted.nextClearBit(from);
@@ -133,58 +137,66 @@ final class SegmentWriter {
         vectors[layout.vector(Field.KEY_HASH)].addNumber(key == null ? 0 : key.hashCode());
         vectors[layout.vector(Field.VERBATIM)].add(row.isVerbatim() ? row.json() : new byte[0]);
         vectors[layout.vector(Field.KEY)].add(key != null && row.isKeyVerbatim() ? key.bytes() : new byte[0]);
-        return finishRow(vectors);
+        return finishRows(vectors, 1);
     }
 
-    /** Copies a row of another segment, and returns its new number. */
-    int append(SegmentReader source, int row) {
+    /** Copies {@code rows[0..count)} of another segment, and returns the new number of the first. */
+    int append(SegmentReader source, int[] rows, int count, long[] scratch) {
         ColumnVector[] vectors = Objects.requireNonNull(open);
         for (int vector = 0; vector < layout.indexVector(0); vector++) {
-            vectors[vector].addFrom(source.vector(vector), row);
+            vectors[vector].addFrom(source.vector(vector), rows, count, scratch);
         }
-        return finishRow(vectors);
+        return finishRows(vectors, count);
     }
 
-    private int finishRow(ColumnVector[] vectors) {
+    /**
+     * Appends {@code rows[0..count)} of a batch, and returns the number of the first. The caller has to add the {@link Field#SEQUENCE} of
+     * each.
+     */
+    int append(CellBatch cells, int[] rows, int count, long[] scratch) {
+        ColumnVector[] vectors = Objects.requireNonNull(open);
+        int sequence = layout.vector(Field.SEQUENCE);
+        int verbatim = layout.vector(Field.VERBATIM);
+        for (int vector = 0; vector < verbatim; vector++) {
+            if (vector != sequence) {
+                cells.copyTo(vectors[vector], vector, rows, count, scratch);
+            }
+        }
+        vectors[verbatim].addEmpty(count);
+        vectors[layout.vector(Field.KEY)].addEmpty(count);
+        return finishRows(vectors, count);
+    }
+
+    private int finishRows(ColumnVector[] vectors, int count) {
         unpublish();
+        int first = size;
+        size += count;
+        rows += count;
         for (int index = 0; index < layout.indexes().size(); index++) {
-            addToIndex(vectors, layout.indexes().get(index), vectors[layout.indexVector(index)]);
+            new IndexWriter(layout, index, vectors).add(first, size);
         }
-        int partition = (int) vectors[layout.vector(Field.PARTITION)].number(size);
-        long offset = vectors[layout.vector(Field.OFFSET)].number(size);
-        if (!mayHaveRowsBefore(partition, offset)) {
-            firstOffsets.put(partition, offset);
+        noteOffsets(vectors[layout.vector(Field.PARTITION)], vectors[layout.vector(Field.OFFSET)], first);
+        ColumnVector lengths = vectors[layout.vector(Field.JSON_LENGTH)];
+        long added = 0;
+        for (int row = first; row < size; row++) {
+            added += lengths.number(row);
         }
-        long length = vectors[layout.vector(Field.JSON_LENGTH)].number(size);
-        jsonBytes += length;
-        appendedBytes += length;
-        rows++;
-        return size++;
+        jsonBytes += added;
+        appendedBytes += added;
+        return first;
     }
 
-    private void addToIndex(ColumnVector[] vectors, List<SortKey> terms, ColumnVector index) {
-        @Nullable Object[] cells = new Object[terms.size()];
-        for (int i = 0; i < cells.length; i++) {
-            cells[i] = vectors[terms.get(i).column()].cell(size);
-        }
-        int low = 0;
-        int high = size;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            int row = (int) index.number(middle);
-            int order = 0;
-            for (int i = 0; order == 0 && i < cells.length; i++) {
-                SortKey term = terms.get(i);
-                order = vectors[term.column()].compare(
-                        row, cells[i], layout.types().get(term.column()), term);
+    private void noteOffsets(ColumnVector partitions, ColumnVector offsets, int from) {
+        for (int row = from; row < size; ) {
+            int partition = (int) partitions.number(row);
+            long least = Long.MAX_VALUE;
+            for (; row < size && partitions.number(row) == partition; row++) {
+                least = Math.min(least, offsets.number(row));
             }
-            if (order <= 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
+            if (!mayHaveRowsBefore(partition, least)) {
+                firstOffsets.put(partition, least);
             }
         }
-        index.insert(low, size);
     }
 
     void delete(int row, int jsonLength) {

@@ -107,8 +107,8 @@ public record ValueType(Kind kind, int precision, int scale) {
             return switch (kind) {
                 case BOOLEAN -> parseBoolean(text);
                 case INTEGER -> parseInteger(text);
-                case FLOAT -> sortable(Double.doubleToLongBits(Float.parseFloat(text)));
-                case DOUBLE -> sortable(Double.doubleToLongBits(Double.parseDouble(text)));
+                case FLOAT -> doubleCell(Float.parseFloat(text));
+                case DOUBLE -> doubleCell(Double.parseDouble(text));
                 case DECIMAL -> parseDecimal(text);
                 case DATE ->
                     (long) Math.toIntExact(
@@ -152,8 +152,12 @@ public record ValueType(Kind kind, int precision, int scale) {
     /** The cell of an integer; null if the type is too narrow for it. */
     @Nullable
     Long fit(long value) {
+        return fits(value) ? value : null;
+    }
+
+    boolean fits(long value) {
         long sign = value >> (precision - 1);
-        return sign == 0 || sign == -1 ? value : null;
+        return sign == 0 || sign == -1;
     }
 
     private BigDecimal rounded(String text) {
@@ -187,18 +191,31 @@ public record ValueType(Kind kind, int precision, int scale) {
         return Math.addExact(Math.multiplyExact(seconds, MICROS_PER_SECOND), nanos / 1000);
     }
 
+    static long doubleCell(double value) {
+        return sortable(Double.doubleToLongBits(value));
+    }
+
     /** Maps the bits of a double to a number that sorts as the double does, and back. */
     private static long sortable(long bits) {
         return bits ^ ((bits >> 63) & Long.MAX_VALUE);
     }
 
     /** Two's complement behind a byte for sign and length, which makes the bytes sort as the number does. */
-    private static byte[] wide(BigInteger value) {
+    static byte[] wide(BigInteger value) {
         byte[] digits = value.toByteArray();
         byte[] cell = new byte[digits.length + 1];
         cell[0] = (byte) (value.signum() < 0 ? 0x80 - digits.length : 0x80 + digits.length);
         System.arraycopy(digits, 0, cell, 1, digits.length);
         return cell;
+    }
+
+    /** Writes the bytes that {@link #wide} gives. */
+    static void writeWide(long value, JsonOutput out) {
+        int length = (Long.SIZE - Long.numberOfLeadingZeros(value < 0 ? ~value : value)) / Byte.SIZE + 1;
+        out.put((char) (value < 0 ? 0x80 - length : 0x80 + length));
+        for (int shift = Byte.SIZE * (length - 1); shift >= 0; shift -= Byte.SIZE) {
+            out.put((char) ((value >> shift) & 0xFF));
+        }
     }
 
     private static BigInteger ofWide(byte[] cell) {
@@ -222,7 +239,10 @@ public record ValueType(Kind kind, int precision, int scale) {
             return LocalDateTime.ofEpochSecond(parts[0].longValue(), 0, ZoneOffset.UTC)
                     .plusNanos(parts[1].longValue());
         }
-        long micros = (Long) cell;
+        return ofMicros((Long) cell);
+    }
+
+    private static LocalDateTime ofMicros(long micros) {
         return LocalDateTime.ofEpochSecond(
                 Math.floorDiv(micros, MICROS_PER_SECOND),
                 (int) Math.floorMod(micros, MICROS_PER_SECOND) * 1000,
@@ -283,23 +303,37 @@ public record ValueType(Kind kind, int precision, int scale) {
     }
 
     private void writeText(Object cell, JsonOutput out) {
+        if (cell instanceof Long number) {
+            writeNumber(number, out);
+        } else if (kind == Kind.DECIMAL) {
+            out.ascii(toDecimal(cell).toPlainString());
+        } else if (kind == Kind.TEXT || kind == Kind.JSON) {
+            out.put((byte[]) cell);
+        } else {
+            writeTimestamp(toTimestamp(cell), out);
+        }
+    }
+
+    /** The text of a cell, in a type without {@linkplain #hasBytes bytes}. */
+    void writeNumber(long cell, JsonOutput out) {
         switch (kind) {
-            case BOOLEAN -> out.ascii((Long) cell == 0 ? "false" : "true");
-            case INTEGER -> out.number((Long) cell);
-            case FLOAT -> out.ascii(Float.toString((float) toDouble((Long) cell)));
-            case DOUBLE -> out.ascii(Double.toString(toDouble((Long) cell)));
-            case DECIMAL -> out.ascii(toDecimal(cell).toPlainString());
-            case DATE -> IsoTimes.write(LocalDate.ofEpochDay((Long) cell), out);
-            case TIME -> IsoTimes.write(LocalTime.ofNanoOfDay((Long) cell * 1000), out);
-            case TIMESTAMP, TIMESTAMP_LTZ -> {
-                LocalDateTime time = toTimestamp(cell);
-                IsoTimes.write(time.toLocalDate(), out);
-                IsoTimes.write(time.toLocalTime(), out.put('T'));
-                if (kind == Kind.TIMESTAMP_LTZ) {
-                    out.put('Z');
-                }
-            }
-            case TEXT, JSON -> out.put((byte[]) cell);
+            case BOOLEAN -> out.ascii(cell == 0 ? "false" : "true");
+            case INTEGER -> out.number(cell);
+            case FLOAT -> out.ascii(Float.toString((float) toDouble(cell)));
+            case DOUBLE -> out.ascii(Double.toString(toDouble(cell)));
+            case DECIMAL -> out.decimal(cell, scale);
+            case DATE -> IsoTimes.write(LocalDate.ofEpochDay(cell), out);
+            case TIME -> IsoTimes.write(LocalTime.ofNanoOfDay(cell * 1000), out);
+            case TIMESTAMP, TIMESTAMP_LTZ -> writeTimestamp(ofMicros(cell), out);
+            case TEXT, JSON -> throw new IllegalStateException("The cells of this type are bytes: kind=" + kind);
+        }
+    }
+
+    private void writeTimestamp(LocalDateTime time, JsonOutput out) {
+        IsoTimes.write(time.toLocalDate(), out);
+        IsoTimes.write(time.toLocalTime(), out.put('T'));
+        if (kind == Kind.TIMESTAMP_LTZ) {
+            out.put('Z');
         }
     }
 }

@@ -2,11 +2,9 @@ package io.millrace.serve.table;
 
 import io.millrace.data.MillraceException;
 import io.millrace.serve.store.Checkpoint;
-import io.millrace.serve.store.DecodedRow;
 import io.millrace.serve.store.Row;
 import io.millrace.serve.store.RowCodec;
 import io.millrace.serve.store.RowKey;
-import io.millrace.serve.store.RowOrigin;
 import io.millrace.serve.store.RowSnapshot;
 import io.millrace.serve.store.RowTable;
 import io.millrace.serve.store.UnreadableRowsException;
@@ -14,27 +12,25 @@ import io.millrace.serve.table.RecordDecoder.Write;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The materialised copy of one topic.
  *
- * <p>One thread, the follower's, calls {@link #apply}; any thread reads. Readers take a snapshot under the lock and do
+ * <p>One thread at a time calls {@link #apply}; any thread reads. Readers take a snapshot under the lock and do
  * everything slow outside it, so a large query does not hold up the follower. All tables of a process have the same lock, so that an
  * epoch changes them at one moment.
  */
@@ -53,21 +49,15 @@ public final class ServedTable {
     private final DiskPause pause;
     private final TableMemory memory;
     private final LongAdder visited = new LongAdder();
-    private final List<TableChange.Listener> listeners = new ArrayList<>();
-    private final RecentChanges recent;
-
-    /** By partition, the last record that was applied; where there is none, the last that the checkpoint had. */
-    private final Map<Integer, TableRecord> lastApplied = new HashMap<>();
-
-    private Map<Integer, Checkpoint.LastRecord> lastRestored = Map.of();
+    private final ChangeFeed feed;
+    private final LastRecords lastRecords = new LastRecords();
+    private final RowWriter writer;
 
     private RowTable rows;
 
     /** Changes when the rows are replaced or numbered again, which invalidates a {@link PageToken}. Like a sequence, it is never reused. */
     private long generation;
 
-    private long firstSequence;
-    private long sequence;
     private long malformed;
     private @Nullable String lastMalformed;
     private @Nullable Refill refill;
@@ -94,10 +84,9 @@ public final class ServedTable {
         this.decoder = new RecordDecoder(descriptor, codec);
         this.rows = new RowTable(codec);
         // Numbers go on rising over restarts, so that a reader who comes back cannot take one change for another.
-        this.firstSequence = registeredMillis * 1000;
-        this.sequence = firstSequence;
-        this.generation = firstSequence;
-        this.recent = new RecentChanges(firstSequence);
+        this.generation = registeredMillis * 1000;
+        this.feed = new ChangeFeed(descriptor, decoder, loaded::isDone, generation);
+        this.writer = new RowWriter(descriptor, codec, feed, memory);
     }
 
     /** A table's numbers at one moment. */
@@ -181,11 +170,21 @@ public final class ServedTable {
         prepare(record).run();
     }
 
-    /** Takes the rows of a commit, with the same result as if each of their records were applied. */
+    /**
+     * Takes the rows of a commit, with the same result as if each of their records were applied. It asks for the records only where the
+     * columns do not suffice: during a refill, for nested types, and for values with an unusual spelling.
+     */
     public void apply(ColumnChanges changes) {
+        int size = changes.rows().size();
+        IntConsumer asRecord = row -> apply(changes.records().apply(row));
         synchronized (lock) {
-            for (int row = 0; row < changes.rows().size(); row++) {
-                apply(changes.records().apply(row));
+            if (refill == null) {
+                writer.write(rows, changes, asRecord);
+            } else {
+                IntStream.range(0, size).forEach(asRecord);
+            }
+            if (size > 0) {
+                lastRecords.note(changes);
             }
         }
     }
@@ -210,7 +209,7 @@ public final class ServedTable {
     private void apply(Write write) {
         TableRecord record = write.record();
         synchronized (lock) {
-            lastApplied.put(record.partition(), record);
+            lastRecords.note(record);
             if (refill == null && record.changeSize() > 0 && loaded.isDone()) {
                 refill = Refill.ofVersion(record.changeSize(), System.currentTimeMillis(), memory.pendingChanges());
             }
@@ -221,7 +220,7 @@ public final class ServedTable {
                 }
             } else if (!rows.hasFailed()) {
                 try {
-                    write(write);
+                    writer.write(rows, write);
                 } catch (UnreadableRowsException e) {
                     rows.fail(e);
                 }
@@ -229,72 +228,9 @@ public final class ServedTable {
         }
     }
 
-    private void write(Write write) {
-        RowKey key = write.key();
-        DecodedRow row = write.row();
-        if (row != null) {
-            memory.noteAppended(row);
-            RowOrigin origin = origin(write.record(), sequence + 1);
-            TableChange.Operation operation =
-                    rows.put(row, origin) ? TableChange.Operation.UPDATE : TableChange.Operation.INSERT;
-            if (!skipChange()) {
-                tell(
-                        operation,
-                        write,
-                        row.json(),
-                        key != null && descriptor.hasHiddenKey()
-                                ? StoredRow.of(row.json(), origin, key.opaque())
-                                : null);
-            }
-        } else if (key != null) {
-            Row old = descriptor.hasHiddenKey() ? rows.get(key) : null;
-            StoredRow affected = old == null ? null : StoredRow.of(old, descriptor);
-            if (rows.remove(key) && !skipChange()) {
-                tell(TableChange.Operation.DELETE, write, null, affected);
-            }
-        }
-    }
-
-    private static RowOrigin origin(TableRecord record, long sequence) {
-        return new RowOrigin(record.timestampMillis(), record.partition(), record.offset(), sequence);
-    }
-
-    /** Only counts a change of the first load, unless somebody listens; whether it did. */
-    private boolean skipChange() {
-        if (loaded.isDone() || !listeners.isEmpty()) {
-            return false;
-        }
-        recent.skipTo(++sequence);
-        return true;
-    }
-
-    private void tell(
-            TableChange.Operation operation, Write write, byte @Nullable [] row, @Nullable StoredRow affected) {
-        byte[] recordKey = descriptor.appendOnly() ? null : write.record().key();
-        byte[] key = affected != null ? keyOf(affected) : recordKey == null ? null : RecordDecoder.oneLine(recordKey);
-        tell(new TableChange(++sequence, operation, key, row, write.record().timestampMillis(), affected));
-    }
-
-    private void tell(TableChange.Operation operation, StoredRow row, long timestampMillis) {
-        tell(new TableChange(
-                ++sequence,
-                operation,
-                descriptor.appendOnly() ? null : keyOf(row),
-                operation == TableChange.Operation.DELETE ? null : row.json(),
-                timestampMillis,
-                descriptor.hasHiddenKey() ? row : null));
-    }
-
-    private void tell(TableChange change) {
-        recent.add(change);
-        for (TableChange.Listener listener : listeners) {
-            listener.changed(change);
-        }
-    }
-
     private void reject(TableRecord record, IOException cause) {
         synchronized (lock) {
-            lastApplied.put(record.partition(), record);
+            lastRecords.note(record);
             malformed++;
             String message = String.valueOf(cause.getMessage());
             int end = message.indexOf('\n');
@@ -311,11 +247,11 @@ public final class ServedTable {
             long now = System.currentTimeMillis();
             long dropped = rows.removeBefore(partition, firstOffset, row -> {
                 if (!descriptor.appendOnly()) {
-                    tell(TableChange.Operation.DELETE, StoredRow.of(row, descriptor), now);
+                    feed.tell(TableChange.Operation.DELETE, StoredRow.of(row, descriptor), now);
                 }
             });
             if (descriptor.appendOnly() && dropped > 0) {
-                sequence++;
+                feed.countSilently();
             }
         }
     }
@@ -335,12 +271,15 @@ public final class ServedTable {
             if (!settled.isDone() || hasEnded || refill != null || rows.hasFailed()) {
                 return null;
             }
-            Map<Integer, Checkpoint.LastRecord> last = new TreeMap<>(lastRestored);
-            lastApplied.forEach((partition, record) -> last.put(
-                    partition,
-                    Checkpoint.LastRecord.of(record.offset(), record.timestampMillis(), record.key(), record.value())));
             return new Contents(
-                    new Checkpoint(topicId, last, currentAtMillis, endOffsets, sequence, malformed, lastMalformed),
+                    new Checkpoint(
+                            topicId,
+                            lastRecords.get(),
+                            currentAtMillis,
+                            endOffsets,
+                            feed.sequence(),
+                            malformed,
+                            lastMalformed),
                     rows.snapshot());
         }
     }
@@ -349,17 +288,15 @@ public final class ServedTable {
     public void restore(Checkpoint checkpoint, RowTable restored) {
         synchronized (lock) {
             rows = restored;
-            lastRestored = checkpoint.lastRecords();
+            lastRecords.restore(checkpoint.lastRecords());
             malformed = checkpoint.malformedRecords();
             lastMalformed = checkpoint.lastMalformedRecord();
-            sequence = Math.max(sequence, checkpoint.sequence());
-            firstSequence = sequence;
-            recent.skipTo(sequence);
-            if (!listeners.isEmpty()) {
+            feed.restore(checkpoint.sequence());
+            if (feed.hasListeners()) {
                 List<Row> newest = new ArrayList<>();
                 rows.snapshot().newest(RESTORED_CHANGES).forEach(newest::add);
                 newest.sort(Comparator.comparingLong(row -> row.origin().sequence()));
-                newest.forEach(row -> tell(
+                newest.forEach(row -> feed.tell(
                         TableChange.Operation.INSERT,
                         StoredRow.of(row, descriptor),
                         row.origin().timestampMillis()));
@@ -403,7 +340,8 @@ public final class ServedTable {
                     this,
                     rows,
                     rows.snapshot(),
-                    new TableMoment.Status(generation, sequence, epoch, state(), settled.isDone() && !endedEarly));
+                    new TableMoment.Status(
+                            generation, feed.sequence(), epoch, state(), settled.isDone() && !endedEarly));
         }
     }
 
@@ -479,35 +417,26 @@ public final class ServedTable {
                 return;
             }
             refill = null;
-            long before = sequence;
+            long before = feed.sequence();
             try {
                 done.drain(record -> {
-                    writeUnlessSame(record);
+                    writer.writeUnlessSame(rows, decodeAgain(record));
                     memory.makeRoom();
                 });
             } catch (UnreadableRowsException e) {
                 rows.fail(e);
             }
-            if (sequence != before) {
-                generation = sequence;
+            if (feed.sequence() != before) {
+                generation = feed.sequence();
             }
         }
     }
 
-    private void writeUnlessSame(TableRecord record) {
-        Write write;
+    private Write decodeAgain(TableRecord record) {
         try {
-            write = decoder.decode(record);
+            return decoder.decode(record);
         } catch (IOException e) {
             throw new IllegalStateException("A pending record is malformed although it was decoded before.", e);
-        }
-        DecodedRow row = write.row();
-        Row before = row == null ? null : rows.get(Objects.requireNonNull(write.key()));
-        if (row != null && before != null && Arrays.equals(row.json(), before.json())) {
-            memory.noteAppended(row);
-            rows.put(row, origin(record, before.origin().sequence()));
-        } else {
-            write(write);
         }
     }
 
@@ -571,33 +500,27 @@ public final class ServedTable {
     /** @param known the number of the change that the listener knew last */
     public Snapshot listen(TableChange.Listener listener, long known) {
         synchronized (lock) {
-            listeners.add(listener);
-            return new Snapshot(moment(), recent.after(known, sequence));
+            feed.listen(listener);
+            return new Snapshot(moment(), feed.after(known));
         }
     }
 
     public void unlisten(TableChange.Listener listener) {
         synchronized (lock) {
-            listeners.remove(listener);
+            feed.unlisten(listener);
         }
     }
 
     public Counts counts() {
         synchronized (lock) {
-            return new Counts(
-                    rows.size(),
-                    rows.jsonBytes(),
-                    rows.heapBytes(),
-                    sequence - firstSequence,
-                    malformed,
-                    lastMalformed);
+            return new Counts(rows.size(), rows.jsonBytes(), rows.heapBytes(), feed.count(), malformed, lastMalformed);
         }
     }
 
     /** The number of the newest change; it moves when the table does. */
     public long sequence() {
         synchronized (lock) {
-            return sequence;
+            return feed.sequence();
         }
     }
 

@@ -1,6 +1,5 @@
 package io.millrace.serve.table;
 
-import io.millrace.serve.store.DecodedRow;
 import io.millrace.serve.store.RowTable;
 import io.millrace.serve.store.Spiller;
 import io.millrace.serve.store.TableFolder;
@@ -59,8 +58,8 @@ public final class TableMemory {
     }
 
     /** Called under the lock. */
-    void noteAppended(DecodedRow row) {
-        grownBytes += ROW_OVERHEAD_BYTES + row.json().length;
+    void noteAppended(int rows, long jsonBytes) {
+        grownBytes += (long) rows * ROW_OVERHEAD_BYTES + jsonBytes;
         if (grownBytes >= GROWTH_BYTES) {
             grownBytes = 0;
             hasGrown = true;
