@@ -371,7 +371,8 @@ class RefactoringTest extends RefactoringCase {
         up.post(named("/api/pipelines/$scaled/rollback"), Map.of());
         awaitRows("$scaled", "north 4");
 
-        write("$scaled.sql", "-- Rolled back: the factor is wrong.\n" + scaled.formatted(10));
+        write("$scaled.sql", "-- The factor is wrong.\n" + scaled.formatted(10).replace(" GROUP", " AS v GROUP"));
+        awaitSaid("$scaled keeps running: the edit does not change its results");
         write("$valid.sql", valid.formatted(1));
         awaitProblem("$scaled", "was rolled back, and a view or table that it uses has changed");
         sell(7);

@@ -19,9 +19,10 @@ public final class InputDeclarations {
 
     private InputDeclarations() {}
 
-    /** Whether two scripts differ at most in these declarations. */
-    static boolean areOnlyDifference(PlannedScript one, PlannedScript other) {
-        return replaced(one, of(other)).equals(replaced(other, Map.of()));
+    /** The same text for scripts that differ at most in these declarations. */
+    static String sqlWithoutThem(PlannedScript script) {
+        return String.join(
+                ";\n", replaced(script, inputs(script).stream().collect(Collectors.toMap(name -> name, name -> name))));
     }
 
     /** The SQL of a script with the declarations of another one. It is made from tokens, so it lacks hints, for example. */

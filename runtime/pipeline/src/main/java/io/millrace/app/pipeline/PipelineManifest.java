@@ -1,5 +1,6 @@
 package io.millrace.app.pipeline;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Json;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param moved the {@linkplain MovedTables#identity destinations} that another pipeline has written since
  * @param lineages null until the pipeline's state has been compared with its sinks
  * @param removal null while the project defines the pipeline
+ * @param rollback describes {@link PipelineVersions#undone}; null if there is none, or an earlier release has rolled back
  */
 record PipelineManifest(
         int format,
@@ -35,10 +37,11 @@ record PipelineManifest(
         Set<String> moved,
         @Nullable Move move,
         @Nullable KnownLineages lineages,
-        @Nullable Removal removal) {
+        @Nullable Removal removal,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Rollback rollback) {
     static final int FORMAT = 1;
     static final PipelineManifest EMPTY =
-            new PipelineManifest(FORMAT, PipelineVersions.NONE, Map.of(), List.of(), Set.of(), null, null, null);
+            new PipelineManifest(FORMAT, PipelineVersions.NONE, Map.of(), List.of(), Set.of(), null, null, null, null);
 
     /** The id of a version and a serial number. Folders from before the manifest keep their names, which have no number. */
     static final Pattern STATE_FOLDER =
@@ -112,33 +115,46 @@ record PipelineManifest(
     /** A pipeline that gets a current version is no longer removed. */
     PipelineManifest withVersions(PipelineVersions others) {
         boolean starts = !others.current().isEmpty() && !others.current().equals(versions.current());
-        return new PipelineManifest(format, others, folders, delivered, moved, move, lineages, starts ? null : removal);
+        return new PipelineManifest(
+                format,
+                others,
+                folders,
+                delivered,
+                moved,
+                move,
+                lineages,
+                starts ? null : removal,
+                others.undone().equals(versions.undone()) ? rollback : null);
     }
 
     /** @param name null if the version has no folder any more */
     PipelineManifest withFolder(String version, @Nullable String name) {
         Map<String, String> others = new TreeMap<>(folders);
         others.compute(version, (key, before) -> name);
-        return new PipelineManifest(format, versions, others, delivered, moved, move, lineages, removal);
+        return new PipelineManifest(format, versions, others, delivered, moved, move, lineages, removal, rollback);
     }
 
     PipelineManifest withDelivered(List<String> others) {
-        return new PipelineManifest(format, versions, folders, others, moved, move, lineages, removal);
+        return new PipelineManifest(format, versions, folders, others, moved, move, lineages, removal, rollback);
     }
 
     PipelineManifest withMoved(Set<String> others) {
-        return new PipelineManifest(format, versions, folders, delivered, others, move, lineages, removal);
+        return new PipelineManifest(format, versions, folders, delivered, others, move, lineages, removal, rollback);
     }
 
     PipelineManifest withMove(@Nullable Move other) {
-        return new PipelineManifest(format, versions, folders, delivered, moved, other, lineages, removal);
+        return new PipelineManifest(format, versions, folders, delivered, moved, other, lineages, removal, rollback);
     }
 
     PipelineManifest withLineages(@Nullable KnownLineages others) {
-        return new PipelineManifest(format, versions, folders, delivered, moved, move, others, removal);
+        return new PipelineManifest(format, versions, folders, delivered, moved, move, others, removal, rollback);
     }
 
     PipelineManifest withRemoval(@Nullable Removal other) {
-        return new PipelineManifest(format, versions, folders, delivered, moved, move, lineages, other);
+        return new PipelineManifest(format, versions, folders, delivered, moved, move, lineages, other, rollback);
+    }
+
+    PipelineManifest withRollback(Rollback other) {
+        return new PipelineManifest(format, versions, folders, delivered, moved, move, lineages, removal, other);
     }
 }

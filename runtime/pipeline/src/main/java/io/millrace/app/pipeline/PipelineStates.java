@@ -13,16 +13,12 @@ import io.millrace.engine.run.StateSettings;
 import io.millrace.kafka.ServedIndex;
 import io.millrace.planner.PlannedScript;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -224,7 +220,7 @@ public final class PipelineStates {
     public Versions choose(String pipeline, PlannedScript ofFile) {
         PipelineVersions known = versions(pipeline);
         PlannedScript newest = withStoredPlan(pipeline, ofFile);
-        String id = idInFile(pipeline, known, newest);
+        String id = rollbacks(pipeline).idInFile(known, newest);
         update(pipeline, versions -> versions.saved(id));
         String wanted = known.wanted(id);
         PlannedScript script = wanted.equals(id) ? newest : runnable(pipeline, wanted);
@@ -253,8 +249,14 @@ public final class PipelineStates {
      * @throws MillraceException if there is none
      */
     public void rollBack(String pipeline, PlannedScript ofFile) {
-        String id = idInFile(pipeline, versions(pipeline), withStoredPlan(pipeline, ofFile));
-        update(pipeline, versions -> versions.rolledBack(pipeline, id));
+        requireWritable();
+        rollbacks(pipeline).change(ofFile, (versions, id) -> versions.rolledBack(pipeline, id));
+    }
+
+    /** Takes note of what is in a file now. A rollback must learn of the edits that change no plan, or it would end with the next change. */
+    public void planned(String pipeline, PlannedScript ofFile) {
+        requireWritable();
+        rollbacks(pipeline).follow(ofFile);
     }
 
     /**
@@ -299,10 +301,8 @@ public final class PipelineStates {
                     "'millrace history " + pipeline + "' lists its versions.",
                     null);
         }
-        update(
-                pipeline,
-                versions -> versions.rolledBackTo(
-                        ids.get(0), idInFile(pipeline, versions, withStoredPlan(pipeline, ofFile))));
+        requireWritable();
+        rollbacks(pipeline).change(ofFile, (versions, id) -> versions.rolledBackTo(ids.get(0), id));
     }
 
     /** The SQL file is gone, so no version is current. The state of the last one stays for whichever pipeline writes its tables next. */
@@ -353,34 +353,17 @@ public final class PipelineStates {
 
     /** Whether a version is what the file had when it was rolled back. */
     public boolean isUndone(String pipeline, PlannedScript script) {
-        PipelineVersions known = versions(pipeline);
-        return known.undone().equals(idInFile(pipeline, known, script));
+        return rollbacks(pipeline).holding(versions(pipeline), script) != null;
     }
 
-    private String idInFile(String pipeline, PipelineVersions known, PlannedScript ofFile) {
-        return rollback(pipeline, known, ofFile)
-                        .filter(rollback -> rollback.holdsFor(ofFile))
-                        .isPresent()
-                ? known.undone()
-                : id(ofFile);
-    }
-
-    /** Empty unless there is one, and the file has neither of its two plans. */
-    private Optional<Rollback> rollback(String pipeline, PipelineVersions known, PlannedScript ofFile) {
-        if (known.undone().isEmpty() || List.of(known.undone(), known.current()).contains(id(ofFile))) {
-            return Optional.empty();
-        }
-        String held = known.wanted(known.undone());
-        return Optional.ofNullable(runnable(pipeline, known.undone()))
-                .map(undone -> new Rollback(undone, held.isEmpty() ? null : runnable(pipeline, held), addresses));
+    private Rollbacks rollbacks(String pipeline) {
+        return new Rollbacks(this, pipeline);
     }
 
     /** Whether a file was rolled back, and views or sources that it takes from other files have changed since. */
     public boolean isUndoneWithOtherDefinitions(String pipeline, PlannedScript ofFile) {
-        PlannedScript newest = withStoredPlan(pipeline, ofFile);
-        return rollback(pipeline, versions(pipeline), newest)
-                .filter(rollback -> rollback.hasOtherDefinitions(newest))
-                .isPresent();
+        Rollback rollback = rollbacks(pipeline).followed(ofFile);
+        return rollback != null && rollback.hasOtherDefinitions();
     }
 
     /** The version that is to run while the file has this script: the script itself, unless it was rolled back. */
@@ -390,7 +373,7 @@ public final class PipelineStates {
             if (known.undone().isEmpty()) {
                 return ofFile;
             }
-            String id = idInFile(pipeline, known, withStoredPlan(pipeline, ofFile));
+            String id = rollbacks(pipeline).idInFile(known, withStoredPlan(pipeline, ofFile));
             String wanted = known.wanted(id);
             return wanted.equals(id) ? ofFile : Objects.requireNonNullElse(runnable(pipeline, wanted), ofFile);
         } catch (MillraceException e) {
@@ -583,12 +566,6 @@ public final class PipelineStates {
                 PipelineAlerts.without(script.configuration()).toString(),
                 script.jars().toString(),
                 new TreeMap<>(script.functions()).toString());
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256")
-                    .digest(addresses.meaning(meaning).getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest).substring(0, PipelineVersions.ID_LENGTH);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JVM has SHA-256", e);
-        }
+        return PipelineVersions.idOf(addresses.meaning(meaning));
     }
 }

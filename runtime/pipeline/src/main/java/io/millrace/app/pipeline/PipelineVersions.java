@@ -2,6 +2,10 @@ package io.millrace.app.pipeline;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -31,6 +35,16 @@ record PipelineVersions(String current, String next, String before, String undon
     PipelineVersions {
         Stream.of(current, next, before, undone).forEach(Objects::requireNonNull);
         older = List.copyOf(older);
+    }
+
+    /** A digest of a text in the form of an id. */
+    static String idOf(String text) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(digest).substring(0, ID_LENGTH);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
     }
 
     static boolean isId(String text) {

@@ -54,9 +54,19 @@ class PipelineManifestTest {
                         Set.of("4a0e104e-346b-34d4-af40-59c795b79a02"),
                         new PipelineManifest.Move(B, Map.of("store", Set.of("f6e86f45-6c32-3dde-a811-2c181287b22e"))),
                         LINEAGES,
-                        new Removal(1772442847000L, true)));
+                        new Removal(1772442847000L, true),
+                        null));
         assertThat(Json.mapper().readTree(manifest.toBytes()))
                 .isEqualTo(Json.mapper().readTree(FORMAT_1));
+    }
+
+    @Test
+    void readsWhatARollbackHasRejected() throws IOException {
+        Files.writeString(folder.resolve("manifest.json"), FORMAT_1.replace("\"format\": 1,", """
+                "format": 1, "rollback": {"inFile": {"plan": "p", "file": "f", "sql": "s"}, "sql": "r", "isOwnEdit": true},"""));
+
+        assertThat(new PipelineFolder(folder).manifest().rollback())
+                .isEqualTo(new Rollback(new Rollback.Digests("p", "f", "s"), "r", true));
     }
 
     @Test

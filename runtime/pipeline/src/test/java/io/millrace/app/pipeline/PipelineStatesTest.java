@@ -94,6 +94,53 @@ class PipelineStatesTest {
     }
 
     @Test
+    void aRollbackFollowsEditsThatChangeNoPlan() {
+        PlannedScript first = withView("a plan", SQL, 0);
+        open("localhost:9092", first);
+        PipelineStates states = new PipelineStates(folder, "localhost:9092");
+        states.rollBack("votes", withView("a plan that never ran", SQL + " WHERE n > 1", 0));
+
+        states.planned("votes", withView("a plan that never ran", SQL + " v WHERE n > 1", 0));
+        PlannedScript onOtherView = withView("a plan on another view", SQL + " v WHERE n > 1", 1);
+        assertThat(states.isUndoneWithOtherDefinitions("votes", onOtherView)).isTrue();
+        states.planned("votes", onOtherView);
+        states.planned("votes", withView("a plan on another view", SQL + " w WHERE n > 1", 1));
+
+        PipelineStates restarted = new PipelineStates(folder, "localhost:9092");
+        PlannedScript onThirdView = withView("a plan on a third view", SQL + " w WHERE n > 1", 2);
+        assertThat(restarted.choose("votes", onThirdView)).isEqualTo(new PipelineStates.Versions(null, first, true));
+        assertThat(restarted.isUndoneWithOtherDefinitions("votes", onThirdView)).isTrue();
+        PlannedScript corrected = withView("a corrected plan", SQL + " w WHERE n > 2", 2);
+        assertThat(restarted.choose("votes", corrected))
+                .isEqualTo(new PipelineStates.Versions(first, corrected, false));
+    }
+
+    @Test
+    void theRollbackOfAnEarlierReleaseHolds() {
+        PlannedScript first = withView("a plan", SQL, 0);
+        PlannedScript second = withView("another plan", SQL + " WHERE n > 1", 0);
+        open("localhost:9092", first);
+        open("localhost:9092", second);
+        PipelineStates states = new PipelineStates(folder, "localhost:9092");
+        states.begin("votes", states.versions("votes").rolledBack("votes", states.id(second)));
+        states.tookOver("votes", first);
+        assertThat(states.of("votes").manifest().rollback()).isNull();
+
+        PlannedScript onOtherView = withView("a plan on another view", SQL + " WHERE n > 1", 1);
+        assertThat(states.isUndoneWithOtherDefinitions("votes", onOtherView)).isTrue();
+        states.planned("votes", withView("another plan", SQL + " v WHERE n > 1", 0));
+        assertThat(states.choose("votes", withView("a plan on another view", SQL + " v WHERE n > 1", 1)))
+                .isEqualTo(new PipelineStates.Versions(null, first, true));
+    }
+
+    /** A file that reads a view of another file, which has this number in it. */
+    private static PlannedScript withView(String plan, String file, int number) {
+        String sql = "CREATE VIEW votes AS SELECT " + number + " AS n;\n" + file;
+        List<SqlFile> files = List.of(new SqlFile("votes.sql", file));
+        return new PlannedScript(plan, Map.of(), List.of(COPIES), List.of(), List.of(), Map.of(), files, sql);
+    }
+
+    @Test
     void thereIsNoRollbackBeforeTheFirstStart() {
         PipelineStates states = new PipelineStates(folder, "localhost:9092");
 

@@ -115,46 +115,40 @@ final class ChangePlanner {
     }
 
     /**
-     * What would happen to one pipeline of a catalog. One that does not change continues, and one that stays rolled back needs a decision.
+     * What would happen to one pipeline of a catalog.
+     *
+     * @param action one that does not change continues, and one that stays rolled back needs a decision
+     * @param isRolledBackVersion whether it is the version that was rolled back, with the same layers
      */
-    ChangePlan.Action actionFor(ProjectCatalog catalog, String name) {
+    record Trial(ChangePlan.Action action, boolean isRolledBackVersion) {}
+
+    Trial trial(ProjectCatalog catalog, String name) {
         plans.use(catalog, Set.of());
         try {
             PlannedScript script = plans.plan(name);
             if (script == null) {
-                return ChangePlan.Action.ERROR;
-            } else if (project.states().isUndone(name, script)) {
-                return ChangePlan.Action.DECIDE;
+                return new Trial(ChangePlan.Action.ERROR, false);
             }
-            List<InputProgress> delivered = deliveredBeforeReset(name, script);
-            if (!delivered.isEmpty()) {
-                // A log continues at positions in the tables that were read. In other tables, nothing tells its last
-                // row.
-                List<String> read =
-                        script.sources().stream().map(PlannedTable::name).toList();
-                return delivered.stream().allMatch(progress -> progress.hasReadOnly(read))
-                        ? ChangePlan.Action.CONTINUE
-                        : ChangePlan.Action.DECIDE;
-            }
-            return planPipeline(name, script, null)
-                    .map(ChangePlan.Pipeline::action)
-                    .orElse(ChangePlan.Action.CONTINUE);
+            PipelineStates states = project.states();
+            return states.isUndone(name, script)
+                    ? new Trial(ChangePlan.Action.DECIDE, !states.isUndoneWithOtherDefinitions(name, script))
+                    : new Trial(actionFor(name, script), false);
         } catch (MillraceException | BrokerException e) {
-            return ChangePlan.Action.ERROR;
+            return new Trial(ChangePlan.Action.ERROR, false);
         }
     }
 
-    /** Whether a pipeline of a catalog is the version that was rolled back, with the same layers. */
-    boolean isRolledBackVersion(ProjectCatalog catalog, String name) {
-        plans.use(catalog, Set.of());
-        try {
-            PlannedScript script = plans.plan(name);
-            return script != null
-                    && project.states().isUndone(name, script)
-                    && !project.states().isUndoneWithOtherDefinitions(name, script);
-        } catch (MillraceException e) {
-            return false;
+    private ChangePlan.Action actionFor(String name, PlannedScript script) {
+        List<InputProgress> delivered = deliveredBeforeReset(name, script);
+        if (!delivered.isEmpty()) {
+            // A log continues at positions in the tables that were read. In other tables, nothing tells its last row.
+            List<String> read =
+                    script.sources().stream().map(PlannedTable::name).toList();
+            return delivered.stream().allMatch(progress -> progress.hasReadOnly(read))
+                    ? ChangePlan.Action.CONTINUE
+                    : ChangePlan.Action.DECIDE;
         }
+        return planPipeline(name, script, null).map(ChangePlan.Pipeline::action).orElse(ChangePlan.Action.CONTINUE);
     }
 
     /** What the logs of a pipeline have, if it has no state yet after a reset, and its user has not accepted a rebuild. */

@@ -196,6 +196,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
         planned.tables().stream().filter(PlannedTable::isServed).forEach(Serving::descriptor); // checks their indexes
         alerts.check(name, planned);
         owners.claim(name, served(planned));
+        project.states().planned(name, planned);
         graph.planned(name, held.afterRollback(name, planned));
         return planned;
     }

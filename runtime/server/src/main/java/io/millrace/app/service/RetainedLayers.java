@@ -200,7 +200,7 @@ final class RetainedLayers {
             ProjectCatalog catalog, Pipeline pipeline, Version origin, Set<String> gone, Set<String> views) {
         Set<String> same = new TreeSet<>(views);
         same.retainAll(gone);
-        Action asWritten = trials().actionFor(catalog, pipeline.name());
+        Action asWritten = trials().trial(catalog, pipeline.name()).action();
         if (asWritten == Action.CONTINUE || asWritten == Action.REBUILD) {
             return Set.of();
         }
@@ -253,7 +253,7 @@ final class RetainedLayers {
     /** @param mayBeRenamed whether one of the added tables may be an earlier input with a new name */
     private Set<String> tryInlining(
             ProjectCatalog catalog, Pipeline pipeline, Set<String> added, boolean mayBeRenamed) {
-        Action asWritten = trials().actionFor(catalog, pipeline.name());
+        Action asWritten = trials().trial(catalog, pipeline.name()).action();
         if (asWritten != Action.DECIDE && asWritten != Action.CREATE) {
             return Set.of();
         }
@@ -284,9 +284,8 @@ final class RetainedLayers {
 
     /** A pipeline that was rolled back keeps the layers that it had then; with others, its file would count as changed. */
     private boolean fits(ProjectCatalog catalog, Pipeline pipeline, Set<Action> accepted) {
-        Action action = trials().actionFor(catalog, pipeline.name());
-        return accepted.contains(action)
-                || (action == Action.DECIDE && trials().isRolledBackVersion(catalog, pipeline.name()));
+        ChangePlanner.Trial trial = trials().trial(catalog, pipeline.name());
+        return accepted.contains(trial.action()) || trial.isRolledBackVersion();
     }
 
     private Set<String> remembered(
