@@ -50,13 +50,12 @@ final class PlannerProgram {
         Object program = loader.loadClass(PROGRAMS + "FlinkStreamProgram")
                 .getMethod("buildProgram", ReadableConfig.class)
                 .invoke(null, config);
-        if (without != null) {
-            for (Object name : (List<?>) chain.getMethod("getProgramNames").invoke(program)) {
-                Object rules =
-                        chain.getMethod("getFlinkRuleSetProgram", String.class).invoke(program, name);
-                if (call(rules, "isDefined").equals(true)) {
-                    leaveOut(without, call(rules, "get"));
-                }
+        SumsBeforeJoins sums = new SumsBeforeJoins(loader);
+        for (Object name : (List<?>) chain.getMethod("getProgramNames").invoke(program)) {
+            Object rules =
+                    chain.getMethod("getFlinkRuleSetProgram", String.class).invoke(program, name);
+            if (call(rules, "isDefined").equals(true)) {
+                adjust(call(rules, "get"), without, sums);
             }
         }
         Method addBefore = chain.getMethod("addBefore", String.class, String.class, step);
@@ -87,18 +86,19 @@ final class PlannerProgram {
                         : method.invoke(this, arguments));
     }
 
-    private void leaveOut(Pattern names, Object rules) throws ReflectiveOperationException {
-        List<Object> unwanted = new ArrayList<>();
+    private void adjust(Object rules, @Nullable Pattern without, SumsBeforeJoins sums)
+            throws ReflectiveOperationException {
+        List<Object> wanted = new ArrayList<>();
         for (Object rule : (List<?>) call(rules, "rules")) {
-            if (names.matcher(rule.toString()).find()) {
-                unwanted.add(rule);
+            if (without == null || !without.matcher(rule.toString()).find()) {
+                wanted.add(sums.inPlaceOf(rule));
             }
         }
         Object set = loader.loadClass("org.apache.calcite.tools.RuleSets")
                 .getMethod("ofList", Iterable.class)
-                .invoke(null, unwanted);
+                .invoke(null, wanted);
         rules.getClass()
-                .getMethod("remove", loader.loadClass("org.apache.calcite.tools.RuleSet"))
+                .getMethod("replaceAll", loader.loadClass("org.apache.calcite.tools.RuleSet"))
                 .invoke(rules, set);
     }
 }
