@@ -34,9 +34,8 @@ class WindowFiringTest {
     private static final int IN_TIME = 3;
     private static final int OUT_OF_ORDER = 20;
     private static final LocalDateTime START = LocalDateTime.of(2024, 2, 28, 23, 59);
-    /** Quarters add up exactly. Flink keeps the rounding errors of retracted rows, and the engine does not. */
     private static final String AGGREGATES =
-            "COUNT(*) AS c, SUM(v) AS s, MIN(v) AS m, COUNT(DISTINCT v) AS d, AVG(CAST(v AS DOUBLE) / 4) AS a";
+            "COUNT(*) AS c, SUM(v) AS s, MIN(v) AS m, COUNT(DISTINCT v) AS d, AVG(CAST(v AS DOUBLE) / 3) AS a";
 
     private static final String TUMBLE = "SELECT k, " + AGGREGATES + ", TUMBLE_END(ts, INTERVAL '10' SECOND) AS e"
             + " FROM t GROUP BY k, TUMBLE(ts, INTERVAL '10' SECOND)";
@@ -109,8 +108,9 @@ class WindowFiringTest {
     @ParameterizedTest
     @EnumSource
     void rowsThatAreTakenBack(Firing firing) throws Exception {
-        compare(firing, StreamTable.Mode.RETRACT, TUMBLE);
-        compare(firing, StreamTable.Mode.RETRACT, HOP);
+        // Quarters add up exactly. Flink keeps the rounding errors of retracted rows, and the engine does not.
+        compare(firing, StreamTable.Mode.RETRACT, TUMBLE.replace("/ 3", "/ 4"));
+        compare(firing, StreamTable.Mode.RETRACT, HOP.replace("/ 3", "/ 4"));
     }
 
     @ParameterizedTest
