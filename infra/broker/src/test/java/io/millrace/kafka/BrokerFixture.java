@@ -22,6 +22,7 @@ final class BrokerFixture implements AutoCloseable {
     private final KafkaClients clients;
     private final Admin admin;
     private EmbeddedBroker broker;
+    private boolean sharesLog;
 
     BrokerFixture(Path folder) {
         BrokerOptions anyPort =
@@ -34,6 +35,12 @@ final class BrokerFixture implements AutoCloseable {
 
     KafkaClients clients() {
         return clients;
+    }
+
+    /** Lets {@link #clients} read without a connection from now on. */
+    void shareLog() {
+        sharesLog = true;
+        broker.shareLog();
     }
 
     Admin admin() {
@@ -97,6 +104,9 @@ final class BrokerFixture implements AutoCloseable {
 
     void restart() {
         broker = EmbeddedBroker.start(options);
+        if (sharesLog) {
+            broker.shareLog();
+        }
     }
 
     @Override

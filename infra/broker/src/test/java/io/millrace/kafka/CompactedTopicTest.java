@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,7 +18,6 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
@@ -26,10 +26,18 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
+@ParameterizedClass(name = "in the process: {0}")
+@ValueSource(booleans = {false, true})
 class CompactedTopicTest {
     private static BrokerFixture broker;
+
+    @Parameter
+    boolean isLocal;
 
     /** Records what a listener is told. */
     private static final class Calls implements CompactedTopic.Listener {
@@ -49,6 +57,7 @@ class CompactedTopicTest {
     @BeforeAll
     static void start(@TempDir Path folder) {
         broker = new BrokerFixture(folder);
+        broker.shareLog();
     }
 
     @AfterAll
@@ -56,15 +65,27 @@ class CompactedTopicTest {
         broker.close();
     }
 
+    private KafkaClients clients(Map<String, String> given) {
+        Map<String, String> properties = new HashMap<>(given);
+        properties.put("bootstrap.servers", broker.clients().bootstrapServers());
+        if (!isLocal) {
+            properties.put("security.protocol", "PLAINTEXT");
+        }
+        KafkaClients clients = KafkaClients.of(properties, "test");
+        assertThat(clients.localLog().isPresent()).isEqualTo(isLocal);
+        return clients;
+    }
+
     @Test
     void createsATopicOnlyOnce() throws Exception {
-        assertThat(broker.topics().createIfMissing(CompactedTopic.newMarkerTopic("once")))
+        String topic = "once-" + isLocal;
+        assertThat(broker.topics().createIfMissing(CompactedTopic.newMarkerTopic(topic)))
                 .isTrue();
-        assertThat(broker.topics().createIfMissing(CompactedTopic.newMarkerTopic("once")))
+        assertThat(broker.topics().createIfMissing(CompactedTopic.newMarkerTopic(topic)))
                 .isFalse();
-        assertThat(broker.topics().names()).contains("once");
-        assertThat(readAll(broker.clients(), "once")).isEmpty();
-        assertThat(latest(broker.clients(), "once", "a")).isEmpty();
+        assertThat(broker.topics().names()).contains(topic);
+        assertThat(readAll(clients(Map.of()), topic)).isEmpty();
+        assertThat(latest(clients(Map.of()), topic, "a")).isEmpty();
     }
 
     @Test
@@ -72,9 +93,9 @@ class CompactedTopicTest {
         String topic = broker.newTopic();
         broker.write(topic, "a=1", "b=1", "a=2", "b");
 
-        assertThat(readAll(broker.clients(), topic)).isEqualTo(Map.of(key("a"), "2"));
-        assertThat(latest(broker.clients(), topic, "a")).contains("2");
-        assertThat(latest(broker.clients(), topic, "b")).isEmpty();
+        assertThat(readAll(clients(Map.of()), topic)).isEqualTo(Map.of(key("a"), "2"));
+        assertThat(latest(clients(Map.of()), topic, "a")).contains("2");
+        assertThat(latest(clients(Map.of()), topic, "b")).isEmpty();
     }
 
     @Test
@@ -84,9 +105,7 @@ class CompactedTopicTest {
         try (Producer<byte[], byte[]> aborted = broker.begin(topic, "a=2", "b=2")) {
             aborted.abortTransaction();
         }
-        KafkaClients uncommitted = KafkaClients.of(
-                Map.of("bootstrap.servers", broker.clients().bootstrapServers(), "isolation.level", "read_uncommitted"),
-                "test");
+        KafkaClients uncommitted = clients(Map.of("isolation.level", "read_uncommitted"));
 
         assertThat(latest(uncommitted, topic, "a")).contains("1");
         assertThat(readAll(uncommitted, topic)).isEqualTo(Map.of(key("a"), "1"));
@@ -100,9 +119,9 @@ class CompactedTopicTest {
             try (Producer<byte[], byte[]> mine = broker.begin(topic, "mine=2")) {
                 mine.commitTransaction();
             }
-            assertThat(readAll(broker.clients(), topic)).isEqualTo(Map.of(key("mine"), "1"));
+            assertThat(readAll(clients(Map.of()), topic)).isEqualTo(Map.of(key("mine"), "1"));
 
-            FutureTask<Optional<String>> latest = new FutureTask<>(() -> latest(broker.clients(), topic, "mine"));
+            FutureTask<Optional<String>> latest = new FutureTask<>(() -> latest(clients(Map.of()), topic, "mine"));
             Thread reader = new Thread(latest);
             reader.start();
             while (!latest.isDone() && !isPolling(reader)) {
@@ -117,7 +136,7 @@ class CompactedTopicTest {
     /** A reader polls only after it has decided where to end. */
     private static boolean isPolling(Thread reader) {
         return Arrays.stream(reader.getStackTrace())
-                .anyMatch(frame -> frame.getClassName().equals(KafkaConsumer.class.getName())
+                .anyMatch(frame -> frame.getClassName().equals(TopicScanner.class.getName())
                         && frame.getMethodName().equals("poll"));
     }
 
@@ -128,14 +147,14 @@ class CompactedTopicTest {
         broker.write(
                 topic, IntStream.range(0, 20_000).mapToObj(i -> "busy=" + i).toArray(String[]::new));
 
-        assertThat(latest(broker.clients(), topic, "rare")).contains("2");
-        assertThat(latest(broker.clients(), topic, "busy")).contains("19999");
+        assertThat(latest(clients(Map.of()), topic, "rare")).contains("2");
+        assertThat(latest(clients(Map.of()), topic, "busy")).contains("19999");
     }
 
     @Test
     void continuesWhereItWasAlsoAfterARereadThatStopsThere() throws Exception {
         String topic = broker.newTopic();
-        try (CompactedTopic compacted = CompactedTopic.committed(broker.clients(), topic)) {
+        try (CompactedTopic compacted = CompactedTopic.committed(clients(Map.of()), topic)) {
             broker.write(topic, "a=1");
             assertThat(readToEnd(compacted)).containsExactly("a=1");
             Map<TopicPartition, Long> afterFirst = compacted.positions();
@@ -153,7 +172,7 @@ class CompactedTopicTest {
     @Test
     void startsOverWhenTheTopicIsRecreated() throws Exception {
         String topic = broker.newTopic();
-        try (CompactedTopic compacted = CompactedTopic.committed(broker.clients(), topic)) {
+        try (CompactedTopic compacted = CompactedTopic.committed(clients(Map.of()), topic)) {
             broker.write(topic, "a=1", "b=1", "c=1");
             assertThat(readToEnd(compacted)).hasSize(3);
             broker.recreate(topic);
@@ -165,14 +184,14 @@ class CompactedTopicTest {
 
     @Test
     void startsOverWhenRetentionHasDeletedUnreadRecords() throws Exception {
-        NewTopic definition =
-                new NewTopic("expiring", 1, (short) 1).configs(Map.of("cleanup.policy", "compact,delete"));
+        String topic = "expiring-" + isLocal;
+        NewTopic definition = new NewTopic(topic, 1, (short) 1).configs(Map.of("cleanup.policy", "compact,delete"));
         broker.topics().createIfMissing(definition);
-        try (CompactedTopic compacted = CompactedTopic.committed(broker.clients(), "expiring")) {
+        try (CompactedTopic compacted = CompactedTopic.committed(clients(Map.of()), topic)) {
             assertThat(readToEnd(compacted)).isEmpty();
-            broker.write("expiring", "a=1", "b=1", "c=1");
+            broker.write(topic, "a=1", "b=1", "c=1");
             broker.admin()
-                    .deleteRecords(Map.of(new TopicPartition("expiring", 0), RecordsToDelete.beforeOffset(2)))
+                    .deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(2)))
                     .all()
                     .get();
 
@@ -182,13 +201,13 @@ class CompactedTopicTest {
 
     @Test
     void aMissingTopicIsNotAnEmptyOne() {
-        assertThatThrownBy(() -> readAll(broker.clients(), "missing")).isInstanceOf(RetriableException.class);
+        assertThatThrownBy(() -> readAll(clients(Map.of()), "missing")).isInstanceOf(RetriableException.class);
     }
 
     @Test
     void anOutageFailsRetriablyAndLosesNothing() throws Exception {
         String topic = broker.newTopic();
-        try (CompactedTopic compacted = CompactedTopic.committed(broker.clients(), topic)) {
+        try (CompactedTopic compacted = CompactedTopic.committed(clients(Map.of()), topic)) {
             broker.write(topic, "a=1");
             assertThat(readToEnd(compacted)).containsExactly("a=1");
             broker.stop();

@@ -12,8 +12,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.CloseOptions;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
@@ -33,15 +31,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 public final class CompactedTopic implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Enough to end the fetch session on a broker that is available. */
-    private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(100);
-
     /** How many offsets before the end {@link #latest} reads first; a key that is written often is among them. */
     private static final long FIRST_WINDOW = 2_000;
 
     private static final int WINDOW_GROWTH = 8;
 
-    private final Consumer<byte[], byte[]> consumer;
     private final TopicScanner scanner;
     private final String topic;
 
@@ -61,8 +55,7 @@ public final class CompactedTopic implements AutoCloseable {
 
     /** Reads with the isolation level of the user's properties, which is {@code read_committed} unless they say otherwise. */
     public CompactedTopic(KafkaClients clients, String topic) {
-        this.consumer = clients.consumer(ConsumerProfile.SCAN);
-        this.scanner = new TopicScanner(consumer, topic, REQUEST_TIMEOUT);
+        this.scanner = TopicScanner.open(clients, topic, REQUEST_TIMEOUT);
         this.topic = topic;
     }
 
@@ -246,6 +239,6 @@ public final class CompactedTopic implements AutoCloseable {
 
     @Override
     public void close() {
-        consumer.close(CloseOptions.timeout(Thread.currentThread().isInterrupted() ? Duration.ZERO : CLOSE_TIMEOUT));
+        scanner.close();
     }
 }

@@ -13,6 +13,7 @@ import io.millrace.data.BrokerLogins;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -50,6 +51,18 @@ public final class KafkaClients {
             Map.of(ENABLE_METRICS_PUSH_CONFIG, "false", METRIC_REPORTER_CLASSES_CONFIG, "");
 
     private static final long KAFKA_REQUEST_TIMEOUT_MILLIS = 30_000;
+
+    /** The settings of a consumer that also apply, or make no difference, when the log is read without one. */
+    private static final Set<String> WITHOUT_CONSUMER = Set.of(
+            ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
+            ConsumerConfig.CLIENT_ID_CONFIG,
+            ConsumerConfig.GROUP_ID_CONFIG,
+            ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
+            ConsumerConfig.ISOLATION_LEVEL_CONFIG,
+            ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
+            ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG,
+            ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
+            ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG);
 
     private final Map<String, String> properties;
     private final String clientId;
@@ -100,6 +113,13 @@ public final class KafkaClients {
     /** The address of the cluster, for messages. */
     public String bootstrapServers() {
         return properties.getOrDefault(BOOTSTRAP_SERVERS_CONFIG, "");
+    }
+
+    /** The log of the broker, if that is in this process and the user has no login, interceptor or other setting that only a client follows. */
+    public Optional<LocalLog> localLog() {
+        boolean needsClient = properties.keySet().stream()
+                .anyMatch(name -> ConsumerConfig.configNames().contains(name) && !WITHOUT_CONSUMER.contains(name));
+        return needsClient ? Optional.empty() : LocalLog.at(bootstrapServers());
     }
 
     /** A consumer of raw bytes. */

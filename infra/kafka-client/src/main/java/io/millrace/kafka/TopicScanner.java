@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -21,34 +22,43 @@ import org.jspecify.annotations.Nullable;
  * transaction that began before the end of its range. A request for offsets fails with Kafka's retriable {@link TimeoutException}
  * if the broker is unavailable; a read that has started waits for the broker to return.
  */
-public final class TopicScanner {
-    private static final Duration POLL = Duration.ofMillis(50);
+public final class TopicScanner implements AutoCloseable {
+    private final TopicReads reads;
 
-    private final Consumer<byte[], byte[]> consumer;
-    private final String topic;
-    private final Duration requestTimeout;
-
-    /** @param consumer remains the caller's to close; each scan replaces its assignment */
+    /** @param consumer is closed only by {@link #close}; each scan replaces its assignment */
     public TopicScanner(Consumer<byte[], byte[]> consumer, String topic, Duration requestTimeout) {
-        this.consumer = consumer;
-        this.topic = topic;
-        this.requestTimeout = requestTimeout;
+        this(new ConsumerReads(consumer, topic, requestTimeout));
+    }
+
+    private TopicScanner(TopicReads reads) {
+        this.reads = reads;
+    }
+
+    /** Reads like a consumer with {@link ConsumerProfile#SCAN}, and without one if the log is in this process. */
+    public static TopicScanner open(KafkaClients clients, String topic, Duration requestTimeout) {
+        if (clients.localLog().isEmpty()) {
+            return new TopicScanner(clients.consumer(ConsumerProfile.SCAN), topic, requestTimeout);
+        }
+        String level =
+                String.valueOf(clients.settings(ConsumerProfile.SCAN).get(ConsumerConfig.ISOLATION_LEVEL_CONFIG));
+        IsolationLevel isolation = level.strip().equals("read_uncommitted")
+                ? IsolationLevel.READ_UNCOMMITTED
+                : IsolationLevel.READ_COMMITTED;
+        return new TopicScanner(new LocalReads(clients.bootstrapServers(), topic, isolation, requestTimeout));
     }
 
     /** The partitions of the topic, as the consumer's metadata has them; none if there is no such topic. */
     public List<TopicPartition> partitions() {
-        return consumer.partitionsFor(topic, requestTimeout).stream()
-                .map(partition -> new TopicPartition(topic, partition.partition()))
-                .toList();
+        return reads.partitions();
     }
 
     public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions) {
-        return consumer.beginningOffsets(partitions, requestTimeout);
+        return reads.beginningOffsets(partitions);
     }
 
     /** The last stable offsets under {@code read_committed}, otherwise the high watermarks. */
     public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions) {
-        return consumer.endOffsets(partitions, requestTimeout);
+        return reads.endOffsets(partitions);
     }
 
     /**
@@ -68,8 +78,7 @@ public final class TopicScanner {
     }
 
     void seek(Map<TopicPartition, Long> offsets) {
-        consumer.assign(offsets.keySet());
-        offsets.forEach(consumer::seek);
+        reads.seek(offsets);
     }
 
     /**
@@ -85,7 +94,7 @@ public final class TopicScanner {
             return true;
         });
         Map<TopicPartition, Long> positions = new HashMap<>();
-        ends.keySet().forEach(partition -> positions.put(partition, consumer.position(partition, requestTimeout)));
+        ends.keySet().forEach(partition -> positions.put(partition, reads.position(partition)));
         return positions;
     }
 
@@ -95,20 +104,23 @@ public final class TopicScanner {
             @Nullable Duration timeout,
             Predicate<ConsumerRecord<byte[], byte[]>> handler) {
         long startNanos = System.nanoTime();
-        while (ends.entrySet().stream()
-                .anyMatch(end -> consumer.position(end.getKey(), requestTimeout) < end.getValue())) {
+        while (ends.entrySet().stream().anyMatch(end -> reads.position(end.getKey()) < end.getValue())) {
             if (timeout != null && System.nanoTime() - startNanos > timeout.toNanos()) {
                 throw new TimeoutException("the read did not finish within " + timeout.toMillis() + " ms");
             }
-            ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
-            for (TopicPartition partition : records.partitions()) {
-                long limit = isBounded ? ends.getOrDefault(partition, 0L) : Long.MAX_VALUE;
-                for (ConsumerRecord<byte[], byte[]> record : records.records(partition)) {
+            for (var records : reads.poll().entrySet()) {
+                long limit = isBounded ? ends.getOrDefault(records.getKey(), 0L) : Long.MAX_VALUE;
+                for (ConsumerRecord<byte[], byte[]> record : records.getValue()) {
                     if (record.offset() < limit && !handler.test(record)) {
                         return;
                     }
                 }
             }
         }
+    }
+
+    @Override
+    public void close() {
+        reads.close();
     }
 }

@@ -42,18 +42,6 @@ final class ClientProperties {
     private static final Set<String> RESETS = Set.of("earliest", "latest", "none");
     private static final Set<String> THIS_MACHINE = Set.of("localhost", "127.0.0.1", "[::1]");
 
-    /** The settings of a consumer that also apply, or make no difference, when the log is read without one. */
-    private static final Set<String> WITHOUT_CONSUMER = Set.of(
-            ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG,
-            ConsumerConfig.CLIENT_ID_CONFIG,
-            ConsumerConfig.GROUP_ID_CONFIG,
-            ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
-            ConsumerConfig.ISOLATION_LEVEL_CONFIG,
-            ConsumerConfig.DEFAULT_API_TIMEOUT_MS_CONFIG,
-            ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG,
-            ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG,
-            ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG);
-
     private final Map<String, String> given;
     private final KafkaClients clients;
 
@@ -151,12 +139,6 @@ final class ClientProperties {
                     null);
         }
         return reset;
-    }
-
-    /** Whether there is a login, an interceptor or another setting that only Kafka's consumer follows. */
-    boolean needsConsumer() {
-        return given.keySet().stream()
-                .anyMatch(name -> ConsumerConfig.configNames().contains(name) && !WITHOUT_CONSUMER.contains(name));
     }
 
     IsolationLevel isolation() {

@@ -1,7 +1,6 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.kafka.ConsumerProfile;
-import io.millrace.kafka.LocalLog;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -20,7 +19,7 @@ interface Fetcher extends AutoCloseable {
     static Fetcher open(ClientProperties properties, ConsumerProfile profile, BrokerRetries retries)
             throws InterruptedException {
         try {
-            return LocalLog.at(properties.bootstrapServers()).isPresent() && !properties.needsConsumer()
+            return properties.clients().localLog().isPresent()
                     ? new LogFetcher(properties.bootstrapServers(), properties.isolation())
                     : new ConsumerFetcher(properties.clients(), profile);
         } catch (KafkaException e) {

@@ -28,9 +28,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -238,10 +236,10 @@ final class KafkaSource implements DecodingSource {
         if (partitions.isEmpty()) {
             return List.of();
         }
-        try (Consumer<?, ?> consumer = openConsumer(retries)) {
-            OffsetLookup lookup = new OffsetLookup(consumer, scan.range(), scan.properties(), topicIds);
+        try (Fetcher fetcher = openFetcher(retries)) {
+            OffsetLookup lookup = new OffsetLookup(fetcher, scan.range(), scan.properties(), topicIds);
             List<PartitionSplit> splits =
-                    retries.retry(() -> starting.of(partitions, lookup, consumer, request.limit()));
+                    retries.retry(() -> starting.of(partitions, lookup, fetcher, request.limit()));
             for (PartitionSplit split : splits) {
                 splitsByName.put(split.name(), split);
                 LastEvent last = intactEvents.get(split.name());
@@ -356,14 +354,6 @@ final class KafkaSource implements DecodingSource {
 
     Fetcher openFetcher(BrokerRetries retries) throws InterruptedException {
         return Fetcher.open(scan.properties(), ConsumerProfile.SOURCE, retries);
-    }
-
-    private Consumer<?, ?> openConsumer(BrokerRetries retries) throws InterruptedException {
-        try {
-            return scan.properties().clients().consumer(ConsumerProfile.SOURCE);
-        } catch (KafkaException e) {
-            throw retries.translate(e);
-        }
     }
 
     /** The ids of the topics that are read, by name; readers put in what they find. */

@@ -2,6 +2,8 @@ package io.millrace.connect.kafka;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.ConsumerProfile;
+import io.millrace.kafka.KafkaClients;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -9,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.TopicPartition;
@@ -25,14 +28,16 @@ final class OffsetLookup {
     private static final Logger LOG = LoggerFactory.getLogger(OffsetLookup.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-    private final Consumer<?, ?> consumer;
+    private final Fetcher fetcher;
+    private final KafkaClients clients;
     private final ScanRange range;
     private final @Nullable String groupId;
     private final String offsetReset;
     private final Map<String, Uuid> topicIds;
 
-    OffsetLookup(Consumer<?, ?> consumer, ScanRange range, ClientProperties properties, Map<String, Uuid> topicIds) {
-        this.consumer = consumer;
+    OffsetLookup(Fetcher fetcher, ScanRange range, ClientProperties properties, Map<String, Uuid> topicIds) {
+        this.fetcher = fetcher;
+        this.clients = properties.clients();
         this.range = range;
         this.topicIds = topicIds;
         this.groupId = properties.groupId();
@@ -42,8 +47,8 @@ final class OffsetLookup {
     /** The offset of the first event to read, by partition. */
     Map<TopicPartition, Long> starts(Collection<TopicPartition> partitions) {
         return switch (range.start()) {
-            case EARLIEST_OFFSET -> consumer.beginningOffsets(partitions, TIMEOUT);
-            case LATEST_OFFSET -> consumer.endOffsets(partitions, TIMEOUT);
+            case EARLIEST_OFFSET -> fetcher.beginningOffsets(partitions, TIMEOUT);
+            case LATEST_OFFSET -> fetcher.endOffsets(partitions, TIMEOUT);
             case TIMESTAMP -> atTimestamp(partitions, range.startMillis());
             case SPECIFIC_OFFSETS -> specific(partitions, range.startOffsets());
             case GROUP_OFFSETS -> startOfGroup(partitions);
@@ -54,7 +59,7 @@ final class OffsetLookup {
     Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions) {
         return switch (range.bound()) {
             case UNBOUNDED -> Map.of();
-            case LATEST_OFFSET -> consumer.endOffsets(partitions, TIMEOUT);
+            case LATEST_OFFSET -> fetcher.endOffsets(partitions, TIMEOUT);
             case TIMESTAMP -> atTimestamp(partitions, range.boundMillis());
             case SPECIFIC_OFFSETS -> specific(partitions, range.boundOffsets());
             case GROUP_OFFSETS -> endOfGroup(partitions);
@@ -63,11 +68,11 @@ final class OffsetLookup {
 
     /** The first event at or after the time; the end of the partition, as seen before asking, if there is none. */
     private Map<TopicPartition, Long> atTimestamp(Collection<TopicPartition> partitions, long millis) {
-        Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions, TIMEOUT));
+        Map<TopicPartition, Long> offsets = new HashMap<>(fetcher.endOffsets(partitions, TIMEOUT));
         Map<TopicPartition, Long> wanted = new HashMap<>();
         partitions.forEach(partition -> wanted.put(partition, millis));
         for (Map.Entry<TopicPartition, OffsetAndTimestamp> found :
-                consumer.offsetsForTimes(wanted, TIMEOUT).entrySet()) {
+                ask(consumer -> consumer.offsetsForTimes(wanted, TIMEOUT)).entrySet()) {
             if (found.getValue() != null) {
                 offsets.put(found.getKey(), found.getValue().offset());
             }
@@ -77,7 +82,7 @@ final class OffsetLookup {
 
     /** A partition that is not named is at its group's position, or at its beginning. */
     private Map<TopicPartition, Long> specific(Collection<TopicPartition> partitions, Map<Integer, Long> given) {
-        Map<TopicPartition, Long> offsets = new HashMap<>(consumer.beginningOffsets(partitions, TIMEOUT));
+        Map<TopicPartition, Long> offsets = new HashMap<>(fetcher.beginningOffsets(partitions, TIMEOUT));
         if (groupId != null) {
             offsets.putAll(committed(partitions));
         }
@@ -93,8 +98,8 @@ final class OffsetLookup {
     private Map<TopicPartition, Long> startOfGroup(Collection<TopicPartition> partitions) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         switch (offsetReset) {
-            case "earliest" -> offsets.putAll(consumer.beginningOffsets(partitions, TIMEOUT));
-            case "latest" -> offsets.putAll(consumer.endOffsets(partitions, TIMEOUT));
+            case "earliest" -> offsets.putAll(fetcher.beginningOffsets(partitions, TIMEOUT));
+            case "latest" -> offsets.putAll(fetcher.endOffsets(partitions, TIMEOUT));
             default -> {}
         }
         offsets.putAll(committed(partitions));
@@ -128,7 +133,7 @@ final class OffsetLookup {
     private Map<TopicPartition, Long> committed(Collection<TopicPartition> partitions) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         List<TopicPartition> renewed = new ArrayList<>();
-        consumer.committed(new HashSet<>(partitions), TIMEOUT).forEach((partition, position) -> {
+        ask(consumer -> consumer.committed(new HashSet<>(partitions), TIMEOUT)).forEach((partition, position) -> {
             if (position != null) {
                 Uuid topicId = topicIds.get(partition.topic());
                 if (topicId == null || GroupOffsets.isIn(topicId, position)) {
@@ -143,8 +148,15 @@ final class OffsetLookup {
                     "Recreated since the consumer group '{}' read them: {}; reading starts at the beginning.",
                     groupId,
                     renewed);
-            offsets.putAll(consumer.beginningOffsets(renewed, TIMEOUT));
+            offsets.putAll(fetcher.beginningOffsets(renewed, TIMEOUT));
         }
         return offsets;
+    }
+
+    /** Only a first start needs a consumer, and only in some modes. */
+    private <T> T ask(Function<Consumer<?, ?>, T> question) {
+        try (Consumer<?, ?> consumer = clients.consumer(ConsumerProfile.SCAN)) {
+            return question.apply(consumer);
+        }
     }
 }

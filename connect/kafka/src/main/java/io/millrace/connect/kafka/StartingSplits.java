@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +69,7 @@ final class StartingSplits {
      * @param lookup finds what the options say
      */
     List<PartitionSplit> of(
-            Collection<TopicPartition> partitions, OffsetLookup lookup, Consumer<?, ?> consumer, long rowLimit) {
+            Collection<TopicPartition> partitions, OffsetLookup lookup, Fetcher fetcher, long rowLimit) {
         Map<Kind, List<TopicPartition>> byKind = new HashMap<>();
         for (Kind kind : Kind.values()) {
             byKind.put(kind, new ArrayList<>());
@@ -87,10 +86,10 @@ final class StartingSplits {
             starts.putAll(lookup.starts(byKind.get(Kind.FIRST)));
         }
         if (!atBeginning.isEmpty()) {
-            starts.putAll(consumer.beginningOffsets(atBeginning, TIMEOUT));
+            starts.putAll(fetcher.beginningOffsets(atBeginning, TIMEOUT));
         }
         Map<TopicPartition, Long> ends = withoutNote.isEmpty() ? Map.of() : lookup.ends(withoutNote);
-        Map<TopicPartition, Long> logEnds = known.isEmpty() ? Map.of() : consumer.endOffsets(known, TIMEOUT);
+        Map<TopicPartition, Long> logEnds = known.isEmpty() ? Map.of() : fetcher.endOffsets(known, TIMEOUT);
 
         List<PartitionSplit> splits = new ArrayList<>();
         for (TopicPartition partition : partitions) {

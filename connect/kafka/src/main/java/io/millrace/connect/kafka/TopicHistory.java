@@ -225,8 +225,9 @@ final class TopicHistory {
     /** The checks that need a consumer. */
     private Reread read(List<Included> included, List<Included> compacted, Map<String, Uuid> topicIds)
             throws InterruptedException {
-        try (Consumer<byte[], byte[]> consumer = properties.clients().consumer(ConsumerProfile.SCAN)) {
-            OffsetLookup lookup = new OffsetLookup(consumer, range, properties, topicIds);
+        try (Consumer<byte[], byte[]> consumer = properties.clients().consumer(ConsumerProfile.SCAN);
+                Fetcher fetcher = Fetcher.open(properties, ConsumerProfile.SCAN, retries)) {
+            OffsetLookup lookup = new OffsetLookup(fetcher, range, properties, topicIds);
             Map<TopicPartition, Long> starts = retries.retry(() ->
                     lookup.starts(included.stream().map(Included::partition).toList()));
             for (Included each : included) {

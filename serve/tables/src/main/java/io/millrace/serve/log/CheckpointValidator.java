@@ -2,6 +2,7 @@ package io.millrace.serve.log;
 
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.ServedFormat.EpochHeader;
+import io.millrace.kafka.TopicScanner;
 import io.millrace.serve.store.Checkpoint;
 import io.millrace.serve.store.Checkpoint.LastRecord;
 import io.millrace.serve.store.TableFolder;
@@ -11,9 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -21,8 +19,7 @@ import org.apache.kafka.common.header.Header;
 
 /** Checks that a checkpoint plus the tail of its topic gives the same rows as the whole topic. Any doubt counts against it. */
 final class CheckpointValidator implements TableFolder.Validator {
-    private static final Duration POLL = Duration.ofMillis(100);
-    private static final long READ_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final LogClients clients;
     private final String topic;
@@ -42,13 +39,11 @@ final class CheckpointValidator implements TableFolder.Validator {
 
     @Override
     public void validate(Checkpoint checkpoint) throws IOException {
-        try (Consumer<byte[], byte[]> reader = clients.reader()) {
+        try (TopicScanner reader = clients.scanner(topic, TIMEOUT)) {
             String id = clients.topicIds(List.of(topic)).get(topic);
             require(checkpoint.topicId().equals(id), "its topic was deleted");
             require(!checkpoint.topicId().equals(Uuid.ZERO_UUID.toString()), "the broker has no topic ids");
-            List<TopicPartition> partitions = reader.partitionsFor(topic).stream()
-                    .map(info -> new TopicPartition(topic, info.partition()))
-                    .toList();
+            List<TopicPartition> partitions = reader.partitions();
             Map<Integer, Long> ends = byNumber(reader.endOffsets(partitions));
             Map<Integer, Long> beginnings = byNumber(reader.beginningOffsets(partitions));
             Map<Integer, LastRecord> expected = new HashMap<>();
@@ -85,34 +80,22 @@ final class CheckpointValidator implements TableFolder.Validator {
                 "compaction may have removed deletions that it has not seen");
     }
 
-    private void requireRecords(Consumer<byte[], byte[]> reader, Map<Integer, LastRecord> expected) throws IOException {
-        reader.assign(expected.keySet().stream()
-                .map(partition -> new TopicPartition(topic, partition))
-                .toList());
-        expected.forEach((partition, last) -> reader.seek(new TopicPartition(topic, partition), last.offset()));
-        long deadline = System.nanoTime() + READ_TIMEOUT_NANOS;
-        while (!expected.isEmpty()) {
-            for (ConsumerRecord<byte[], byte[]> record : reader.poll(POLL)) {
-                LastRecord last = expected.remove(record.partition());
-                if (last != null) {
-                    require(
-                            last.equals(
-                                    LastRecord.of(record.offset(), record.timestamp(), record.key(), record.value())),
-                            "its topic no longer has the records that it ends with");
-                    reader.pause(List.of(new TopicPartition(topic, record.partition())));
-                    Header header = record.headers().lastHeader(InternalTopics.EPOCH_HEADER);
-                    Optional.ofNullable(EpochHeader.decode(header == null ? null : header.value()))
-                            .ifPresent(mark -> marks.put(record.partition(), mark));
-                }
-            }
-            for (Map.Entry<Integer, LastRecord> last : expected.entrySet()) {
-                require(
-                        reader.position(new TopicPartition(topic, last.getKey()))
-                                <= last.getValue().offset(),
-                        "its topic no longer has the records that it ends with");
-                require(System.nanoTime() - deadline < 0, "its topic cannot be read in time");
-            }
-        }
+    private void requireRecords(TopicScanner reader, Map<Integer, LastRecord> expected) throws IOException {
+        Map<TopicPartition, Long> from = new HashMap<>();
+        expected.forEach((partition, last) -> from.put(new TopicPartition(topic, partition), last.offset()));
+        Map<TopicPartition, Long> to = new HashMap<>(from);
+        to.replaceAll((partition, offset) -> offset + 1);
+        Map<Integer, LastRecord> found = new HashMap<>();
+        reader.scan(from, to, TIMEOUT, record -> {
+            found.put(
+                    record.partition(),
+                    LastRecord.of(record.offset(), record.timestamp(), record.key(), record.value()));
+            Header header = record.headers().lastHeader(InternalTopics.EPOCH_HEADER);
+            Optional.ofNullable(EpochHeader.decode(header == null ? null : header.value()))
+                    .ifPresent(mark -> marks.put(record.partition(), mark));
+            return found.size() < expected.size();
+        });
+        require(found.equals(expected), "its topic no longer has the records that it ends with");
     }
 
     private static Map<Integer, Long> byNumber(Map<TopicPartition, Long> offsets) {

@@ -3,6 +3,7 @@ package io.millrace.serve.log;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
+import io.millrace.kafka.TopicScanner;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -45,6 +46,14 @@ public final class KafkaLogClients implements LogClients {
     @Override
     public Consumer<byte[], byte[]> reader() {
         return clients("millrace-serve-reader-" + READERS.incrementAndGet()).consumer(ConsumerProfile.BROWSE);
+    }
+
+    @Override
+    public TopicScanner scanner(String topic, Duration requestTimeout) {
+        KafkaClients clients = clients("millrace-serve-scanner");
+        return clients.localLog().isPresent()
+                ? TopicScanner.open(clients, topic, requestTimeout)
+                : LogClients.super.scanner(topic, requestTimeout);
     }
 
     @Override

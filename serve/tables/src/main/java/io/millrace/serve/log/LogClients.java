@@ -1,6 +1,7 @@
 package io.millrace.serve.log;
 
 import io.millrace.kafka.TopicFollower;
+import io.millrace.kafka.TopicScanner;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -27,6 +28,11 @@ public interface LogClients extends AutoCloseable {
 
     /** A consumer like {@link #consumer} for short reads at any place; several may be open at once. */
     Consumer<byte[], byte[]> reader();
+
+    /** For one short read of a topic's committed records; the caller closes it. */
+    default TopicScanner scanner(String topic, Duration requestTimeout) {
+        return new TopicScanner(reader(), topic, requestTimeout);
+    }
 
     /** Shared, and closed with this. */
     Admin admin();
