@@ -16,7 +16,9 @@ import io.millrace.dataflow.DeadLetters;
 import io.millrace.planner.PlannedTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.ServiceLoader;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** All connectors that this program has: those that need something of it are made here, the others are found in its jars. */
@@ -29,10 +31,24 @@ final class ConnectorSet {
      * @param userClasses sees the jars in {@code lib/}, with further connectors, and formats for Kafka's tables
      */
     static Function<ServedVersion, Connectors> create(ClassLoader userClasses) {
-        return version -> registry(userClasses, version);
+        AtomicReference<List<ServiceLoader.Provider<Connector>>> known = new AtomicReference<>();
+        return version -> registry(
+                userClasses,
+                version,
+                Objects.requireNonNull(known.updateAndGet(found -> found == null ? find(userClasses) : found)));
+    }
+
+    /** Searches all jars, which takes longer than compiling a small plan. */
+    private static List<ServiceLoader.Provider<Connector>> find(ClassLoader userClasses) {
+        return ServiceLoader.load(Connector.class, userClasses).stream().toList();
     }
 
     static ConnectorRegistry registry(ClassLoader userClasses, ServedVersion version) {
+        return registry(userClasses, version, find(userClasses));
+    }
+
+    private static ConnectorRegistry registry(
+            ClassLoader userClasses, ServedVersion version, List<ServiceLoader.Provider<Connector>> found) {
         FormatFinder hosted = new HostedFormats(userClasses);
         List<Connector> all = new ArrayList<>(List.of(
                 KafkaConnector.ofEvents(hosted),
@@ -40,9 +56,7 @@ final class ConnectorSet {
                 new ServedConnector(version),
                 new PrintConnector(System.out, System.err),
                 new CollectConnector()));
-        for (Connector found : ServiceLoader.load(Connector.class, userClasses)) {
-            all.add(found.with(userClasses));
-        }
+        found.forEach(provider -> all.add(provider.get().with(userClasses)));
         return new ConnectorRegistry(all, new HostedConnectors(userClasses));
     }
 

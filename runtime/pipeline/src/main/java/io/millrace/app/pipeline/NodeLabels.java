@@ -33,6 +33,7 @@ final class NodeLabels {
             "UpsertMaterialize", "restore order");
 
     private final Plan plan;
+    private final Map<Integer, String> labels = new ConcurrentHashMap<>();
     private final Map<Integer, String> titles = new ConcurrentHashMap<>();
 
     NodeLabels(Plan plan) {
@@ -41,7 +42,7 @@ final class NodeLabels {
 
     /** A label such as {@code tumble 1 h by country} or {@code top 10, hop 4 h}. */
     String of(GraphNode node) {
-        return label(node, column -> column);
+        return labels.computeIfAbsent(node.index(), index -> label(node, column -> column));
     }
 
     /** The same, with columns named as in the SQL. */

@@ -101,7 +101,7 @@ public final class PipelineAlerts {
 
     /** A plan without these options. They compute nothing: a pipeline keeps its state when they change. */
     static String without(String planJson) {
-        return IN_PLAN.matcher(planJson).replaceAll("");
+        return planJson.contains("\"alert.") ? IN_PLAN.matcher(planJson).replaceAll("") : planJson;
     }
 
     /** The same for the objective among a script's options. */

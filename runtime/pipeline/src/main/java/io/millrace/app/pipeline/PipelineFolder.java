@@ -11,6 +11,7 @@ import io.millrace.engine.recovery.StateKeeper;
 import io.millrace.engine.recovery.StateLinks;
 import io.millrace.engine.recovery.UnusableStateException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -51,6 +52,11 @@ final class PipelineFolder {
 
     /** Guarded by the lock. Null outside a change, and until the change first needs the manifest. */
     private @Nullable Draft draft;
+
+    /** A start asks for the manifest dozens of times. The file is read each time, because another process may have replaced it. */
+    private volatile @Nullable Parsed parsed;
+
+    private record Parsed(ByteBuffer bytes, @Nullable PipelineManifest manifest) {}
 
     /** A change that is under way. */
     private static final class Draft {
@@ -115,7 +121,13 @@ final class PipelineFolder {
 
     private @Nullable PipelineManifest readFile() throws IOException {
         try {
-            return PipelineManifest.parse(Files.readAllBytes(file), file);
+            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
+            Parsed last = parsed;
+            if (last == null || !last.bytes().equals(bytes)) {
+                last = new Parsed(bytes, PipelineManifest.parse(bytes.array(), file));
+                parsed = last;
+            }
+            return last.manifest();
         } catch (NoSuchFileException e) {
             return null;
         }

@@ -8,6 +8,7 @@ import io.millrace.engine.recovery.UnusableStateException;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,9 +59,9 @@ record PipelineManifest(
 
     PipelineManifest {
         Objects.requireNonNull(versions);
-        folders = new TreeMap<>(folders);
+        folders = Collections.unmodifiableMap(new TreeMap<>(folders));
         delivered = List.copyOf(delivered);
-        moved = new TreeSet<>(moved);
+        moved = Collections.unmodifiableSet(new TreeSet<>(moved));
     }
 
     /**

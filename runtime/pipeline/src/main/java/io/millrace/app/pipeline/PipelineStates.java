@@ -560,9 +560,12 @@ public final class PipelineStates {
 
     /** The same for scripts that compute the same: comments, and where the log listens, do not matter. */
     public String id(PlannedScript script) {
+        String plan = PipelineAlerts.without(script.planJson());
         String meaning = String.join(
                 "\n",
-                INDEXES.matcher(PipelineAlerts.without(script.planJson())).replaceAll(""),
+                plan.contains('"' + ServedIndex.OPTION + '"')
+                        ? INDEXES.matcher(plan).replaceAll("")
+                        : plan,
                 PipelineAlerts.without(script.configuration()).toString(),
                 script.jars().toString(),
                 new TreeMap<>(script.functions()).toString());

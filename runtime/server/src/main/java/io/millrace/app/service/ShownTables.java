@@ -20,7 +20,9 @@ import java.util.TreeMap;
  */
 final class ShownTables {
     private final ServedTables served;
-    private final Map<String, List<PlannedTable>> byPipeline = new TreeMap<>();
+    private final Map<String, List<Declared>> byPipeline = new TreeMap<>();
+
+    private record Declared(TableDescriptor descriptor, boolean isWritten) {}
 
     ShownTables(ServedTables served) {
         this.served = served;
@@ -28,7 +30,12 @@ final class ShownTables {
 
     /** Shows the tables of a pipeline, in place of those that it had. */
     synchronized void show(String pipeline, List<PlannedTable> tables) {
-        byPipeline.put(pipeline, tables.stream().filter(PlannedTable::isServed).toList());
+        byPipeline.put(
+                pipeline,
+                tables.stream()
+                        .filter(PlannedTable::isServed)
+                        .map(table -> new Declared(Serving.descriptor(table), table.isSink()))
+                        .toList());
         update();
     }
 
@@ -45,8 +52,8 @@ final class ShownTables {
     synchronized List<ServedTable> written() {
         return byPipeline.values().stream()
                 .flatMap(List::stream)
-                .filter(PlannedTable::isSink)
-                .flatMap(table -> served.find(table.name()).stream())
+                .filter(Declared::isWritten)
+                .flatMap(table -> served.find(table.descriptor().name()).stream())
                 .distinct()
                 .toList();
     }
@@ -58,7 +65,10 @@ final class ShownTables {
             TableDescriptor next = wanted.get(shown.name());
             if (next == null || !next.topic().equals(shown.topic())) {
                 served.remove(shown.name());
-            } else if (!next.equals(shown)) {
+                continue;
+            }
+            wanted.remove(shown.name());
+            if (!next.equals(shown)) {
                 served.replace(next);
             }
         }
@@ -67,13 +77,13 @@ final class ShownTables {
 
     /** One table of each name and topic, those that are written first. */
     private Map<String, TableDescriptor> wanted() {
-        List<PlannedTable> all = new ArrayList<>();
+        List<Declared> all = new ArrayList<>();
         byPipeline.values().forEach(all::addAll);
-        all.sort(Comparator.comparing(table -> !table.isSink()));
+        all.sort(Comparator.comparing(table -> !table.isWritten()));
         Map<String, TableDescriptor> wanted = new LinkedHashMap<>();
         Set<String> topics = new HashSet<>();
-        for (PlannedTable table : all) {
-            TableDescriptor descriptor = Serving.descriptor(table);
+        for (Declared table : all) {
+            TableDescriptor descriptor = table.descriptor();
             if (!wanted.containsKey(descriptor.name()) && topics.add(descriptor.topic())) {
                 wanted.put(descriptor.name(), descriptor);
             }

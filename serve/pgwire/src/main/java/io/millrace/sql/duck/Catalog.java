@@ -12,10 +12,12 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -77,8 +79,14 @@ final class Catalog {
             return;
         }
         StringBuilder sql = new StringBuilder("DELETE FROM served_tables; DELETE FROM served_columns;");
-        shown.forEach(table -> sql.append("DROP VIEW IF EXISTS public." + Token.name(table.name()) + ";"));
-        now.forEach(table -> add(table, sql));
+        replaceViews(now, sql);
+        if (!now.isEmpty()) {
+            insert(sql, "served_tables", now.stream().map(this::tableRow).toList());
+            insert(
+                    sql,
+                    "served_columns",
+                    now.stream().flatMap(table -> columnRows(table).stream()).toList());
+        }
         sql.append("""
                 DELETE FROM known_relations WHERE relation_schema = 'public';
                 INSERT INTO known_relations SELECT oid, relname, 'public' FROM pg_class_rows;""");
@@ -95,22 +103,39 @@ final class Catalog {
         shown = now;
     }
 
-    private void add(TableDescriptor table, StringBuilder sql) {
-        ids.putIfAbsent(table.name(), FIRST_ID + IDS_PER_TABLE * ids.size());
-        int id = ids.get(table.name());
-        sql.append(
-                "CREATE OR REPLACE VIEW public." + Token.name(table.name()) + " AS " + TableScan.select(table) + ";");
+    /** Only those that change, since the tables of a project come one by one. DuckDB ignores the case of their names. */
+    private void replaceViews(List<TableDescriptor> now, StringBuilder sql) {
+        Set<TableDescriptor> kept = new HashSet<>(shown);
+        kept.retainAll(new HashSet<>(now));
+        Set<String> changed = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        Stream.concat(shown.stream(), now.stream())
+                .filter(table -> !kept.contains(table))
+                .forEach(table -> changed.add(table.name()));
+        shown.stream()
+                .filter(table -> !kept.contains(table))
+                .forEach(table -> sql.append("DROP VIEW IF EXISTS public." + Token.name(table.name()) + ";"));
+        now.stream()
+                .filter(table -> changed.contains(table.name()))
+                .forEach(table -> sql.append("CREATE OR REPLACE VIEW public." + Token.name(table.name()) + " AS "
+                        + TableScan.select(table) + ";"));
+    }
+
+    private int id(TableDescriptor table) {
+        int next = FIRST_ID + IDS_PER_TABLE * ids.size();
+        return ids.computeIfAbsent(table.name(), name -> next);
+    }
+
+    private String tableRow(TableDescriptor table) {
         List<String> names = table.columns().stream().map(TableColumn::name).toList();
-        insert(
-                sql,
-                "served_tables",
-                List.of(row(
-                        id,
-                        table.name(),
-                        names.size(),
-                        table.visibleKey().stream()
-                                .map(key -> names.indexOf(key) + 1)
-                                .toList())));
+        return row(
+                id(table),
+                table.name(),
+                names.size(),
+                table.visibleKey().stream().map(key -> names.indexOf(key) + 1).toList());
+    }
+
+    private List<String> columnRows(TableDescriptor table) {
+        int id = id(table);
         List<String> columns = new ArrayList<>();
         for (TableColumn column : table.columns()) {
             SqlType type = SqlType.ofFlink(column.type());
@@ -125,7 +150,7 @@ final class Catalog {
                     keyPosition > 0 || column.type().endsWith("NOT NULL"),
                     keyPosition));
         }
-        insert(sql, "served_columns", columns);
+        return columns;
     }
 
     private static void insert(StringBuilder sql, String table, List<String> rows) {
