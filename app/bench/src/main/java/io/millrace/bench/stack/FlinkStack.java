@@ -32,16 +32,21 @@ final class FlinkStack implements Stack {
             CREATE TABLE totals (account BIGINT, payments BIGINT, total BIGINT, PRIMARY KEY (account) NOT ENFORCED)
             WITH ('connector' = 'jdbc', 'url' = '%4$s?reWriteBatchedInserts=true', 'table-name' = 'totals',
               'username' = '%5$s', 'password' = '%6$s',
-              'sink.buffer-flush.max-rows' = '1000000', 'sink.buffer-flush.interval' = '%3$d ms');
+              'sink.buffer-flush.max-rows' = '%7$d', 'sink.buffer-flush.interval' = '%3$d ms');
             """;
 
+    private static final String AT_ONCE = "SET 'execution.buffer-timeout.interval' = '0 ms';\n";
+
     private final StackSettings settings;
+    private final boolean gathersRows;
     private final Path folder;
     private final LocalPostgres postgres;
     private @Nullable FilledBroker broker;
     private @Nullable Process flink;
 
-    FlinkStack(StackSettings settings, Path postgresPrograms, Path folder) {
+    /** @param gathersRows false for the lowest latency: no mini-batches, and no buffers in the network stack or the sink */
+    FlinkStack(StackSettings settings, Path postgresPrograms, Path folder, boolean gathersRows) {
+        this.gathersRows = gathersRows;
         this.settings = settings;
         this.folder = folder;
         this.postgres = new LocalPostgres(postgresPrograms);
@@ -61,14 +66,15 @@ final class FlinkStack implements Stack {
         }
         broker = FilledBroker.start(0, 1, 1);
         Payments.createTopic(bootstrapServers(), settings.workers());
-        String sql = settings.miniBatchOptions()
+        String sql = (gathersRows ? settings.miniBatchOptions() : AT_ONCE)
                 + JOB.formatted(
                         settings.workers(),
                         NativeJob.SNAPSHOT_MILLIS,
                         settings.flinkBatchMillis(),
                         postgres.url(),
                         LocalPostgres.USER,
-                        postgres.password())
+                        postgres.password(),
+                        gathersRows ? 1_000_000 : 1)
                 + Payments.source(bootstrapServers())
                 + "INSERT INTO totals " + Payments.QUERY + ";\n";
         Path job = Files.writeString(folder.resolve("job.sql"), sql);
@@ -85,6 +91,11 @@ final class FlinkStack implements Stack {
     @Override
     public Connection connect() throws SQLException {
         return postgres.connect();
+    }
+
+    @Override
+    public Arrivals arrivals() throws SQLException {
+        return new Notifications(connect());
     }
 
     @Override

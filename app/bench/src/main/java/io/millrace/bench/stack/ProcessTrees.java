@@ -50,6 +50,26 @@ final class ProcessTrees {
         return sums;
     }
 
+    /** Of all processes together; 0 where the system does not say. */
+    long threads() {
+        return entries("task");
+    }
+
+    /** Like {@link #threads}; sockets count too. */
+    long openFiles() {
+        return entries("fd");
+    }
+
+    private long entries(String folder) {
+        return roots.values().stream()
+                .flatMap(ProcessTrees::tree)
+                .map(process -> Path.of("/proc", String.valueOf(process.pid()), folder)
+                        .toFile()
+                        .list())
+                .mapToLong(names -> names == null ? 0 : names.length)
+                .sum();
+    }
+
     private static Stream<ProcessHandle> tree(ProcessHandle root) {
         return Stream.concat(Stream.of(root), root.descendants());
     }

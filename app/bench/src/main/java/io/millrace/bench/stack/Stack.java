@@ -17,6 +17,9 @@ interface Stack extends AutoCloseable {
     /** Connects to the server that has the table. */
     Connection connect() throws SQLException;
 
+    /** Has the server push the changes of the probe's row. The table must exist. */
+    Arrivals arrivals() throws SQLException;
+
     /** By name; their descendants count too. */
     Map<String, ProcessHandle> processes();
 

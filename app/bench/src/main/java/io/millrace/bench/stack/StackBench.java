@@ -6,9 +6,12 @@ import io.millrace.kafka.ProducerProfile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerConfig;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the same job on both stacks, one after the other. The clients run in this process, whose CPU time is not counted. */
@@ -34,23 +37,48 @@ public final class StackBench {
         try {
             return List.of(
                     measure(new MillraceStack(program, settings, folder, false)),
-                    measure(new FlinkStack(settings, programs, folder)),
+                    measure(new FlinkStack(settings, programs, folder, true)),
                     measure(new MillraceStack(program, settings, folder, true)));
         } finally {
             FileTrees.delete(folder);
         }
     }
 
+    /** By stack, the delays of single events. The parameters are those of {@link #run}. */
+    public Map<String, Delays> latency(Class<?> program, @Nullable Path postgres) throws Exception {
+        Path programs = LocalPostgres.find(postgres);
+        Path folder = Files.createTempDirectory("millrace-bench");
+        try {
+            Map<String, Delays> delays = new LinkedHashMap<>();
+            for (Stack stack : List.of(
+                    new MillraceStack(program, settings, folder, false),
+                    new FlinkStack(settings, programs, folder, false))) {
+                delays.put(stack.name(), onStarted(stack, false, workload -> workload.latency(stack, progress)));
+            }
+            return delays;
+        } finally {
+            FileTrees.delete(folder);
+        }
+    }
+
     private StackResult measure(Stack stack) throws Exception {
+        return onStarted(stack, true, workload -> workload.run(stack.name(), progress));
+    }
+
+    private interface Measurement<T> {
+        T of(Workload workload) throws Exception;
+    }
+
+    private <T> T onStarted(Stack stack, boolean lingers, Measurement<T> measurement) throws Exception {
         try (stack) {
             progress.accept(stack.name() + ": starting ...");
             stack.start();
-            Producer<byte[], byte[]> producer =
-                    KafkaClients.of(stack.bootstrapServers(), "millrace-bench").producer(ProducerProfile.BULK);
+            KafkaClients clients = KafkaClients.of(stack.bootstrapServers(), "millrace-bench");
+            Producer<byte[], byte[]> producer = (lingers ? clients : clients.with(ProducerConfig.LINGER_MS_CONFIG, 0))
+                    .producer(ProducerProfile.BULK);
             try (TotalsReader reader = new TotalsReader(stack.connect())) {
                 Payments payments = new Payments(producer, settings.accounts(), settings.workers());
-                return new Workload(settings, payments, reader, new ProcessTrees(stack.processes()))
-                        .run(stack.name(), progress);
+                return measurement.of(new Workload(settings, payments, reader, new ProcessTrees(stack.processes())));
             } finally {
                 producer.close(Duration.ZERO); // after a failure, the broker may be gone
             }

@@ -4,6 +4,7 @@ import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -11,6 +12,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
 
 /** What the clients do to a running stack: warm it up, send flat out, send at a fixed rate, and check the table. */
@@ -61,6 +63,28 @@ final class Workload {
                 lifeCpuMillis,
                 memoryBytes,
                 payments.wrongRows(reader.rows()));
+    }
+
+    /** One probe at a time, with nothing else going on. */
+    Delays latency(Stack stack, Consumer<String> progress) throws Exception {
+        progress.accept(stack.name() + ": warming up ...");
+        await(SCAN_MILLIS, this::hasTable);
+        sendFlatOut(0);
+        Duration duration = Duration.ofSeconds(settings.seconds());
+        LongSupplier probe = () -> {
+            payments.sendProbe();
+            return payments.probes();
+        };
+        Delays delays;
+        try (Arrivals arrivals = stack.arrivals()) {
+            Delays.measure(probe, arrivals, duration, 0);
+            progress.accept(stack.name() + ": one event at a time ...");
+            delays = Delays.measure(probe, arrivals, duration, Delays.PAUSE_MILLIS);
+        }
+        if (payments.wrongRows(reader.rows()) > 0) {
+            throw new MillraceException(ErrorCode.INTERNAL, "The table of " + stack.name() + " is wrong");
+        }
+        return delays;
     }
 
     private interface Step {

@@ -1,3 +1,3 @@
-/** The whole job, from a topic to a table that a client reads: Millrace beside Kafka, Flink and PostgreSQL. */
+/** Whole jobs, from a topic to tables that a client reads: Millrace beside Kafka, Flink and PostgreSQL, and projects of views. */
 @org.jspecify.annotations.NullMarked
 package io.millrace.bench.stack;

@@ -14,6 +14,8 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             BenchStackCommand.class,
+            BenchLayersCommand.class,
+            BenchViewsCommand.class,
             BenchSpillCommand.class,
             BenchNexmarkCommand.class,
             BenchLatencyCommand.class,

@@ -2,6 +2,7 @@ package io.millrace.app.command;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.millrace.base.Json;
+import io.millrace.bench.stack.ServerSettings;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
@@ -51,6 +52,10 @@ final class BenchProcessOptions {
                     null);
         }
         return workers;
+    }
+
+    ServerSettings server() {
+        return new ServerSettings(Cli.class, workers(), heap(), jvmOptions);
     }
 
     String heapOr(String standard) {

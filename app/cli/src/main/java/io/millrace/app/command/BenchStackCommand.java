@@ -1,6 +1,7 @@
 package io.millrace.app.command;
 
 import io.millrace.app.pipeline.Terminal;
+import io.millrace.bench.stack.Delays;
 import io.millrace.bench.stack.StackBench;
 import io.millrace.bench.stack.StackResult;
 import io.millrace.bench.stack.StackSettings;
@@ -8,6 +9,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,6 +54,13 @@ final class BenchStackCommand implements Callable<Integer> {
     private int seconds = 20;
 
     @Option(
+            names = "--latency",
+            description =
+                    "Measure only the delay of one event at a time, for --seconds. The producer does not linger, Flink gathers no rows,"
+                            + " and the reader waits for SUBSCRIBE or LISTEN instead of polling.")
+    private boolean isLatency;
+
+    @Option(
             names = "--flink-batch",
             paramLabel = "MILLIS",
             description =
@@ -88,7 +97,14 @@ final class BenchStackCommand implements Callable<Integer> {
                 options.heapOr("1g"),
                 options.jvmOptions(),
                 flinkBatchMillis);
-        List<StackResult> results = new StackBench(settings, new Terminal()::say).run(Cli.class, postgres);
+        StackBench bench = new StackBench(settings, new Terminal()::say);
+        if (isLatency) {
+            Map<String, Delays> delays = bench.latency(Cli.class, postgres);
+            delays.forEach((stack, each) -> System.out.println(stack + ": " + each.text()));
+            options.write(delays);
+            return 0;
+        }
+        List<StackResult> results = bench.run(Cli.class, postgres);
         System.out.print(StackResult.compare(results.get(0), results.get(1)));
         System.out.println();
         System.out.print(StackResult.compare(results.get(2), results.get(1)));

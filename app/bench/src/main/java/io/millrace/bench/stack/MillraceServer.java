@@ -1,0 +1,76 @@
+package io.millrace.bench.stack;
+
+import io.millrace.bench.run.BenchEngine;
+import io.millrace.bench.run.ChildJvm;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A {@code millrace up} in a process of its own. It keeps its ports through a restart. */
+final class MillraceServer implements AutoCloseable {
+    private final ServerSettings settings;
+    private final Path project;
+    private final int brokerPort;
+    private final int sqlPort;
+    private @Nullable Process process;
+
+    /** @param project its log and its plan cache are put beside this folder */
+    MillraceServer(ServerSettings settings, Path project) throws IOException {
+        this.settings = settings;
+        this.project = project;
+        int[] ports = Servers.freePorts(2);
+        this.brokerPort = ports[0];
+        this.sqlPort = ports[1];
+    }
+
+    /** Returns when the SQL port accepts connections. */
+    void start(List<String> moreJvmOptions) throws IOException, InterruptedException {
+        List<String> options = new ArrayList<>(BenchEngine.NATIVE.jvmOptions());
+        options.add("-Xmx" + settings.heap());
+        options.add("-Dmillrace.cache=" + project.resolveSibling("plans"));
+        options.addAll(moreJvmOptions);
+        options.addAll(settings.jvmOptions());
+        List<String> arguments = List.of(
+                "up",
+                project.toString(),
+                "--workers=" + settings.workers(),
+                "--broker-port=" + brokerPort,
+                "--sql-port=" + sqlPort,
+                "--port=0",
+                "--registry-port=0");
+        Path log = project.resolveSibling("millrace.log");
+        process = Servers.start(ChildJvm.withJars(settings.program(), options, arguments, List.of()), log);
+        Servers.awaitPort("Millrace", process, sqlPort, log);
+    }
+
+    String bootstrapServers() {
+        return "127.0.0.1:" + brokerPort;
+    }
+
+    Connection connect() throws SQLException {
+        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + sqlPort + "/millrace");
+    }
+
+    ProcessHandle process() {
+        return Objects.requireNonNull(process).toHandle();
+    }
+
+    /** Ends it as an operator would, so that it saves its state. */
+    void stop() throws InterruptedException {
+        Objects.requireNonNull(process).destroy();
+        process.waitFor();
+    }
+
+    @Override
+    public void close() {
+        if (process != null) {
+            Servers.kill(process);
+        }
+    }
+}
