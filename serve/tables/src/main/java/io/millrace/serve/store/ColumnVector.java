@@ -40,6 +40,9 @@ public final class ColumnVector {
     /** Whether a view has {@link #numbers}, so that {@link #insert} must copy them first. */
     private boolean isShared;
 
+    /** How many numbers a growing vector makes room for at once, when it first needs any. */
+    private int expectedSize;
+
     private ColumnVector(boolean hasBytes, int width, long base, int size, byte[] numbers, byte[] data, byte[] flags) {
         this.hasBytes = hasBytes;
         this.width = width;
@@ -50,8 +53,10 @@ public final class ColumnVector {
         this.flags = flags;
     }
 
-    static ColumnVector ofCells(boolean hasBytes) {
-        return new ColumnVector(hasBytes, 0, 0, 0, NONE, NONE, NONE);
+    static ColumnVector ofCells(boolean hasBytes, int expectedSize) {
+        ColumnVector vector = new ColumnVector(hasBytes, 0, 0, 0, NONE, NONE, NONE);
+        vector.expectedSize = expectedSize;
+        return vector;
     }
 
     /** For the row numbers of an index. */
@@ -136,8 +141,11 @@ public final class ColumnVector {
 
     /** Reads a little of a row, so that the processor has it in its cache. The result has no meaning. */
     long touch(int row) {
-        long number = number(row);
-        return hasBytes && number > 0 ? data[(int) number - 1] : number;
+        if (hasBytes) {
+            int end = (int) number(row);
+            return end == 0 ? 0 : data[end - 1];
+        }
+        return width == 0 ? 0 : numbers[row * width];
     }
 
     /** Compares two rows in the order of a term. */
@@ -286,7 +294,7 @@ public final class ColumnVector {
             long repeated = base;
             width = hasBytes ? Integer.BYTES : Long.BYTES;
             base = 0;
-            numbers = withRoom(NONE, (size + count) * width);
+            numbers = withRoom(NONE, Math.max(expectedSize, size + count) * width);
             for (int row = 0; row < size; row++) {
                 setNumber(row, repeated);
             }
@@ -349,10 +357,15 @@ public final class ColumnVector {
     ColumnVector packed() {
         long min = size == 0 ? 0 : number(0);
         long max = min;
-        for (int row = 1; width > 0 && row < size; row++) {
-            long number = number(row);
-            min = Math.min(min, number);
-            max = Math.max(max, number);
+        byte[] source = numbers;
+        boolean isWide = width == Long.BYTES && base == 0;
+        for (int row = width == 0 ? 0 : size - 1; row > 0; row--) {
+            long number = isWide ? (long) LONGS.get(source, 8 * row) : number(row);
+            if (number < min) {
+                min = number;
+            } else if (number > max) {
+                max = number;
+            }
         }
         int bytes = (Long.SIZE - Long.numberOfLeadingZeros(max - min) + 7) / 8;
         int narrow = bytes <= 2 ? bytes : bytes <= 4 ? 4 : 8;

@@ -1,18 +1,23 @@
 package io.millrace.serve.store;
 
-import java.util.List;
-
 /** Adds the newest rows of an open segment to one of its secondary indexes. Rows that are equal in it stay in the order of their numbers. */
 final class IndexWriter {
-    private final List<SortKey> terms;
-    private final List<ValueType> types;
-    private final ColumnVector[] vectors;
+    private final SortKey[] terms;
+
+    /** By term. */
+    private final ValueType[] types;
+
+    private final ColumnVector[] columns;
     private final ColumnVector index;
 
     IndexWriter(RowLayout layout, int index, ColumnVector[] vectors) {
-        this.terms = layout.indexes().get(index);
-        this.types = layout.types();
-        this.vectors = vectors;
+        this.terms = layout.indexes().get(index).toArray(new SortKey[0]);
+        this.types = new ValueType[terms.length];
+        this.columns = new ColumnVector[terms.length];
+        for (int i = 0; i < terms.length; i++) {
+            types[i] = layout.types().get(terms[i].column());
+            columns[i] = vectors[terms[i].column()];
+        }
         this.index = vectors[layout.indexVector(index)];
     }
 
@@ -67,9 +72,8 @@ final class IndexWriter {
 
     private int compare(int left, int right) {
         int order = 0;
-        for (int i = 0; order == 0 && i < terms.size(); i++) {
-            SortKey term = terms.get(i);
-            order = vectors[term.column()].compareRows(left, right, types.get(term.column()), term);
+        for (int i = 0; order == 0 && i < terms.length; i++) {
+            order = columns[i].compareRows(left, right, types[i], terms[i]);
         }
         return order;
     }

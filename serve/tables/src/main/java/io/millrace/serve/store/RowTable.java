@@ -465,11 +465,13 @@ public final class RowTable {
 
     /** The open segment, which has room for a row. */
     SegmentWriter writable() {
+        int expectedRows = 0;
         if (open != null && !hasRoom(open, 0, 0)) {
+            expectedRows = open.size();
             seal(open);
         }
         if (open == null) {
-            open = new SegmentWriter(codec, nextId++);
+            open = new SegmentWriter(codec, nextId++, expectedRows);
             openNumber = add(open);
         }
         return open;

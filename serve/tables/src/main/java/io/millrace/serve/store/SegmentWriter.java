@@ -32,13 +32,14 @@ final class SegmentWriter {
     /** What snapshots have of it; it shares {@link #deleted} and {@link #firstOffsets}. Null after a change. */
     private @Nullable Part published;
 
-    SegmentWriter(RowCodec codec, long id) {
+    /** @param expectedRows spares the vectors growing in steps; 0 if it is not known */
+    SegmentWriter(RowCodec codec, long id, int expectedRows) {
         this.codec = codec;
         this.layout = codec.layout();
         this.id = id;
         this.open = IntStream.range(0, layout.vectorCount())
                 .mapToObj(i -> i < layout.indexVector(0)
-                        ? ColumnVector.ofCells(layout.hasBytes(i))
+                        ? ColumnVector.ofCells(layout.hasBytes(i), expectedRows)
                         : ColumnVector.ofRowNumbers())
                 .toArray(ColumnVector[]::new);
         this.segment = new Segment(id, 0, false, open, null);
