@@ -137,11 +137,6 @@ public final class BytesColumnBuilder extends ColumnBuilder {
         }
     }
 
-    @Override
-    boolean shares(Column from) {
-        return size == 0 || (starts != null && bytes == ((BytesColumn) from).bytes());
-    }
-
     /** Others are to follow that do not lie in the same array. */
     private void own() {
         if (starts != null) {

@@ -34,6 +34,11 @@ public final class RowColumn extends ObjectColumn {
         return fields[index];
     }
 
+    /** Not to be written to. */
+    public Column[] fields() {
+        return fields;
+    }
+
     List<LogicalType> types() {
         return types;
     }

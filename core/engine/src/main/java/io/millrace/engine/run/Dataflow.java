@@ -127,7 +127,7 @@ public final class Dataflow implements AutoCloseable {
         this.stateMemory = new StateMemory(name);
         this.graph = graph;
         this.workers = new Workers(name, workerCount);
-        this.instances = new Instances(graph, this::createInstance);
+        this.instances = new Instances(graph, this::createInstance, stateMemory.batches());
         this.parts = new StateParts(graph, instances.byNode(), instances.exchanges());
         graph.sinks().forEach(sink -> sinkTimes.add(new SinkTime(sink, Watermarks.UNKNOWN)));
         try {
@@ -187,7 +187,8 @@ public final class Dataflow implements AutoCloseable {
             return new OperatorOfSink(
                     sink.sink().createWriter(),
                     () -> tablesWithKeptRows.contains(sink.table()),
-                    () -> netChanges.get(sink.index()));
+                    () -> netChanges.get(sink.index()),
+                    stateMemory.batches());
         }
         return new OperatorOfSplit();
     }
@@ -231,6 +232,7 @@ public final class Dataflow implements AutoCloseable {
             }
             runLevel(level);
         }
+        stateMemory.batches().endEpoch();
         stateMemory.relieve();
         return takeStaged();
     }

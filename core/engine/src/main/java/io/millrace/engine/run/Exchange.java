@@ -16,6 +16,7 @@ import java.util.function.Consumer;
 final class Exchange {
     private final GraphEdge edge;
     private final int shards;
+    private final BatchStore store;
     private final Parcel[] arrived;
     private final SortedMap<InstanceId, Sender> sendersById = new TreeMap<>();
     /** The same in an array, which every shard of every epoch goes through; see {@link #refreshSenders}. */
@@ -29,7 +30,8 @@ final class Exchange {
 
     private record Sender(Instance instance, Outbox outbox) {}
 
-    Exchange(GraphEdge edge, int shards) {
+    Exchange(GraphEdge edge, int shards, BatchStore store) {
+        this.store = store;
         this.edge = edge;
         this.shards = shards;
         this.arrived = new Parcel[shards];
@@ -41,7 +43,7 @@ final class Exchange {
     }
 
     void addSender(Instance sender) {
-        Outbox outbox = new Outbox(edge.routing(), shards);
+        Outbox outbox = new Outbox(edge.routing(), shards, store, 0);
         sendersById.put(sender.id(), new Sender(sender, outbox));
         areSendersStale = true;
         sender.sendTo(this, outbox);
@@ -77,11 +79,20 @@ final class Exchange {
         return rows;
     }
 
+    /** Hands over one batch at a time, so that those on disk are never in memory together. */
     void drain(int shard, Consumer<Batch> receiver) {
+        Parcel parcel = arrived[shard];
+        Consumer<Batch> collector = batch -> parcel.add(batch, receiver);
         for (Sender sender : senders) {
-            sender.outbox().drain(shard, arrived[shard]::add);
+            sender.outbox().drain(shard, collector);
         }
-        arrived[shard].drain(receiver);
+        parcel.finish(receiver);
+    }
+
+    void clear(int shard) {
+        for (Sender sender : senders) {
+            sender.outbox().clear(shard);
+        }
     }
 
     /** Whether anybody sends: a source without any split has no instance that could say by its watermark that it has ended. */

@@ -13,6 +13,7 @@ import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.GraphEdge;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.graph.ResultsInState;
+import io.millrace.engine.graph.Routing;
 import io.millrace.state.ColdState;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -86,7 +87,7 @@ final class Instance implements OperatorContext, Output {
     }
 
     /** A batch that waits, since its sender lies on a lower level. */
-    private record Pending(int input, Batch batch) {}
+    private record Pending(int input, BatchStore.Held batch) {}
 
     /** Where rows come from: another instance, or an exchange. */
     sealed interface Incoming {
@@ -169,9 +170,9 @@ final class Instance implements OperatorContext, Output {
         return operator;
     }
 
-    /** Puts a batch into the inbox. */
+    /** Puts a batch of the epoch's input into the inbox. */
     void enqueue(int input, Batch batch) {
-        inbox.add(new Pending(input, batch));
+        inbox.add(new Pending(input, new BatchStore.Borrowed(batch)));
     }
 
     /** Whether this epoch has anything for it to do, as far as that is known before its level runs. */
@@ -196,7 +197,7 @@ final class Instance implements OperatorContext, Output {
     long pendingRows() {
         long rows = 0;
         for (Pending pending : inbox) {
-            rows += pending.batch().size();
+            rows += pending.batch().rows();
         }
         for (Incoming sender : incoming) {
             if (sender instanceof Incoming.FromExchange from) {
@@ -213,6 +214,7 @@ final class Instance implements OperatorContext, Output {
                 leaveRows();
                 if (role == Role.EMITS_RESULT && !hasSeenEpoch()) {
                     operator.emitResultChunk(resultChunk, resultChunks, this);
+                    finishOutboxes();
                 }
                 return;
             }
@@ -226,9 +228,8 @@ final class Instance implements OperatorContext, Output {
                     || isTimerDue();
             if (due) {
                 watermarkMillis = watermark;
-                operator.advanceTime(watermark, this);
-                operator.endEpoch(this);
-                share.afterEpoch();
+                endRound();
+                finishOutboxes();
                 rowsOutBeforeEpoch = rowsOut;
                 outputWatermarkMillis = operator.outputWatermarkMillis(watermark);
                 isInputIdle = isIdleNow;
@@ -250,9 +251,26 @@ final class Instance implements OperatorContext, Output {
         }
     }
 
+    private void endRound() {
+        operator.advanceTime(watermarkMillis, this);
+        operator.endEpoch(this);
+        share.afterEpoch();
+    }
+
+    private void finishOutboxes() {
+        for (Outgoing receiver : outgoing) {
+            if (receiver instanceof Outgoing.Exchanged to) {
+                to.outbox().finish();
+            }
+        }
+    }
+
     private void takeRows() {
+        if (share.evictsOnlyBetweenEpochs() && pendingRows() > KeyRounds.KEYS && takeRowsInRounds()) {
+            return;
+        }
         for (Pending pending : inbox) {
-            process(pending.input(), pending.batch(), null);
+            process(pending.input(), pending.batch().take(), null);
         }
         inbox.clear();
         for (Incoming sender : incoming) {
@@ -260,6 +278,28 @@ final class Instance implements OperatorContext, Output {
                 from.exchange().drain(from.shard(), batch -> process(from.input(), batch, null));
             }
         }
+    }
+
+    /**
+     * An operator that folds the changes of an epoch cannot evict a key that the epoch has touched. So it gets the keys of a large epoch in
+     * rounds, each like an epoch of its own.
+     *
+     * @return false, with nothing done, unless all its rows come by key
+     */
+    private boolean takeRowsInRounds() {
+        List<KeyRounds.Input> inputs = new ArrayList<>();
+        for (Incoming sender : incoming) {
+            if (!(sender instanceof Incoming.FromExchange from
+                    && from.exchange().edge().routing() instanceof Routing.ByKey keys)) {
+                return false;
+            }
+            inputs.add(new KeyRounds.Input(
+                    keys,
+                    each -> from.exchange().drain(from.shard(), each),
+                    batch -> process(from.input(), batch, null)));
+        }
+        new KeyRounds(share.batches(), KeyRounds.KEYS, this::endRound).run(inputs);
+        return true;
     }
 
     private boolean hasSeenEpoch() {
@@ -284,10 +324,11 @@ final class Instance implements OperatorContext, Output {
     }
 
     private void leaveRows() {
+        inbox.forEach(pending -> pending.batch().discard());
         inbox.clear();
         for (Incoming sender : incoming) {
             if (sender instanceof Incoming.FromExchange from) {
-                from.exchange().drain(from.shard(), batch -> {});
+                from.exchange().clear(from.shard());
             }
         }
     }
@@ -354,7 +395,9 @@ final class Instance implements OperatorContext, Output {
             if (receiver instanceof Outgoing.Direct direct) {
                 direct.receiver().process(direct.input(), batch, this);
             } else if (receiver instanceof Outgoing.Queued queued) {
-                queued.receiver().enqueue(queued.input(), batch);
+                queued.receiver()
+                        .inbox
+                        .add(new Pending(queued.input(), share.batches().hold(batch)));
             } else {
                 ((Outgoing.Exchanged) receiver).outbox().add(batch);
             }

@@ -42,7 +42,7 @@ final class Instances {
         Instance create(int node, InstanceId id);
     }
 
-    Instances(Graph graph, Factory factory) {
+    Instances(Graph graph, Factory factory, BatchStore store) {
         this.graph = graph;
         this.factory = factory;
         for (GraphNode node : graph.nodes()) {
@@ -50,7 +50,7 @@ final class Instances {
             removed.add(new NodeCounters.Removed());
             for (GraphEdge edge : node.inputs()) {
                 if (!edge.isForward()) {
-                    exchanges.put(edge, new Exchange(edge, Limits.SHARDS));
+                    exchanges.put(edge, new Exchange(edge, Limits.SHARDS, store));
                 }
             }
         }

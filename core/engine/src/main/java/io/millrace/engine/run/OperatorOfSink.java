@@ -16,13 +16,17 @@ import org.jspecify.annotations.Nullable;
 final class OperatorOfSink implements StatelessOperator {
     private final BooleanSupplier keepsRows;
     private final Supplier<@Nullable NetChanges> netChanges;
-    private final List<Batch> unfolded = new ArrayList<>();
+    private final BatchStore store;
+    private final BatchQueue unfolded;
     private final List<Batch> kept = new ArrayList<>();
     private SinkWriter writer;
     private @Nullable StagedOutput staged;
 
     /** @param netChanges null if the writer gets every change */
-    OperatorOfSink(SinkWriter writer, BooleanSupplier keepsRows, Supplier<@Nullable NetChanges> netChanges) {
+    OperatorOfSink(
+            SinkWriter writer, BooleanSupplier keepsRows, Supplier<@Nullable NetChanges> netChanges, BatchStore store) {
+        this.store = store;
+        this.unfolded = new BatchQueue(store);
         this.netChanges = netChanges;
         this.writer = writer;
         this.keepsRows = keepsRows;
@@ -42,7 +46,7 @@ final class OperatorOfSink implements StatelessOperator {
         if (netChanges.get() == null) {
             write(batch);
         } else {
-            unfolded.add(batch);
+            unfolded.accept(batch);
         }
     }
 
@@ -57,8 +61,7 @@ final class OperatorOfSink implements StatelessOperator {
     public void endEpoch(Output output) {
         NetChanges folding = netChanges.get();
         if (folding != null && !unfolded.isEmpty()) {
-            folding.of(unfolded).forEach(this::write);
-            unfolded.clear();
+            folding.drain(unfolded, store, KeyRounds.KEYS, this::write);
         }
         staged = writer.stage();
     }

@@ -11,31 +11,56 @@ import java.util.function.Consumer;
  * by the sender's task, emptied a level later, each shard by its own task.
  *
  * <p>A batch of the sender falls apart into a few rows for every shard. They are copied once, behind those of the batches
- * before it, so that the receiver gets batches that are worth their overhead.
+ * before it, so that the receiver gets batches that are worth their overhead. These wait in a {@link BatchStore}.
  */
 final class Outbox {
     private final Routing routing;
+    private final int depth;
     private final Parcel[] byShard;
+    private final BatchQueue[] queues;
+
+    /** Whether a parcel may have rows that are not in its queue. */
+    private boolean isCollecting;
+
     private int[] hashes = {};
     private int[] shardOfRow = {};
     private int[] rows = {};
 
-    Outbox(Routing routing, int shards) {
+    /** @param depth how often its rows were divided by the same keys before; each time divides them in another way */
+    Outbox(Routing routing, int shards, BatchStore store, int depth) {
         this.routing = routing;
+        this.depth = depth;
         this.byShard = new Parcel[shards];
+        this.queues = new BatchQueue[shards];
         Arrays.setAll(byShard, shard -> new Parcel());
+        Arrays.setAll(queues, shard -> new BatchQueue(store));
     }
 
     void add(Batch batch) {
+        isCollecting = true;
         if (routing instanceof Routing.ByKey byKey) {
             addByKey(batch, byKey.keys());
         } else if (routing instanceof Routing.Broadcast) {
-            for (Parcel parcel : byShard) {
-                parcel.add(batch);
+            for (int shard = 0; shard < byShard.length; shard++) {
+                byShard[shard].add(batch, queues[shard]);
             }
         } else {
-            byShard[0].add(batch);
+            byShard[0].add(batch, queues[0]);
         }
+    }
+
+    /** The sender has no more rows in this epoch. Must precede all that receivers ask. */
+    void finish() {
+        for (int shard = 0; isCollecting && shard < byShard.length; shard++) {
+            byShard[shard].finish(queues[shard]);
+        }
+        isCollecting = false;
+    }
+
+    /** Another hash of the same key for each depth, whose bits say nothing about those of the others. */
+    static int rehash(int hash, int depth) {
+        long mixed = (((long) depth << 32) + hash) * 0x9E37_79B9_7F4A_7C15L;
+        return (int) (((mixed ^ (mixed >>> 32)) * 0xD6E8_FEB8_6659_FD93L) >>> 32);
     }
 
     private void addByKey(Batch batch, int[] keys) {
@@ -49,14 +74,14 @@ final class Outbox {
         int[] starts = startsOfShards(size);
         int only = shardOfRow[0];
         if (starts[only + 1] - starts[only] == size) {
-            byShard[only].add(batch);
+            byShard[only].add(batch, queues[only]);
             return;
         }
         orderByShard(size, starts);
         Batch hashed = batch.withKeyHashes(keys, hashes);
         for (int shard = 0; shard < byShard.length; shard++) {
             if (starts[shard + 1] > starts[shard]) {
-                byShard[shard].add(hashed, rows, starts[shard], starts[shard + 1]);
+                byShard[shard].add(hashed, rows, starts[shard], starts[shard + 1], queues[shard]);
             }
         }
     }
@@ -68,7 +93,7 @@ final class Outbox {
         int shards = byShard.length;
         int[] starts = new int[shards + 1];
         for (int row = 0; row < size; row++) {
-            int shard = Hashing.shardOf(hashes[row], shards);
+            int shard = Hashing.shardOf(depth == 0 ? hashes[row] : rehash(hashes[row], depth), shards);
             shardOfRow[row] = shard;
             starts[shard + 1]++;
         }
@@ -86,15 +111,20 @@ final class Outbox {
     }
 
     boolean hasRowsFor(int shard) {
-        return !byShard[shard].isEmpty();
+        return !queues[shard].isEmpty();
     }
 
     long rowsFor(int shard) {
-        return byShard[shard].rows();
+        return queues[shard].rows();
     }
 
     /** Hands over what there is for a shard, in the order in which it was sent, and forgets it. */
     void drain(int shard, Consumer<Batch> receiver) {
-        byShard[shard].drain(receiver);
+        queues[shard].drain(receiver);
+    }
+
+    /** Forgets what there is for a shard. */
+    void clear(int shard) {
+        queues[shard].clear();
     }
 }

@@ -36,10 +36,14 @@ final class StateMemory implements AutoCloseable {
 
     private static final int MIN_EVICTED_DIVISOR = 256;
 
+    /** The rows that wait within an epoch may take this fraction of the budget, in addition to it. */
+    private static final int WAITING_ROWS_DIVISOR = 8;
+
     private final String pipeline;
     private final SpillFolder folder = new SpillFolder();
     private final Map<Integer, Node> nodes = new TreeMap<>();
     private MemoryBudget budget = MemoryBudget.ofProcess();
+    private final BatchStore batches = new BatchStore(folder, () -> budget.limitBytes() / WAITING_ROWS_DIVISOR);
     private volatile boolean isPressed;
     private volatile Runnable onPressure = () -> {};
 
@@ -49,6 +53,10 @@ final class StateMemory implements AutoCloseable {
 
     SpillFolder folder() {
         return folder;
+    }
+
+    BatchStore batches() {
+        return batches;
     }
 
     /** Called before the first epoch. */
@@ -111,6 +119,7 @@ final class StateMemory implements AutoCloseable {
             node.shares.forEach(share -> share.cold.close());
             node.close();
         }
+        batches.endEpoch();
         folder.close();
     }
 
@@ -187,6 +196,10 @@ final class StateMemory implements AutoCloseable {
             this.operator = operator;
         }
 
+        BatchStore batches() {
+            return batches;
+        }
+
         ColdState cold() {
             return cold;
         }
@@ -200,6 +213,10 @@ final class StateMemory implements AutoCloseable {
 
         void afterOpen() {
             eviction = operator.eviction();
+        }
+
+        boolean evictsOnlyBetweenEpochs() {
+            return eviction == Operator.Eviction.BETWEEN_EPOCHS;
         }
 
         void afterBatch(int rows) {

@@ -1,0 +1,115 @@
+package io.millrace.engine.run;
+
+import io.millrace.data.Batch;
+import io.millrace.data.BatchPacker;
+import io.millrace.data.BatchUnpacker;
+import io.millrace.spill.ScratchFile;
+import io.millrace.spill.SpillFolder;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the batches that wait within one epoch of a dataflow: on the heap up to a limit, and in a temporary file beyond it. Thread-safe.
+ *
+ * <p>Which batches go to disk depends on the heap and on the timing of the workers, so nothing else may depend on it. A batch comes back
+ * with the same rows, and ends where it ended.
+ */
+final class BatchStore {
+    private final LongSupplier limitBytes;
+    private final ScratchFile file;
+    private final AtomicLong heapBytes = new AtomicLong();
+    private volatile boolean hasFile;
+
+    /** @param limitBytes how much the batches may take on the heap */
+    BatchStore(SpillFolder folder, LongSupplier limitBytes) {
+        this.limitBytes = limitBytes;
+        this.file = new ScratchFile(folder);
+    }
+
+    /** A batch that waits. Used by one thread at a time, and only until the epoch ends. */
+    interface Held {
+        int rows();
+
+        /** May read it from disk. */
+        Batch get();
+
+        /** The last {@link #get}, which frees its memory. */
+        default Batch take() {
+            return get();
+        }
+
+        /** Frees its memory without reading it. */
+        default void discard() {}
+    }
+
+    /** For a batch that its owner keeps on the heap anyway. */
+    record Borrowed(Batch get) implements Held {
+        @Override
+        public int rows() {
+            return get.size();
+        }
+    }
+
+    private record OnDisk(int rows, ScratchFile.Block block, List<Object> references) implements Held {
+        @Override
+        public Batch get() {
+            return BatchUnpacker.unpack(block.read(), references);
+        }
+    }
+
+    private final class OnHeap implements Held {
+        private final int rows;
+        private @Nullable Batch batch;
+
+        OnHeap(Batch batch) {
+            this.rows = batch.size();
+            this.batch = batch;
+        }
+
+        @Override
+        public int rows() {
+            return rows;
+        }
+
+        @Override
+        public Batch get() {
+            return Objects.requireNonNull(batch, "the batch was taken");
+        }
+
+        @Override
+        public Batch take() {
+            Batch taken = get();
+            discard();
+            return taken;
+        }
+
+        @Override
+        public void discard() {
+            heapBytes.addAndGet(-get().sizeBytes());
+            batch = null;
+        }
+    }
+
+    /** Waits if the batch has to go to a disk that is full. */
+    Held hold(Batch batch) {
+        long bytes = batch.sizeBytes();
+        if (heapBytes.addAndGet(bytes) <= limitBytes.getAsLong()) {
+            return new OnHeap(batch);
+        }
+        heapBytes.addAndGet(-bytes);
+        hasFile = true;
+        BatchPacker packed = new BatchPacker(batch);
+        return new OnDisk(batch.size(), file.write(packed.bytes(), packed.length()), packed.references());
+    }
+
+    /** Deletes the file, when the epoch has ended or failed. */
+    void endEpoch() {
+        if (hasFile) {
+            hasFile = false;
+            file.clear();
+        }
+    }
+}
