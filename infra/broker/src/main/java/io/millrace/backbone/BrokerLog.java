@@ -1,11 +1,15 @@
 package io.millrace.backbone;
 
+import io.millrace.base.DiskSpace;
 import io.millrace.base.Threads;
 import io.millrace.kafka.LocalLog;
+import io.millrace.kafka.LogAppender;
+import io.millrace.kafka.LogOverlay;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -49,15 +53,23 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
             Threads.onDemand("millrace-log-reader", Runtime.getRuntime().availableProcessors());
 
     private final BrokerServer broker;
+    private final Path folder;
+    private final OverlayGate gate;
+    private volatile Space space;
     private volatile boolean isClosed;
 
-    private BrokerLog(BrokerServer broker) {
+    private record Space(DiskSpace free, long atNanos) {}
+
+    private BrokerLog(BrokerServer broker, Path folder, OverlayGate gate) {
         this.broker = broker;
+        this.folder = folder;
+        this.gate = gate;
+        this.space = new Space(DiskSpace.of(folder), System.nanoTime());
     }
 
     /** Makes the log of a running broker available until it is closed. */
-    static BrokerLog share(BrokerServer broker, int port) {
-        BrokerLog log = new BrokerLog(broker);
+    static BrokerLog share(BrokerServer broker, int port, Path folder, OverlayGate gate) {
+        BrokerLog log = new BrokerLog(broker, folder, gate);
         log.register(port);
         return log;
     }
@@ -73,7 +85,7 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
     }
 
     @Override
-    public @Nullable Partition open(TopicPartition name, IsolationLevel isolation, Runnable onChange) {
+    protected @Nullable Partition openStored(TopicPartition name, IsolationLevel isolation, Runnable onChange) {
         kafka.cluster.Partition replica = replica(name);
         UnifiedLog log = replica == null ? null : logOf(replica);
         if (replica == null || log == null) {
@@ -81,6 +93,58 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
         }
         OpenPartition opened = new OpenPartition(name, replica, log, isolation, onChange);
         return opened.isCurrent() && replica.maybeAddListener(opened) ? opened : null;
+    }
+
+    @Override
+    public void attach(LogOverlay overlay) {
+        super.attach(overlay);
+        gate.attach(overlay);
+    }
+
+    @Override
+    public Uuid topicId(String topic) {
+        return broker.metadataCache().getTopicId(topic);
+    }
+
+    @Override
+    public int partitionCount(String topic) {
+        return broker.metadataCache().numPartitions(topic).orElse(0);
+    }
+
+    @Override
+    public @Nullable LogAppender appender(TopicPartition name) {
+        kafka.cluster.Partition replica = replica(name);
+        UnifiedLog log = replica == null ? null : logOf(replica);
+        if (replica == null || log == null || !replica.isLeader() || isClosed) {
+            return null;
+        }
+        LogAppender appender = new PartitionAppender(replica, log, broker.metadataCache());
+        return appender.isDeleted() ? null : appender;
+    }
+
+    @Override
+    public Path folder() {
+        return folder;
+    }
+
+    @Override
+    public DiskSpace diskSpace() {
+        Space last = space;
+        if (System.nanoTime() - last.atNanos() >= DiskGuard.LOOK_NANOS) {
+            last = new Space(DiskSpace.of(folder), System.nanoTime());
+            space = last;
+        }
+        return last.free();
+    }
+
+    @Override
+    public boolean syncsEveryWrite() {
+        return broker.config().getLong(BrokerSettings.FLUSH_INTERVAL_EVENTS) == 1;
+    }
+
+    @Override
+    public void awaitWritable() {
+        WritePause.await(folder);
     }
 
     private kafka.cluster.@Nullable Partition replica(TopicPartition name) {

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class DiskGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskGuard.class);
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final List<String> RESULTS = List.of(InternalTopics.SERVED_PREFIX, InternalTopics.VERSION_PREFIX);
     private static final List<String> NEVER_REFUSED = List.of(
@@ -46,7 +46,7 @@ final class DiskGuard {
 
     /** @param settings the broker's */
     DiskGuard(Map<String, ?> settings) {
-        this.folder = Path.of(String.valueOf(settings.get("log.dirs")));
+        this.folder = BrokerSettings.kafkaFolder(settings);
         this.space = DiskSpace.of(folder);
         this.lookedNanos = System.nanoTime() - LOOK_NANOS;
     }

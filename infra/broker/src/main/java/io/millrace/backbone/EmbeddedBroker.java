@@ -5,6 +5,7 @@ import static io.millrace.backbone.BrokerException.Reason.DIRECTORY_DAMAGED;
 
 import io.millrace.base.Causes;
 import io.millrace.base.Threads;
+import io.millrace.kafka.LocalLog;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -70,6 +71,7 @@ public final class EmbeddedBroker implements AutoCloseable {
 
     private @Nullable ControllerServer controller;
     private @Nullable BrokerServer broker;
+    private @Nullable OverlayGate gate;
     private @Nullable BrokerLog sharedLog;
     private List<String> losses = List.of();
     private boolean closed;
@@ -118,6 +120,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         Tuple2<MetaPropertiesEnsemble, BootstrapMetadata> stored =
                 KafkaRaftServer.initializeLogDirs(config, LOG, "Embedded broker: ");
         LogEnds ends = LogEnds.beforeStart(directory.kafkaFolder());
+        gate = OverlayGate.open(directory.kafkaFolder());
         faults.watch();
         SharedServer sharedServer = new SharedServer(
                 config,
@@ -222,11 +225,14 @@ public final class EmbeddedBroker implements AutoCloseable {
         return HOST + ":" + port();
     }
 
-    /** Lets sources in this process read the log without a connection; see {@link io.millrace.kafka.LocalLog}. */
-    public synchronized void shareLog() {
-        if (broker != null && sharedLog == null && !closed) {
-            sharedLog = BrokerLog.share(broker, port());
+    /** Lets this process read and write the log without a connection. */
+    public synchronized LocalLog shareLog() {
+        if (broker == null || gate == null || closed) {
+            throw new IllegalStateException("The broker does not run.");
+        } else if (sharedLog == null) {
+            sharedLog = BrokerLog.share(broker, port(), directory.kafkaFolder(), gate);
         }
+        return sharedLog;
     }
 
     /** The port clients use. */
@@ -292,6 +298,9 @@ public final class EmbeddedBroker implements AutoCloseable {
                     "The embedded broker did not stop within {} ms; its data directory is {}.",
                     CLOSE_TIMEOUT_MILLIS,
                     directory.path());
+        }
+        if (gate != null) {
+            gate.close();
         }
         faults.stopWatching();
         listeners.close();

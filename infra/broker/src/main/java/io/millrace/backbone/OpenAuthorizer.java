@@ -1,5 +1,6 @@
 package io.millrace.backbone;
 
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -22,14 +23,16 @@ import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 import org.jspecify.annotations.Nullable;
 
-/** For a broker without logins: behaves as if there were no authorizer, except for the {@link DiskGuard}. Kafka creates it by its name. */
+/** For a broker without logins: behaves as if there were no authorizer, except for the {@link DiskGuard} and the {@link OverlayGate}. Kafka creates it by its name. */
 public final class OpenAuthorizer implements Authorizer {
 
     private @Nullable DiskGuard disk;
+    private @Nullable Path folder;
 
     @Override
     public void configure(Map<String, ?> settings) {
         disk = new DiskGuard(settings);
+        folder = BrokerSettings.kafkaFolder(settings);
     }
 
     @Override
@@ -42,6 +45,7 @@ public final class OpenAuthorizer implements Authorizer {
     @Override
     public List<AuthorizationResult> authorize(AuthorizableRequestContext request, List<Action> actions) {
         Objects.requireNonNull(disk).check(request, actions);
+        OverlayGate.pass(Objects.requireNonNull(folder), request, actions);
         return Collections.nCopies(actions.size(), AuthorizationResult.ALLOWED);
     }
 

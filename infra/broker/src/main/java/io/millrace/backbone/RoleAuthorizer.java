@@ -10,6 +10,7 @@ import io.millrace.access.Role;
 import io.millrace.access.TopicRules;
 import io.millrace.access.User;
 import io.millrace.access.Users;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -41,11 +43,13 @@ public final class RoleAuthorizer extends StandardAuthorizer {
 
     private @Nullable Users users;
     private @Nullable DiskGuard disk;
+    private @Nullable Path folder;
 
     @Override
     public void configure(Map<String, ?> settings) {
         users = OutsideSettings.access(settings).usersOfBroker();
         disk = new DiskGuard(settings);
+        folder = BrokerSettings.kafkaFolder(settings);
         super.configure(settings);
     }
 
@@ -59,6 +63,13 @@ public final class RoleAuthorizer extends StandardAuthorizer {
                 .toList();
         if (results.contains(ALLOWED)) {
             Objects.requireNonNull(disk).check(request, actions);
+            OverlayGate.pass(
+                    Objects.requireNonNull(folder),
+                    request,
+                    IntStream.range(0, actions.size())
+                            .filter(i -> results.get(i) == ALLOWED)
+                            .mapToObj(actions::get)
+                            .toList());
         }
         return results;
     }

@@ -45,8 +45,15 @@ public final class WritePause implements AutoCloseable {
 
     /** Returns when the request may proceed. */
     static void await(Path kafkaFolder, AuthorizableRequestContext request) {
+        if (WRITES.contains(request.requestType())) {
+            await(kafkaFolder);
+        }
+    }
+
+    /** Returns when a write may proceed. */
+    static void await(Path kafkaFolder) {
         WritePause pause = PAUSED.isEmpty() ? null : PAUSED.get(kafkaFolder);
-        if (pause == null || !WRITES.contains(request.requestType())) {
+        if (pause == null) {
             return;
         }
         try {

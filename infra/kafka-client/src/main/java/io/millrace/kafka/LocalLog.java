@@ -1,7 +1,9 @@
 package io.millrace.kafka;
 
+import io.millrace.base.DiskSpace;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,14 +11,20 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of a broker in this process, for reading without a connection. It gives what a fetch on the broker's loopback listener gives to a
- * client without a login. Thread-safe.
+ * The log of a broker in this process, for reading and writing without a connection. It gives what a fetch on the broker's loopback listener
+ * gives to a client without a login, and the records of its {@link LogOverlay}. Thread-safe.
  */
 public abstract class LocalLog {
+    /** The files in {@link #folder} with this prefix belong to the overlay. While there are any, the broker waits for one. */
+    public static final String OVERLAY_FILE_PREFIX = "millrace-commits-";
+
     private static final Map<String, LocalLog> BY_ADDRESS = new ConcurrentHashMap<>();
+
+    private volatile @Nullable LogOverlay overlay;
 
     /** The log of the broker that a client with this {@code bootstrap.servers} would reach, if that is in this process and shares it. */
     public static Optional<LocalLog> at(String bootstrapServers) {
@@ -40,7 +48,44 @@ public abstract class LocalLog {
      *
      * @param onChange is called when the partition may have grown or gone. It must not block, because the broker holds a lock
      */
-    public abstract @Nullable Partition open(TopicPartition partition, IsolationLevel isolation, Runnable onChange);
+    public final @Nullable Partition open(TopicPartition partition, IsolationLevel isolation, Runnable onChange) {
+        Partition stored = openStored(partition, isolation, onChange);
+        LogOverlay attached = overlay;
+        return stored == null || attached == null ? stored : attached.over(partition, stored, onChange);
+    }
+
+    protected abstract @Nullable Partition openStored(
+            TopicPartition partition, IsolationLevel isolation, Runnable onChange);
+
+    /** For good, and before any partition is opened. */
+    public void attach(LogOverlay newOverlay) {
+        overlay = newOverlay;
+    }
+
+    public final Optional<LogOverlay> overlay() {
+        return Optional.ofNullable(overlay);
+    }
+
+    /** {@link Uuid#ZERO_UUID} if there is no such topic. */
+    public abstract Uuid topicId(String topic);
+
+    /** 0 if there is no such topic. */
+    public abstract int partitionCount(String topic);
+
+    /** Null if the broker does not serve the partition now. */
+    public abstract @Nullable LogAppender appender(TopicPartition partition);
+
+    /** Where the broker keeps its files. Backups include those that others put there, which may only grow or be deleted. */
+    public abstract Path folder();
+
+    /** The free space of {@link #folder}, as of a moment ago. */
+    public abstract DiskSpace diskSpace();
+
+    /** Whether the broker acknowledges a record only when the disk has it. */
+    public abstract boolean syncsEveryWrite();
+
+    /** Waits while a backup has paused all writes, which is two seconds at most. */
+    public abstract void awaitWritable();
 
     /**
      * The records of a compressed batch.

@@ -163,6 +163,9 @@ public final class ServedFormat {
      * @param topics one entry for each served topic of the writer; empty in the short form
      */
     public record EpochHeader(String writer, long epoch, long timeMillis, List<TopicCount> topics) {
+        /** Starts the id of a writer that exports from the commit log. */
+        public static final String LOG_WRITER_PREFIX = "log-";
+
         public EpochHeader {
             topics = List.copyOf(topics);
         }
@@ -170,6 +173,11 @@ public final class ServedFormat {
         /** The short form. */
         public EpochHeader(String writer, long epoch) {
             this(writer, epoch, 0, List.of());
+        }
+
+        /** Whether the rows were written in a Kafka transaction, whose marker takes the offset after them. */
+        public boolean isTransactional() {
+            return !writer.startsWith(LOG_WRITER_PREFIX);
         }
 
         public Header encode() {

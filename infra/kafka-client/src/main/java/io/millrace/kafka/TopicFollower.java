@@ -64,6 +64,11 @@ public final class TopicFollower implements AutoCloseable {
             return Map.of();
         }
 
+        /** The offset before which it has a partition's records from elsewhere. It may still be given some of them. */
+        default long unneededBefore(int partition) {
+            return 0;
+        }
+
         /** Whether the {@link MetadataListener} is told about its topic. */
         default boolean watchesMetadata() {
             return false;
@@ -311,8 +316,26 @@ public final class TopicFollower implements AutoCloseable {
     private void deliver(Consumer<byte[], byte[]> from) {
         ConsumerRecords<byte[], byte[]> records = poll(from);
         checkMetadata(from);
+        for (TopicPartition partition : records.partitions()) {
+            RecordSink sink = sinks.get(partition.topic());
+            long unneeded = sink == null || unfollowed.contains(partition.topic())
+                    ? 0
+                    : sink.unneededBefore(partition.partition());
+            deliver(partition, records.records(partition), unneeded);
+            long next = positions.getOrDefault(partition, 0L);
+            // Not beyond the end that the broker has reported: that offset would be out of range.
+            long skipTo = unneeded <= next
+                    ? next
+                    : Math.min(unneeded, next + from.currentLag(partition).orElse(0));
+            if (skipTo > next) {
+                from.seek(partition, skipTo);
+                positions.put(partition, skipTo);
+            }
+        }
+    }
+
+    private void deliver(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records, long unneeded) {
         for (ConsumerRecord<byte[], byte[]> record : records) {
-            TopicPartition partition = new TopicPartition(record.topic(), record.partition());
             Long position = positions.put(partition, record.offset() + 1);
             RecordSink sink = sinks.get(record.topic());
             // If the topic is followed again already, its new sink starts elsewhere.
@@ -321,7 +344,9 @@ public final class TopicFollower implements AutoCloseable {
                     // The topic was deleted and recreated.
                     sink.dropped(record.partition(), Long.MAX_VALUE);
                 }
-                sink.accept(record);
+                if (record.offset() >= unneeded) {
+                    sink.accept(record);
+                }
             }
         }
     }

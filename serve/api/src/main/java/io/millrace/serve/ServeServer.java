@@ -196,6 +196,11 @@ public final class ServeServer implements AutoCloseable {
         return tables;
     }
 
+    /** Where the tables get their rows from. */
+    public FollowedTables followedTables() {
+        return followed;
+    }
+
     /** Who may read which table. */
     public BrokerAcls acls() {
         return acls;

@@ -141,6 +141,13 @@ final class ClientProperties {
         return reset;
     }
 
+    /** Whether there is a login, a compression or another setting that only Kafka's producer follows. */
+    boolean needsProducer() {
+        return given.keySet().stream()
+                .anyMatch(name -> ProducerConfig.configNames().contains(name)
+                        && !name.equals(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG));
+    }
+
     IsolationLevel isolation() {
         String level = given.getOrDefault(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "");
         return level.strip().equals("read_uncommitted")

@@ -8,6 +8,10 @@ import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.InternalTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +92,28 @@ final class EpochMarkers {
         } catch (IOException e) {
             throw new UncheckedIOException("the marker of " + writer + " in topic " + TOPIC + " is not valid JSON", e);
         }
+    }
+
+    /**
+     * The newest marker, when whoever has written it cannot write any more.
+     *
+     * @param needsFencing whether the transactional id of a marker has yet to be fenced
+     */
+    @Nullable
+    Marker lastAfterFencing(Predicate<Marker> needsFencing) throws InterruptedException {
+        Set<String> fenced = new HashSet<>();
+        Marker last = last();
+        while (last != null && needsFencing.test(last) && fenced.add(last.writer())) {
+            Set<String> other = Set.of(last.writer());
+            retries.retry(() -> {
+                try (Admin admin = properties.clients().admin()) {
+                    admin.fenceProducers(other).all().get();
+                }
+                return true;
+            });
+            last = last();
+        }
+        return last;
     }
 
     private Marker marker(JsonNode value) {

@@ -161,6 +161,6 @@ final class ExpiredTombstones {
     private static @Nullable String transactionOf(ConsumerRecord<?, ?> event) {
         Header header = event.headers().lastHeader(InternalTopics.EPOCH_HEADER);
         EpochHeader epoch = EpochHeader.decode(header == null ? null : header.value());
-        return epoch == null ? null : epoch.writer() + " " + epoch.epoch();
+        return epoch == null || !epoch.isTransactional() ? null : epoch.writer() + " " + epoch.epoch();
     }
 }

@@ -63,6 +63,12 @@ final class KafkaSink implements Sink {
             @Nullable DeliveryGuarantee guarantee,
             @Nullable String transactionalIdPrefix) {}
 
+    /** A sink that writes to Kafka, and may need no transaction for itself. */
+    interface Neighbor {
+        /** Its rows have to become visible together with those of this sink of the same pipeline, if they go to the same brokers. */
+        void shareTransactionsWith(KafkaSink other);
+    }
+
     KafkaSink(
             Target target,
             ClientProperties properties,
@@ -74,6 +80,19 @@ final class KafkaSink implements Sink {
         this.keyEncoders = keyEncoders;
         this.valueEncoders = valueEncoders;
         this.setUp = setUp;
+    }
+
+    /** Transactions are shared by {@link PipelineTransactions.Group}, so there is no leader. */
+    @Override
+    public boolean join(Sink earlier) {
+        if (earlier instanceof Neighbor neighbor) {
+            neighbor.shareTransactionsWith(this);
+        }
+        return false;
+    }
+
+    String bootstrapServers() {
+        return properties.bootstrapServers();
     }
 
     @Override

@@ -9,16 +9,13 @@ import io.millrace.kafka.ServedFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -129,29 +126,13 @@ final class Transactions implements AutoCloseable {
         if (table.markers() == null) {
             return 0;
         }
-        EpochMarkers.Marker last = lastOfOthers(table.markers());
+        EpochMarkers.Marker last =
+                table.markers().lastAfterFencing(marker -> !marker.writer().equals(transactionalId));
         long epoch = last != null && last.lineage().equals(lineage) ? last.epoch() : 0;
         predecessor = last == null ? null : last.process();
         commit(List.of(new Part(table, epoch, List.of(), new ArrayList<>()))); // says that we are here
         predecessor = null;
         return epoch;
-    }
-
-    /** The last marker before ours, when whoever has written it cannot write any more. */
-    private EpochMarkers.@Nullable Marker lastOfOthers(EpochMarkers markers) throws InterruptedException {
-        Set<String> fenced = new HashSet<>(Set.of(transactionalId));
-        EpochMarkers.Marker last = markers.last();
-        while (last != null && fenced.add(last.writer())) {
-            Set<String> other = Set.of(last.writer());
-            retries.retry(() -> {
-                try (Admin admin = properties.clients().admin()) {
-                    admin.fenceProducers(other).all().get();
-                }
-                return true;
-            });
-            last = markers.last();
-        }
-        return last;
     }
 
     /** Commits events, in order, and for each table the number of the last epoch that they belong to. */
@@ -432,6 +413,11 @@ final class Transactions implements AutoCloseable {
     }
 
     private MillraceException fenced(TransactionalTable table, @Nullable Exception cause) {
+        return fenced(transactionalId, properties, table.name(), cause);
+    }
+
+    static MillraceException fenced(
+            String transactionalId, ClientProperties properties, String table, @Nullable Exception cause) {
         return new MillraceException(
                         ErrorCode.IN_USE,
                         "another process has taken over writing to this table, as '" + transactionalId
@@ -439,7 +425,7 @@ final class Transactions implements AutoCloseable {
                         "Stop one of the two. If they are to write side by side, start one under another name, or give its"
                                 + " table another 'sink.transactional-id-prefix'.",
                         cause)
-                .with("table", table.name());
+                .with("table", table);
     }
 
     /** @param unreported how long it may take before the broker is reported as unavailable */

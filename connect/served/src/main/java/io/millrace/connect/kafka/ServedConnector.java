@@ -2,6 +2,8 @@ package io.millrace.connect.kafka;
 
 import io.millrace.connect.Reread;
 import io.millrace.connect.TableOptions;
+import io.millrace.connect.commits.CommitLog;
+import io.millrace.connect.commits.TableLayout;
 import io.millrace.connect.format.Decoder;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.Formats;
@@ -97,14 +99,35 @@ public final class ServedConnector implements KafkaBackedConnector {
                             "the query changes rows, and the table has no primary key to find them by",
                             "Add PRIMARY KEY (...) NOT ENFORCED to its columns.");
         }
-        KafkaSink shown = (KafkaSink) createSink(request, topic);
-        shown.serve(topic.name());
+        ClientProperties properties = client(asKafkaTable(table, topic.name()));
+        TableSink shown = new TableSink(
+                table.name(),
+                topic.name(),
+                properties,
+                (KafkaSink) createSink(request, topic),
+                route(request, properties));
         if (table.primaryKey().isEmpty()) {
             return shown;
         }
-        return new ServedSink(
-                versions.get(), table.name(), topic.name(), client(asKafkaTable(table, topic.name())), shown, other ->
-                        (KafkaSink) createSink(request, other));
+        return new ServedSink(versions.get(), table.name(), topic.name(), properties, shown, other ->
+                (KafkaSink) createSink(request, other));
+    }
+
+    /** Null if the table's broker has no commit log, or the table needs what only Kafka's producer does. */
+    private static TableSink.@Nullable Route route(SinkRequest request, ClientProperties properties) {
+        TableDefinition table = request.table();
+        CommitLog log = CommitLog.at(properties.bootstrapServers()).orElse(null);
+        if (log == null
+                || properties.needsProducer()
+                || !request.consumedType()
+                        .getFieldNames()
+                        .equals(table.physicalType().getFieldNames())) {
+            return null;
+        }
+        TableLayout layout = TableLayout.of(table.physicalType(), table.primaryKey());
+        return layout == null
+                ? null
+                : new TableSink.Route(log, layout, ServedOptions.exportInterval(new TableOptions(table)));
     }
 
     private static ClientProperties client(TableDefinition kafka) {
@@ -155,6 +178,7 @@ public final class ServedConnector implements KafkaBackedConnector {
                 .ifPresent(indexes -> ServedIndex.parse(
                         indexes, table.name(), table.physicalType().getFieldNames()));
         options.find(ServedOptions.DEFAULT_ORDER); // checked where the table is served
+        var unused = ServedOptions.exportInterval(options);
         NewTopic topic = ServedFormat.newTopic(
                 ServedOptions.topic(table.name(), table.options()),
                 !table.primaryKey().isEmpty(),

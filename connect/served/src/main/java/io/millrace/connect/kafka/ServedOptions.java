@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.connect.TableOptions;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.kafka.ServedIndex;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions;
 import org.apache.flink.table.factories.FactoryUtil;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of connector {@code served}, and what they mean in the options of Flink's Kafka connectors.
@@ -58,6 +60,15 @@ public final class ServedOptions {
             .withDescription(
                     "The order in which rows are shown if a reader asks for none, such as '-revenue,country'.");
 
+    public static final ConfigOption<Duration> EXPORT_INTERVAL = ConfigOptions.key("export.interval")
+            .durationType()
+            .noDefaultValue()
+            .withDescription(
+                    "How long committed rows may wait before they are in the topic; '0' exports every epoch at once.");
+
+    /** The server asks for the offsets of each topic this often, which exports its rows. */
+    private static final Duration MAX_EXPORT_INTERVAL = Duration.ofSeconds(10);
+
     /** Those that mean the same as in a Kafka table, besides {@code scan.*} and {@code properties.*}. */
     private static final List<ConfigOption<?>> OF_KAFKA =
             List.of(KafkaConnectorOptions.DELIVERY_GUARANTEE, KafkaConnectorOptions.TRANSACTIONAL_ID_PREFIX);
@@ -69,6 +80,7 @@ public final class ServedOptions {
             RETENTION,
             INDEXES,
             DEFAULT_ORDER,
+            EXPORT_INTERVAL,
             KafkaConnectorOptions.PROPS_BOOTSTRAP_SERVERS,
             KafkaConnectorOptions.DELIVERY_GUARANTEE,
             KafkaConnectorOptions.TRANSACTIONAL_ID_PREFIX);
@@ -96,6 +108,17 @@ public final class ServedOptions {
     /** The topic of a table. */
     public static String topic(String tableName, Map<String, String> options) {
         return options.getOrDefault(TOPIC.key(), ServedFormat.topic(tableName));
+    }
+
+    /** Null to let the load decide. A table that names its topic has consumers there, so they get every epoch by default. */
+    static @Nullable Duration exportInterval(TableOptions options) {
+        Duration interval = options.find(EXPORT_INTERVAL).orElse(null);
+        if (interval != null && interval.compareTo(MAX_EXPORT_INTERVAL) > 0) {
+            throw options.wrong(
+                    "'" + EXPORT_INTERVAL.key() + "' is longer than " + MAX_EXPORT_INTERVAL.toSeconds() + " seconds",
+                    "Give a shorter time, or leave the option out.");
+        }
+        return interval == null && options.find(TOPIC).isPresent() ? Duration.ZERO : interval;
     }
 
     /** Where the broker is; empty if neither the table nor the process says. */

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  * Writes a served table with a primary key. As long as readers see what another version of the pipeline has written, the rows go to
  * a topic of this version, from which {@link TakeOver} brings them into the table's own.
  */
-final class ServedSink implements Sink {
+final class ServedSink implements Sink, KafkaSink.Neighbor {
     private final ServedVersion version;
     private final String topic;
     private final ClientProperties properties;
     private final BrokerRetries retries;
-    private final KafkaSink shown;
+    private final TableSink shown;
     private final Function<NewTopic, KafkaSink> elsewhere;
 
     // Run state.
@@ -53,7 +53,7 @@ final class ServedSink implements Sink {
             String table,
             String topic,
             ClientProperties properties,
-            KafkaSink shown,
+            TableSink shown,
             Function<NewTopic, KafkaSink> elsewhere) {
         this.version = version;
         this.topic = topic;
@@ -61,6 +61,20 @@ final class ServedSink implements Sink {
         this.retries = BrokerRetries.whileWriting(properties, table);
         this.shown = shown;
         this.elsewhere = elsewhere;
+    }
+
+    TableSink shown() {
+        return shown;
+    }
+
+    @Override
+    public boolean join(Sink earlier) {
+        return shown.join(earlier);
+    }
+
+    @Override
+    public void shareTransactionsWith(KafkaSink other) {
+        shown.shareTransactionsWith(other);
     }
 
     @Override
@@ -79,7 +93,8 @@ final class ServedSink implements Sink {
 
     private OptionalLong resumeAside() throws InterruptedException {
         String name = ServedFormat.versionTopic(lineage.id(), topic);
-        KafkaSink sink = elsewhere.apply(ServedFormat.newVersionTopic(name, shown.partitionCount(topic)));
+        KafkaSink sink =
+                elsewhere.apply(ServedFormat.newVersionTopic(name, shown.kafka().partitionCount(topic)));
         aside = new Aside(name, sink);
         boolean isNew = isMissing(name);
         sink.open();
@@ -126,7 +141,7 @@ final class ServedSink implements Sink {
     }
 
     String writer(Lineage of) {
-        return shown.writer(of);
+        return shown.kafka().writer(of);
     }
 
     String topic() {
@@ -171,7 +186,7 @@ final class ServedSink implements Sink {
 
     @Override
     public boolean trackEnds() throws InterruptedException {
-        tracksEnds = aside == null ? shown.trackEnds() : shown.usesTransactions();
+        tracksEnds = aside == null ? shown.trackEnds() : shown.kafka().usesTransactions();
         return tracksEnds;
     }
 
@@ -190,12 +205,33 @@ final class ServedSink implements Sink {
         version.beginEpoch();
         lastEpoch = epoch;
         Aside now = aside;
-        return now == null ? shown.commit(epoch, staged) : now.sink().commit(epoch, to(now.topic(), staged));
+        return now == null
+                ? shown.commit(epoch, staged)
+                : now.sink().commit(epoch, to(now.topic(), shown.asEvents(staged)));
     }
 
     /** Waits until all rows have arrived that were handed over. */
     void awaitWritten() throws InterruptedException {
-        active().finish();
+        finishActive();
+    }
+
+    private void finishActive() throws InterruptedException {
+        Aside now = aside;
+        if (now == null) {
+            shown.finish();
+        } else {
+            now.sink().finish();
+        }
+    }
+
+    /** All tables of the pipeline have their rows of the epoch. */
+    void endEpoch(long watermarkMillis, long processingTimeMillis) throws InterruptedException {
+        Aside now = aside;
+        if (now == null) {
+            shown.advanceTime(watermarkMillis, processingTimeMillis);
+        } else {
+            now.sink().advanceTime(watermarkMillis, processingTimeMillis);
+        }
     }
 
     private static List<StagedOutput> to(String topic, List<StagedOutput> staged) {
@@ -214,7 +250,7 @@ final class ServedSink implements Sink {
     }
 
     @Override
-    public void advanceTime(long watermarkMillis, long processingTimeMillis) {
+    public void advanceTime(long watermarkMillis, long processingTimeMillis) throws InterruptedException {
         version.endEpoch(watermarkMillis, processingTimeMillis);
     }
 
@@ -234,7 +270,7 @@ final class ServedSink implements Sink {
     }
 
     /** What writes the rows now. */
-    KafkaSink active() {
+    private Sink active() {
         Aside now = aside;
         return now == null ? shown : now.sink();
     }
@@ -244,7 +280,7 @@ final class ServedSink implements Sink {
     public void finish() throws InterruptedException {
         version.caughtUp(this);
         version.awaitShown();
-        active().finish();
+        finishActive();
     }
 
     @Override

@@ -114,10 +114,12 @@ public final class ServedVersion {
     }
 
     /** All tables have got their rows of the epoch: so it is when the first of them is told the time. */
-    void endEpoch(long watermarkMillis, long processingTimeMillis) {
+    void endEpoch(long watermarkMillis, long processingTimeMillis) throws InterruptedException {
         if (writing.isHeldByCurrentThread()) {
             try {
-                sinks.forEach(sink -> sink.active().advanceTime(watermarkMillis, processingTimeMillis));
+                for (ServedSink sink : sinks) {
+                    sink.endEpoch(watermarkMillis, processingTimeMillis);
+                }
             } finally {
                 writing.unlock();
             }

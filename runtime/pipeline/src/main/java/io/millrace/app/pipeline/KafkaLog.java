@@ -3,6 +3,7 @@ package io.millrace.app.pipeline;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.Outside;
+import io.millrace.connect.commits.CommitLog;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,9 +18,15 @@ public final class KafkaLog implements AutoCloseable {
 
     private final String bootstrapServers;
     private final @Nullable EmbeddedBroker broker;
+    private final @Nullable CommitLog commits;
     private final @Nullable Path dataDirectory;
 
-    private KafkaLog(String bootstrapServers, @Nullable EmbeddedBroker broker, @Nullable Path dataDirectory) {
+    private KafkaLog(
+            String bootstrapServers,
+            @Nullable EmbeddedBroker broker,
+            @Nullable CommitLog commits,
+            @Nullable Path dataDirectory) {
+        this.commits = commits;
         this.bootstrapServers = bootstrapServers;
         this.broker = broker;
         this.dataDirectory = dataDirectory;
@@ -27,7 +34,7 @@ public final class KafkaLog implements AutoCloseable {
 
     /** A broker that somebody else runs. */
     public static KafkaLog external(String bootstrapServers) {
-        return new KafkaLog(bootstrapServers, null, null);
+        return new KafkaLog(bootstrapServers, null, null, null);
     }
 
     /** A broker in this process that leaves it to the disk when it has what it took. */
@@ -57,12 +64,18 @@ public final class KafkaLog implements AutoCloseable {
         }
         EmbeddedBroker broker = EmbeddedBroker.start(options.withOnFailure(
                 failure -> terminal.say("error: the broker has failed: " + failure.getMessage())));
-        broker.shareLog();
+        CommitLog commits;
+        try {
+            commits = CommitLog.open(broker.shareLog());
+        } catch (RuntimeException e) {
+            broker.close();
+            throw e;
+        }
         if (broker.isOnOtherPort()) {
             terminal.say(
                     "Port " + port + " is taken; the broker listens on " + broker.bootstrapServers() + " instead.");
         }
-        return new KafkaLog(broker.bootstrapServers(), broker, dataDirectory);
+        return new KafkaLog(broker.bootstrapServers(), broker, commits, dataDirectory);
     }
 
     /** The broker on the standard port of this machine if one listens there, else one in this process. */
@@ -117,6 +130,9 @@ public final class KafkaLog implements AutoCloseable {
 
     @Override
     public void close() {
+        if (commits != null) {
+            commits.close();
+        }
         if (broker != null) {
             broker.close();
         }

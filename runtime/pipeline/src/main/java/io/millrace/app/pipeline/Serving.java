@@ -41,9 +41,11 @@ import org.jspecify.annotations.Nullable;
 public final class Serving implements AutoCloseable {
     private final ServeServer server;
     private final List<RunningPipeline> pipelines;
+    private final Runnable unsubscribe;
     private PipelineAlerts alerts = PipelineAlerts.none();
 
-    private Serving(ServeServer server, List<RunningPipeline> pipelines) {
+    private Serving(ServeServer server, ServeOptions options, List<RunningPipeline> pipelines) {
+        this.unsubscribe = TableSubscriber.subscribe(server.followedTables(), options.bootstrapServers());
         this.server = server;
         this.pipelines = pipelines;
         server.measureCpu(new PipelineThreads());
@@ -54,7 +56,7 @@ public final class Serving implements AutoCloseable {
         List<RunningPipeline> pipelines = new CopyOnWriteArrayList<>();
         ServeServer server = ServeServer.start(options, () -> statuses(pipelines));
         tellPort(server, options.address().port(), terminal);
-        return new Serving(server, pipelines);
+        return new Serving(server, options, pipelines);
     }
 
     /** Starts in the same way, and shows the pipelines of somebody who also controls them. */
@@ -65,13 +67,13 @@ public final class Serving implements AutoCloseable {
             Terminal terminal) {
         ServeServer server = ServeServer.start(options, pipelines, control);
         tellPort(server, options.address().port(), terminal);
-        return new Serving(server, new CopyOnWriteArrayList<>());
+        return new Serving(server, options, new CopyOnWriteArrayList<>());
     }
 
     /** The same, but nobody is answered until {@link #listen}. */
     public static Serving prepare(
             ServeOptions options, Supplier<List<PipelineStatus>> pipelines, PipelineControl control) {
-        return new Serving(ServeServer.prepare(options, pipelines, control), new CopyOnWriteArrayList<>());
+        return new Serving(ServeServer.prepare(options, pipelines, control), options, new CopyOnWriteArrayList<>());
     }
 
     /** On the port, or on any free one if it is taken. */
@@ -224,6 +226,7 @@ public final class Serving implements AutoCloseable {
 
     @Override
     public void close() {
+        unsubscribe.run();
         server.close();
     }
 }

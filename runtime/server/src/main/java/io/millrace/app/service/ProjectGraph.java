@@ -34,6 +34,9 @@ final class ProjectGraph {
 
     private final Map<String, PlannedScript> shown = new ConcurrentHashMap<>();
 
+    /** By pipeline, the topics of the tables that these versions read. */
+    private final Map<String, Set<String>> read = new ConcurrentHashMap<>();
+
     /** The tables that a version writes. */
     private record Schema(List<PlannedTable> tables) {}
 
@@ -61,10 +64,10 @@ final class ProjectGraph {
 
     /** The newest versions of the pipelines whose tables a script reads, by name. */
     Map<String, PlannedScript> writersFor(PlannedScript reader) {
-        Set<String> read = topics(Stream.of(reader), PlannedScript::sources);
+        Set<String> sources = topics(Stream.of(reader), PlannedScript::sources);
         Map<String, PlannedScript> writers = new TreeMap<>(newest);
         writers.values().removeIf(script -> topics(Stream.of(script), PlannedScript::sinks).stream()
-                .noneMatch(read::contains));
+                .noneMatch(sources::contains));
         return writers;
     }
 
@@ -75,6 +78,11 @@ final class ProjectGraph {
         readers.values()
                 .removeIf(script -> on(topic, script.sources()).findAny().isEmpty());
         return readers;
+    }
+
+    /** Whether a pipeline that has been planned reads a table, even if it does not run now. */
+    boolean isRead(String topic) {
+        return read.values().stream().anyMatch(topics -> topics.contains(topic));
     }
 
     /** By pipeline, the version that runs or has finished. */
@@ -127,10 +135,9 @@ final class ProjectGraph {
         List<PlannedScript> versions = Stream.concat(
                         Stream.ofNullable(newest.get(pipeline)), Stream.ofNullable(shown.get(pipeline)))
                 .toList();
-        timeline.declare(
-                pipeline,
-                topics(versions.stream(), PlannedScript::sinks),
-                topics(versions.stream(), PlannedScript::sources));
+        Set<String> sources = topics(versions.stream(), PlannedScript::sources);
+        read.compute(pipeline, (name, before) -> sources.isEmpty() ? null : sources);
+        timeline.declare(pipeline, topics(versions.stream(), PlannedScript::sinks), sources);
     }
 
     private static Set<String> topics(

@@ -9,6 +9,7 @@ import io.millrace.app.pipeline.RemovedStates;
 import io.millrace.app.verify.TableCheck;
 import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
+import io.millrace.connect.commits.CommitLog;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.PlannedTable;
@@ -185,6 +186,9 @@ public final class Service implements PipelineControl, AutoCloseable {
     private void start(ProjectPipelineFactory factory) {
         factory.project().states().recover();
         written = factory::written;
+        CommitLog.at(factory.project().bootstrapServers())
+                .ifPresent(log -> log.keepEveryChange(
+                        topic -> startup.remaining() != null || factory.graph().isRead(topic)));
         if (waitsForApply) {
             factory.changes().waitForApply();
         }

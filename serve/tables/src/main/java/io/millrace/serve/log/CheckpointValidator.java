@@ -67,7 +67,8 @@ final class CheckpointValidator implements TableFolder.Validator {
     /** A record that was written in a transaction is followed by a commit marker, which takes an offset too. */
     private boolean mayHaveGrown(Checkpoint checkpoint, int partition, long end) {
         LastRecord last = checkpoint.lastRecords().get(partition);
-        long known = last == null ? 0 : last.offset() + (marks.containsKey(partition) ? 2 : 1);
+        EpochHeader mark = marks.get(partition);
+        long known = last == null ? 0 : last.offset() + (mark != null && mark.isTransactional() ? 2 : 1);
         return end > Math.max(known, checkpoint.endOffsets().getOrDefault(partition, 0L));
     }
 

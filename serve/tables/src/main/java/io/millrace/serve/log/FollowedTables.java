@@ -8,6 +8,7 @@ import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.store.TableFolder;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.TableCommit;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableRecord;
 import io.millrace.serve.table.TableTopics;
@@ -147,6 +148,11 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
         }
 
         @Override
+        public long unneededBefore(int partition) {
+            return epochs.committedEnd(table, partition);
+        }
+
+        @Override
         public boolean watchesMetadata() {
             return true;
         }
@@ -246,6 +252,66 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
         }
         epochs.remove(table);
         table.release();
+    }
+
+    /**
+     * Applies a commit of this process at one moment, without waiting for its records.
+     *
+     * @return false if its tables have not read all that precedes it; they read it from their topics then
+     */
+    public boolean apply(TableCommit commit) {
+        List<Sink> affected = sinksOf(commit);
+        for (TableCommit.Topic topic : commit.topics()) {
+            Sink sink = sinks.get(topic.name());
+            if (sink != null && !topic.id().equals(sink.topicId)) {
+                return false;
+            }
+        }
+        try {
+            affected.forEach(sink -> sink.table.memory().makeRoom());
+            return !isClosed && epochs.applyIfNext(commit);
+        } catch (RuntimeException e) {
+            if (!isClosed) {
+                LOG.warn("A commit could not be applied in memory; its tables are reloaded from their topics.", e);
+                affected.forEach(sink -> sink.table.reload());
+            }
+            return false;
+        }
+    }
+
+    private List<Sink> sinksOf(TableCommit commit) {
+        return commit.topics().stream()
+                .map(topic -> sinks.get(topic.name()))
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /**
+     * Completes when the tables have read a commit that they did not {@link #apply}, so that they can apply the next one. It does not wait for
+     * a table that is loading, which can take minutes.
+     */
+    public CompletableFuture<Void> catchUp(TableCommit commit) {
+        List<Sink> affected = sinksOf(commit);
+        if (isClosed || affected.stream().anyMatch(sink -> epochs.isLoading(sink.table))) {
+            return CompletableFuture.completedFuture(null);
+        }
+        // The markers of earlier transactions have offsets, but are not handed over.
+        return current(affected.stream().map(sink -> sink.topic).toList()).thenRun(() -> {
+            for (TableCommit.Topic topic : commit.topics()) {
+                affected.stream()
+                        .filter(sink ->
+                                sink.topic.equals(topic.name()) && topic.id().equals(sink.topicId))
+                        .forEach(sink -> epochs.noteRead(sink.table, topic.starts()));
+            }
+        });
+    }
+
+    /** Has the table of a topic read again. */
+    public void reload(String topic) {
+        Sink sink = sinks.get(topic);
+        if (sink != null) {
+            sink.reload("has its rows at other offsets than they were committed with");
+        }
     }
 
     /** Asks the follower once it has these topics; it gets a topic only when the table's checkpoint has been read. */

@@ -2,6 +2,7 @@ package io.millrace.serve.log;
 
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.TopicScanner;
 import java.time.Duration;
@@ -40,7 +41,9 @@ public final class KafkaLogClients implements LogClients {
 
     @Override
     public Consumer<byte[], byte[]> consumer() {
-        return clients(FOLLOWER_NAME).consumer(ConsumerProfile.FOLLOW);
+        // The commit log exports every epoch at once for a follower in another process, and tells it by its id.
+        boolean isLocal = LocalLog.at(bootstrapServers).isPresent();
+        return clients(isLocal ? LOCAL_FOLLOWER_ID : FOLLOWER_NAME).consumer(ConsumerProfile.FOLLOW);
     }
 
     @Override

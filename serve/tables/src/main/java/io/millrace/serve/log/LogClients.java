@@ -18,6 +18,9 @@ public interface LogClients extends AutoCloseable {
     /** The name of the follower's thread and of its consumer. */
     String FOLLOWER_NAME = "millrace-serve-follower";
 
+    /** The id of its consumer if the broker is in this process. */
+    String LOCAL_FOLLOWER_ID = FOLLOWER_NAME + "-local";
+
     /** A consumer without a group, from the earliest offset, reading committed records only. */
     Consumer<byte[], byte[]> consumer();
 

@@ -5,12 +5,15 @@ import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import io.millrace.kafka.ServedFormat.TopicCount;
 import io.millrace.serve.store.TableFolder;
+import io.millrace.serve.table.ColumnChanges;
 import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.TableCommit;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A request for the table at certain offsets is a barrier: records beyond it wait until those below it have been applied.
  */
 final class WholeEpochs {
+    /** Tables spill within a larger commit, although their readers wait meanwhile. */
+    private static final long MAX_UNSPILLED_BYTES = Runtime.getRuntime().maxMemory() / 128;
+
     private final Function<Collection<String>, CompletableFuture<Void>> readToEnd;
     private final Executor later;
     private final HeldRecords.Space space;
@@ -58,6 +64,9 @@ final class WholeEpochs {
 
         /** By partition, the offset after the last record that was applied. */
         final Map<Integer, Long> applied = new HashMap<>();
+
+        /** By partition, the end of the commits that were applied in memory. Their records are skipped. */
+        final Map<Integer, Long> committed = new HashMap<>();
 
         final List<Barrier> barriers = new ArrayList<>();
 
@@ -86,6 +95,19 @@ final class WholeEpochs {
                 return read.getOrDefault(end.getKey(), 0L) >= end.getValue()
                         && (held == null || held.isEmpty() || held.firstOffset() >= end.getValue());
             });
+        }
+
+        /** Whether the table has exactly the records below these offsets, and nothing keeps it there. */
+        boolean isAt(long[] ends) {
+            for (int partition = 0; partition < ends.length; partition++) {
+                HeldRecords<Transaction> held = partitions.get(partition);
+                if (read.getOrDefault(partition, 0L) < ends[partition]
+                        || applied.getOrDefault(partition, 0L) > ends[partition]
+                        || (held != null && !held.isEmpty())) {
+                    return false;
+                }
+            }
+            return !isLoading;
         }
 
         boolean hasExceeded(Barrier barrier) {
@@ -313,13 +335,86 @@ final class WholeEpochs {
 
     synchronized void accept(ServedTable table, TableRecord record, @Nullable EpochHeader mark) {
         Followed followed = followed(table);
-        if (followed == null) {
+        if (followed == null || record.offset() < followed.committed.getOrDefault(record.partition(), 0L)) {
             return;
         }
         followed.read.put(record.partition(), record.offset() + 1);
         hold(followed, record, mark);
         if (barriers > 0) {
             resume();
+        }
+    }
+
+    /** Applies a commit at one moment, if its tables have all records before it and none of its own; whether it did. */
+    synchronized boolean applyIfNext(TableCommit commit) {
+        List<Followed> tables = new ArrayList<>();
+        for (TableCommit.Topic topic : commit.topics()) {
+            Followed followed = byTopic.get(topic.name());
+            if (followed != null && !followed.isAt(topic.starts())) {
+                return false;
+            } else if (followed != null) {
+                tables.add(followed);
+            }
+        }
+        EpochHeader mark = commit.header();
+        if (!tables.isEmpty()) {
+            tables.get(0).table.atOnce(() -> {
+                long bytes = 0;
+                for (TableCommit.Part part : commit.parts()) {
+                    apply(part, bytes > MAX_UNSPILLED_BYTES);
+                    bytes += part.changes().rows().sizeBytes();
+                }
+                tables.forEach(followed -> followed.table.setEpoch(mark.epoch()));
+            });
+        }
+        commit.topics().forEach(topic -> newestByTopic.put(topic.name(), mark));
+        for (Followed followed : tables) {
+            followed.passed.merge(mark.writer(), mark.epoch(), Math::max);
+            boolean unused = passBarriers(followed);
+        }
+        return true;
+    }
+
+    private void apply(TableCommit.Part part, boolean spills) {
+        Followed followed = byTopic.get(part.topic());
+        if (followed == null) {
+            return;
+        }
+        ColumnChanges changes = part.changes();
+        if (spills) {
+            followed.table.memory().makeRoom();
+        }
+        followed.table.apply(changes);
+        int[] partitions = changes.partitions();
+        Set<Integer> ended = new HashSet<>();
+        for (int row = changes.rows().size() - 1; row >= 0 && (partitions != null || ended.isEmpty()); row--) {
+            int partition = partitions == null ? 0 : partitions[row];
+            if (ended.add(partition)) {
+                long end = changes.offsets()[row] + 1;
+                followed.read.put(partition, end);
+                followed.applied.put(partition, end);
+                followed.committed.put(partition, end);
+            }
+        }
+    }
+
+    /** Where the commits end that a table has applied in memory; 0 if there are none. */
+    synchronized long committedEnd(ServedTable table, int partition) {
+        Followed followed = followed(table);
+        return followed == null ? 0 : followed.committed.getOrDefault(partition, 0L);
+    }
+
+    /** Whether the table is still reading what its topic had at first. */
+    synchronized boolean isLoading(ServedTable table) {
+        Followed followed = followed(table);
+        return followed != null && followed.isLoading;
+    }
+
+    /** All records of a table below these offsets, by partition, have been handed over. */
+    synchronized void noteRead(ServedTable table, long[] ends) {
+        Followed followed = followed(table);
+        for (int partition = 0; followed != null && partition < ends.length; partition++) {
+            followed.read.merge(partition, ends[partition], Math::max);
         }
     }
 

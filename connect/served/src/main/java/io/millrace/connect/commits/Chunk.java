@@ -1,0 +1,161 @@
+package io.millrace.connect.commits;
+
+import io.millrace.data.Batch;
+import io.millrace.kafka.ServedFormat.EpochHeader;
+import java.io.IOException;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/** Some thousand rows of one table and one commit, with their offsets: one frame of the commit log. Thread-safe. */
+final class Chunk {
+    private final LoggedTable table;
+    private final Place place;
+    private final Offsets offsets;
+
+    /** The records for readers in the process, by partition, while that is within the log's budget. */
+    private volatile byte @Nullable [][] encoded;
+
+    /** Where the frame's body is. */
+    record Place(CommitFile file, long position, int length) {}
+
+    /** By partition, the offsets {@code [start, end)} and the leader epoch of the rows. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Offsets(long[] starts, long[] ends, int[] leaderEpochs) {}
+
+    /** @param partitions by row; null if the topic has only one */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Content(Batch rows, int @Nullable [] partitions) {
+        int partition(int row) {
+            return partitions == null ? 0 : partitions[row];
+        }
+    }
+
+    /**
+     * Which rows are encoded, and with which header.
+     *
+     * @param kept null for all
+     * @param header the last row that is kept gets its long form if {@code endsTopic}, and all others its short one
+     */
+    record Selection(@Nullable BitSet kept, EpochHeader header, boolean endsTopic) {}
+
+    Chunk(LoggedTable table, Place place, Offsets offsets) {
+        this.table = table;
+        this.place = place;
+        this.offsets = offsets;
+    }
+
+    LoggedTable table() {
+        return table;
+    }
+
+    ReservedTopic topic() {
+        return table.topic();
+    }
+
+    CommitFile file() {
+        return place.file();
+    }
+
+    int sizeBytes() {
+        return place.length();
+    }
+
+    long start(int partition) {
+        return offsets.starts()[partition];
+    }
+
+    long end(int partition) {
+        return offsets.ends()[partition];
+    }
+
+    int partitionCount() {
+        return offsets.starts().length;
+    }
+
+    int rows() {
+        long rows = 0;
+        for (int partition = 0; partition < partitionCount(); partition++) {
+            rows += end(partition) - start(partition);
+        }
+        return (int) rows;
+    }
+
+    /** The file has to be open. */
+    Content read() throws IOException {
+        return CommitFormat.readContent(place.file().read(place.position(), place.length()), table.layout());
+    }
+
+    long[] offsetsOfRows(Content content) {
+        long[] next = offsets.starts().clone();
+        long[] byRow = new long[content.rows().size()];
+        for (int row = 0; row < byRow.length; row++) {
+            byRow[row] = next[content.partition(row)]++;
+        }
+        return byRow;
+    }
+
+    /**
+     * Encodes rows as records.
+     *
+     * @param from by partition, the first offset that is wanted
+     * @param out by partition
+     */
+    void encode(Selection selection, long timestampMillis, long[] from, RecordBatchWriter[] out) throws IOException {
+        Content content = read();
+        Batch rows = content.rows();
+        BitSet kept = selection.kept();
+        EpochHeader header = selection.header();
+        byte[] ofAnyRow = headers(new EpochHeader(header.writer(), header.epoch()));
+        int last = !selection.endsTopic() ? -1 : kept == null ? rows.size() - 1 : kept.length() - 1;
+        long[] next = offsets.starts().clone();
+        for (int partition = 0; partition < next.length; partition++) {
+            out[partition].use(timestampMillis, offsets.leaderEpochs()[partition]);
+        }
+        RowEncoder encoder = table.encoderForTopic();
+        synchronized (encoder) {
+            for (int row = 0; row < rows.size(); row++) {
+                int partition = content.partition(row);
+                long offset = next[partition]++;
+                if (offset >= from[partition] && (kept == null || kept.get(row))) {
+                    out[partition].add(
+                            offset,
+                            encoder.encodeKey(rows, row),
+                            encoder.encodeValue(rows, row),
+                            row == last ? headers(header) : ofAnyRow);
+                }
+            }
+        }
+    }
+
+    private static byte[] headers(EpochHeader header) {
+        return RecordBatchWriter.epochHeader(header.encode().value());
+    }
+
+    /** All rows as record batches, by partition. */
+    byte[][] encodeWhole(Commit commit) throws IOException {
+        byte[][] known = encoded;
+        if (known != null) {
+            return known;
+        }
+        RecordBatchWriter[] out = topic().newWriters();
+        encode(
+                new Selection(null, commit.header(), commit.endsTopic(this)),
+                commit.header().timeMillis(),
+                offsets.starts(),
+                out);
+        byte[][] batches = new byte[partitionCount()][];
+        for (int partition = 0; partition < batches.length; partition++) {
+            batches[partition] = out[partition].toByteArray();
+        }
+        return batches;
+    }
+
+    /** What {@link #keep} was given, or null. */
+    byte @Nullable [][] kept() {
+        return encoded;
+    }
+
+    void keep(byte @Nullable [][] batches) {
+        encoded = batches;
+    }
+}

@@ -1,0 +1,226 @@
+package io.millrace.connect.commits;
+
+import io.millrace.base.AtomicFile;
+import io.millrace.kafka.LocalLog;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.apache.flink.core.memory.DataOutputSerializer;
+
+/**
+ * One file of the commit log: the format's version (int), then frames. A frame is the length of its body (int), the CRC32C of the body (int)
+ * and the body; {@link CommitFormat} defines the bodies.
+ *
+ * <p>It uses no file channel, since pipelines are stopped by interrupts, and those close a channel for all its users. One thread at a time
+ * may append; all else is thread-safe.
+ */
+final class CommitFile {
+    private static final int VERSION = 1;
+    private static final int FRAME_HEADER_BYTES = 2 * Integer.BYTES;
+
+    private final Path path;
+    private final long number;
+    private final RandomAccessFile writing;
+    private final RandomAccessFile reading;
+    private final Object syncing = new Object();
+    private volatile long size;
+    private volatile long syncedSize;
+
+    /** Guarded by this. The log holds one until it deletes the file. */
+    private int references = 1;
+
+    /** Takes the body of a frame, which starts at a position of the file. */
+    @FunctionalInterface
+    interface FrameVisitor {
+        void visit(byte[] body, long position) throws IOException;
+    }
+
+    private CommitFile(Path path, long number) throws IOException {
+        this.path = path;
+        this.number = number;
+        this.writing = new RandomAccessFile(path.toFile(), "rw");
+        try {
+            this.reading = new RandomAccessFile(path.toFile(), "r");
+        } catch (IOException e) {
+            writing.close();
+            throw e;
+        }
+        this.size = path.toFile().length();
+    }
+
+    static CommitFile create(Path folder, long number) throws IOException {
+        CommitFile file = new CommitFile(folder.resolve(LocalLog.OVERLAY_FILE_PREFIX + number), number);
+        try {
+            file.append(ByteBuffer.allocate(Integer.BYTES).putInt(VERSION).array(), Integer.BYTES);
+            AtomicFile.sync(folder);
+            return file;
+        } catch (IOException e) {
+            file.delete();
+            throw e;
+        }
+    }
+
+    /** The files that an earlier process has left, oldest first. */
+    static List<CommitFile> openAll(Path folder) throws IOException {
+        List<CommitFile> files = new ArrayList<>();
+        try (DirectoryStream<Path> paths = Files.newDirectoryStream(folder, LocalLog.OVERLAY_FILE_PREFIX + "*")) {
+            for (Path path : paths) {
+                String number = path.getFileName().toString().substring(LocalLog.OVERLAY_FILE_PREFIX.length());
+                if (number.matches("\\d{1,18}")) {
+                    files.add(new CommitFile(path, Long.parseLong(number)));
+                }
+            }
+        } catch (IOException e) {
+            files.forEach(CommitFile::release);
+            throw e;
+        }
+        files.sort(Comparator.comparingLong(CommitFile::number));
+        return files;
+    }
+
+    Path path() {
+        return path;
+    }
+
+    long number() {
+        return number;
+    }
+
+    long size() {
+        return size;
+    }
+
+    boolean hasFrames() {
+        return size > Integer.BYTES;
+    }
+
+    /** Starts a frame in a buffer; returns where, for {@link #endFrame}. */
+    static int beginFrame(DataOutputSerializer out) throws IOException {
+        out.writeLong(0);
+        return out.length();
+    }
+
+    static void endFrame(DataOutputSerializer out, int bodyStart) {
+        int length = out.length() - bodyStart;
+        ByteBuffer.wrap(out.getSharedBuffer(), bodyStart - FRAME_HEADER_BYTES, FRAME_HEADER_BYTES)
+                .putInt(length)
+                .putInt(checksum(out.getSharedBuffer(), bodyStart, length));
+    }
+
+    private static int checksum(byte[] bytes, int start, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, start, length);
+        return (int) crc.getValue();
+    }
+
+    void append(byte[] frames, int length) throws IOException {
+        writing.write(frames, 0, length);
+        size += length;
+    }
+
+    /** Takes back a commit that could not be written whole. */
+    void truncate(long newSize) throws IOException {
+        synchronized (syncing) {
+            writing.setLength(newSize);
+            writing.seek(newSize);
+            size = newSize;
+            syncedSize = Math.min(syncedSize, newSize);
+        }
+    }
+
+    long syncedSize() {
+        return syncedSize;
+    }
+
+    /** Returns when the disk has all that was appended before the call. Callers that wait together share one flush. */
+    void sync() throws IOException {
+        long wanted = size;
+        synchronized (syncing) {
+            if (syncedSize < wanted) {
+                long covered = size;
+                writing.getFD().sync();
+                syncedSize = covered;
+            }
+        }
+    }
+
+    /** Reads the body of a frame. */
+    byte[] read(long position, int length) throws IOException {
+        byte[] frame = new byte[length];
+        byte[] header = new byte[FRAME_HEADER_BYTES];
+        synchronized (reading) {
+            reading.seek(position - FRAME_HEADER_BYTES);
+            reading.readFully(header);
+            reading.readFully(frame);
+        }
+        if (ByteBuffer.wrap(header).getInt(Integer.BYTES) != checksum(frame, 0, length)) {
+            throw new IOException(path + " is damaged at byte " + position);
+        }
+        return frame;
+    }
+
+    /** Visits the frames up to the first that is incomplete or damaged; returns how many bytes of the file are left from there. */
+    long scan(FrameVisitor visitor) throws IOException {
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(new FileInputStream(path.toFile())))) {
+            // A power failure can leave zeros in place of what was written.
+            int version = size < Integer.BYTES ? 0 : in.readInt();
+            if (version == 0) {
+                return size;
+            } else if (version != VERSION) {
+                throw new IOException(path + " has version " + version + ", and this release reads version " + VERSION);
+            }
+            long position = Integer.BYTES;
+            while (size - position > FRAME_HEADER_BYTES) {
+                int length = in.readInt();
+                int expected = in.readInt();
+                if (length <= 0 || length > size - position - FRAME_HEADER_BYTES) {
+                    break;
+                }
+                byte[] body = in.readNBytes(length);
+                if (checksum(body, 0, body.length) != expected) {
+                    break;
+                }
+                visitor.visit(body, position + FRAME_HEADER_BYTES);
+                position += FRAME_HEADER_BYTES + (long) length;
+            }
+            return size - position;
+        }
+    }
+
+    /** Keeps the file readable until {@link #release}, even if it is deleted; false if it is closed already. */
+    synchronized boolean retain() {
+        if (references == 0) {
+            return false;
+        }
+        references++;
+        return true;
+    }
+
+    synchronized void release() {
+        if (--references == 0) {
+            try (writing) {
+                reading.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(path + " cannot be closed", e);
+            }
+        }
+    }
+
+    /** Deletes the file for good, and gives up the log's reference. */
+    void delete() throws IOException {
+        Files.deleteIfExists(path);
+        AtomicFile.sync(path.getParent());
+        release();
+    }
+}

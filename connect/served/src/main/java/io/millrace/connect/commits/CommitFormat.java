@@ -1,0 +1,168 @@
+package io.millrace.connect.commits;
+
+import io.millrace.kafka.ServedFormat.EpochHeader;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.flink.core.memory.DataInputDeserializer;
+import org.apache.flink.core.memory.DataOutputSerializer;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The frames of a {@link CommitFile}. A commit is its {@code ROWS} frames and then one {@code COMMIT}; without that it does not count. Numbers
+ * are big-endian, and "bytes" have their length (int) in front.
+ *
+ * <pre>
+ * TABLE   1, number (int), topic (UTF), topic id (two longs), {@link TableLayout#write}; before the table's first rows in each file
+ * ROWS    2, table number (int), partitions (int), for each: first offset, end offset (longs) and leader epoch (int);
+ *         {@link TableLayout#writeRows}; if there are several partitions, that of each row (int)
+ * COMMIT  3, the long form of the epoch header (bytes), markers (int), for each: key and value (bytes)
+ * </pre>
+ */
+final class CommitFormat {
+    private static final byte TABLE = 1;
+    private static final byte ROWS = 2;
+    private static final byte COMMIT = 3;
+    private static final int BYTES_PER_PARTITION = 2 * Long.BYTES + Integer.BYTES;
+
+    private CommitFormat() {}
+
+    /** Finds the topic of a table that a file names. */
+    @FunctionalInterface
+    interface Topics {
+        /** Null if it was deleted. */
+        @Nullable
+        ReservedTopic find(String name, Uuid id) throws IOException;
+    }
+
+    static void writeTable(int number, LoggedTable table, DataOutputSerializer out) throws IOException {
+        int body = CommitFile.beginFrame(out);
+        out.writeByte(TABLE);
+        out.writeInt(number);
+        out.writeUTF(table.topic().name());
+        out.writeLong(table.topic().id().getMostSignificantBits());
+        out.writeLong(table.topic().id().getLeastSignificantBits());
+        table.layout().write(out);
+        CommitFile.endFrame(out, body);
+    }
+
+    /** Returns where in the buffer the frame's body starts. */
+    static int writeRows(
+            int number, TableLayout layout, Chunk.Offsets offsets, Chunk.Content content, DataOutputSerializer out)
+            throws IOException {
+        int body = CommitFile.beginFrame(out);
+        out.writeByte(ROWS);
+        out.writeInt(number);
+        out.writeInt(offsets.starts().length);
+        for (int partition = 0; partition < offsets.starts().length; partition++) {
+            out.writeLong(offsets.starts()[partition]);
+            out.writeLong(offsets.ends()[partition]);
+            out.writeInt(offsets.leaderEpochs()[partition]);
+        }
+        layout.writeRows(content.rows(), out);
+        if (offsets.starts().length > 1) {
+            for (int row = 0; row < content.rows().size(); row++) {
+                out.writeInt(content.partition(row));
+            }
+        }
+        CommitFile.endFrame(out, body);
+        return body;
+    }
+
+    static Chunk.Content readContent(byte[] body, TableLayout layout) throws IOException {
+        DataInputDeserializer in = new DataInputDeserializer(body);
+        in.skipBytesToRead(1 + Integer.BYTES);
+        int partitionCount = in.readInt();
+        in.skipBytesToRead(partitionCount * BYTES_PER_PARTITION);
+        var rows = layout.readRows(in);
+        int[] partitions = partitionCount == 1 ? null : new int[rows.size()];
+        for (int row = 0; partitions != null && row < partitions.length; row++) {
+            partitions[row] = in.readInt();
+        }
+        return new Chunk.Content(rows, partitions);
+    }
+
+    static void writeCommit(Commit commit, DataOutputSerializer out) throws IOException {
+        int body = CommitFile.beginFrame(out);
+        out.writeByte(COMMIT);
+        writeBytes(commit.header().encode().value(), out);
+        out.writeInt(commit.markers().size());
+        for (LogWriter.Marker marker : commit.markers()) {
+            writeBytes(marker.key(), out);
+            writeBytes(marker.value(), out);
+        }
+        CommitFile.endFrame(out, body);
+    }
+
+    private static void writeBytes(byte[] bytes, DataOutput out) throws IOException {
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    private static byte[] readBytes(DataInput in) throws IOException {
+        byte[] bytes = new byte[in.readInt()];
+        in.readFully(bytes);
+        return bytes;
+    }
+
+    /**
+     * Adds the complete commits of a file to a list, without their rows for topics that were deleted.
+     *
+     * @return how many bytes at the end of the file are no frames
+     */
+    static long readCommits(CommitFile file, Topics topics, List<Commit> commits) throws IOException {
+        Map<Integer, LoggedTable> tables = new HashMap<>();
+        List<Chunk> chunks = new ArrayList<>();
+        return file.scan((body, position) -> {
+            DataInputDeserializer in = new DataInputDeserializer(body);
+            switch (in.readByte()) {
+                case TABLE -> {
+                    int number = in.readInt();
+                    ReservedTopic topic = topics.find(in.readUTF(), new Uuid(in.readLong(), in.readLong()));
+                    if (topic != null) {
+                        tables.put(number, new LoggedTable(topic, TableLayout.read(in)));
+                    }
+                }
+                case ROWS -> {
+                    LoggedTable table = tables.get(in.readInt());
+                    if (table != null) {
+                        chunks.add(new Chunk(table, new Chunk.Place(file, position, body.length), readOffsets(in)));
+                    }
+                }
+                case COMMIT -> {
+                    commits.add(readCommit(in, chunks));
+                    chunks.clear();
+                }
+                default -> throw new IOException(file.path() + " has an unknown frame at byte " + position);
+            }
+        });
+    }
+
+    private static Chunk.Offsets readOffsets(DataInput in) throws IOException {
+        int count = in.readInt();
+        Chunk.Offsets offsets = new Chunk.Offsets(new long[count], new long[count], new int[count]);
+        for (int partition = 0; partition < count; partition++) {
+            offsets.starts()[partition] = in.readLong();
+            offsets.ends()[partition] = in.readLong();
+            offsets.leaderEpochs()[partition] = in.readInt();
+        }
+        return offsets;
+    }
+
+    private static Commit readCommit(DataInput in, List<Chunk> chunks) throws IOException {
+        EpochHeader header = EpochHeader.decode(readBytes(in));
+        if (header == null) {
+            throw new IOException("a commit has a malformed header");
+        }
+        List<LogWriter.Marker> markers = new ArrayList<>();
+        for (int count = in.readInt(); count > 0; count--) {
+            markers.add(new LogWriter.Marker(readBytes(in), readBytes(in)));
+        }
+        return new Commit(header, markers, chunks);
+    }
+}

@@ -1,0 +1,146 @@
+package io.millrace.connect.commits;
+
+import io.millrace.connect.format.ByteSink;
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.LocalLog;
+import io.millrace.kafka.LogAppender;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.TopicPartition;
+
+/** Writes commits to their topics, and their markers to {@link InternalTopics#EPOCHS}. Every step can be repeated after a failure. For one thread. */
+final class Export {
+    /** With fewer rows, leaving some out saves little, and consumers get every value. */
+    private static final int MIN_COALESCED_ROWS = 4_096;
+
+    private static final int MARKERS_PER_BATCH = 256;
+
+    private final LocalLog log;
+    private final Map<ByteBuffer, LogWriter.Marker> markers = new LinkedHashMap<>();
+    private final Set<ReservedTopic> unsynced = new HashSet<>();
+
+    Export(LocalLog log) {
+        this.log = log;
+    }
+
+    /**
+     * Makes commits visible to consumers, in each partition at one moment.
+     *
+     * @param commits oldest first; of one writer, unless {@code needsEveryChange} always holds
+     * @return how many rows were exported without looking for replaced ones
+     */
+    long write(List<Commit> commits, Predicate<String> needsEveryChange) throws IOException {
+        Set<ReservedTopic> topics = new HashSet<>();
+        commits.forEach(commit -> commit.chunks().forEach(chunk -> topics.add(chunk.topic())));
+        topics.removeIf(ReservedTopic::isDeleted);
+        topics.forEach(topic -> topic.export().reset());
+        unsynced.addAll(topics);
+        boolean coalesces =
+                isWorthCoalescing(commits) && topics.stream().noneMatch(topic -> needsEveryChange.test(topic.name()));
+        long wholeRows = 0;
+        for (int first = 0; first < commits.size(); ) {
+            int end = coalesces ? endOfRun(commits, first) : first + 1;
+            List<Commit> run = commits.subList(first, end);
+            Coalescing coalescing = run.size() == 1 ? null : new Coalescing(run);
+            for (Commit commit : run) {
+                wholeRows += coalescing == null ? commit.rows() : 0;
+                for (Chunk chunk : commit.chunks()) {
+                    if (topics.contains(chunk.topic())) {
+                        Chunk.Selection selection = coalescing == null
+                                ? new Chunk.Selection(null, commit.header(), commit.endsTopic(chunk))
+                                : coalescing.selection(chunk);
+                        chunk.topic().export().add(chunk, commit, selection);
+                    }
+                }
+            }
+            first = end;
+        }
+        for (ReservedTopic topic : topics) {
+            topic.export().finish();
+        }
+        commits.forEach(
+                commit -> commit.markers().forEach(marker -> markers.put(ByteBuffer.wrap(marker.key()), marker)));
+        return wholeRows;
+    }
+
+    private static boolean isWorthCoalescing(List<Commit> commits) {
+        Map<LoggedTable, Long> rows = new HashMap<>();
+        commits.forEach(
+                commit -> commit.chunks().forEach(chunk -> rows.merge(chunk.table(), (long) chunk.rows(), Long::sum)));
+        return commits.size() > 1
+                && rows.entrySet().stream()
+                        .anyMatch(table -> table.getValue() >= MIN_COALESCED_ROWS
+                                && Coalescing.appliesTo(table.getKey().layout()));
+    }
+
+    /** The end of the commits from {@code first} on that are merged; their keys have to fit into memory. */
+    private static int endOfRun(List<Commit> commits, int first) {
+        long rows = 0;
+        long bytes = 0;
+        int end = first;
+        for (; end < commits.size(); end++) {
+            rows += commits.get(end).rows();
+            bytes += commits.get(end).sizeBytes();
+            boolean fits = rows <= 2 * CommitQueue.MAX_PENDING_ROWS
+                    && bytes <= Runtime.getRuntime().maxMemory() / 8;
+            if (!fits || !commits.get(end).tryCoalesce()) {
+                break;
+            }
+        }
+        return Math.max(end, first + 1);
+    }
+
+    /** The disk has to have the commits first: a marker must never survive the rows that it stands for. */
+    void writeMarkers() throws IOException {
+        if (markers.isEmpty() || log.partitionCount(InternalTopics.EPOCHS) == 0) {
+            markers.clear();
+            return;
+        }
+        LogAppender epochs = epochs();
+        List<LogWriter.Marker> all = new ArrayList<>(markers.values());
+        for (int first = 0; first < all.size(); first += MARKERS_PER_BATCH) {
+            RecordBatchWriter batch = new RecordBatchWriter(Integer.MAX_VALUE);
+            batch.use(System.currentTimeMillis(), epochs.leaderEpoch());
+            for (int i = first; i < Math.min(all.size(), first + MARKERS_PER_BATCH); i++) {
+                batch.add(i - first, field(all.get(i).key()), field(all.get(i).value()), RecordBatchWriter.NO_HEADERS);
+            }
+            epochs.produce(batch.batches());
+        }
+        markers.clear();
+    }
+
+    private LogAppender epochs() throws IOException {
+        LogAppender epochs = log.appender(new TopicPartition(InternalTopics.EPOCHS, 0));
+        if (epochs == null) {
+            throw new IOException("the broker does not serve " + InternalTopics.EPOCHS);
+        }
+        return epochs;
+    }
+
+    private static ByteSink field(byte[] bytes) {
+        ByteSink field = new ByteSink();
+        field.put(bytes);
+        return field;
+    }
+
+    /** Returns when the disk has all that was written, so that the commit log need not keep it. */
+    void sync() throws IOException {
+        for (ReservedTopic topic : List.copyOf(unsynced)) {
+            if (!topic.isDeleted()) {
+                topic.export().sync();
+            }
+            unsynced.remove(topic);
+        }
+        if (log.partitionCount(InternalTopics.EPOCHS) > 0) {
+            epochs().sync();
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package io.millrace.connect.commits;
+
+import io.millrace.kafka.LocalLog;
+import io.millrace.kafka.LogAppender;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A topic whose next offsets the commit log assigns, and the chunks that have such offsets but are not in the topic yet. No other writer may
+ * append to it meanwhile. Thread-safe.
+ */
+final class ReservedTopic {
+    /** Longer than any fetch waits. */
+    private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long MAX_KEPT_BYTES = Runtime.getRuntime().maxMemory() / 128;
+
+    /** The size of the records that all topics of the process keep for their readers. */
+    private static final AtomicLong KEPT_BYTES = new AtomicLong();
+
+    private final String name;
+    private final List<LogAppender> partitions;
+    private final String idText;
+    private final TopicExport export;
+
+    /** Guarded by this. */
+    private final List<Pending> pending = new ArrayList<>();
+
+    private volatile long[] reservedEnds;
+    private volatile long[] committedEnds;
+    private volatile long watchedUntilNanos = System.nanoTime();
+
+    private record Pending(Commit commit, Chunk chunk) {}
+
+    private ReservedTopic(String name, List<LogAppender> partitions) {
+        this.name = name;
+        this.partitions = partitions;
+        this.reservedEnds =
+                partitions.stream().mapToLong(LogAppender::endOffset).toArray();
+        this.committedEnds = reservedEnds;
+        this.idText = partitions.get(0).topicId().toString();
+        this.export = new TopicExport(partitions, reservedEnds);
+    }
+
+    /** Null while the topic is missing, or the broker does not serve all its partitions. */
+    static @Nullable ReservedTopic open(LocalLog log, String name) {
+        List<LogAppender> partitions = new ArrayList<>();
+        for (int number = log.partitionCount(name) - 1; number >= 0; number--) {
+            LogAppender partition = log.appender(new TopicPartition(name, number));
+            if (partition == null) {
+                return null;
+            }
+            partitions.add(0, partition);
+        }
+        return partitions.isEmpty() ? null : new ReservedTopic(name, partitions);
+    }
+
+    String name() {
+        return name;
+    }
+
+    Uuid id() {
+        return partitions.get(0).topicId();
+    }
+
+    String idText() {
+        return idText;
+    }
+
+    boolean isDeleted() {
+        return partitions.get(0).isDeleted();
+    }
+
+    boolean storesUnchanged(boolean hasKeys) {
+        return partitions.get(0).storesUnchanged(hasKeys);
+    }
+
+    int maxBatchBytes() {
+        return partitions.get(0).maxBatchBytes();
+    }
+
+    /** Whether no transaction is open, whose marker would take an offset, and nothing was appended since the topic was opened. */
+    boolean isSettled() {
+        for (int number = 0; number < partitions.size(); number++) {
+            LogAppender partition = partitions.get(number);
+            if (partition.hasOpenTransaction() || partition.endOffset() != reservedEnds[number]) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    int[] leaderEpochs() {
+        int[] epochs = new int[partitions.size()];
+        Arrays.setAll(epochs, number -> partitions.get(number).leaderEpoch());
+        return epochs;
+    }
+
+    /** For the exporter's thread. */
+    TopicExport export() {
+        return export;
+    }
+
+    RecordBatchWriter[] newWriters() {
+        return export.newWriters();
+    }
+
+    /** A copy of the offsets that the next rows get. */
+    long[] reservedEnds() {
+        return reservedEnds.clone();
+    }
+
+    /** The end of what readers may have. Not to be written to. */
+    long[] committedEnds() {
+        return committedEnds;
+    }
+
+    /** A commit is in the log's file. */
+    synchronized void add(Commit commit, long[] newEnds) {
+        for (Chunk chunk : commit.chunks()) {
+            if (equals(chunk.topic())) {
+                pending.add(new Pending(commit, chunk));
+            }
+        }
+        reservedEnds = newEnds;
+    }
+
+    /** The commits up to these ends are as safe as the broker's records. */
+    void publish(long[] ends) {
+        committedEnds = ends;
+    }
+
+    synchronized boolean hasPending() {
+        return !pending.isEmpty();
+    }
+
+    /** Forgets the oldest chunks, which consumers can now read from the topic. */
+    synchronized void removeExported(int count) {
+        List<Pending> exported = pending.subList(0, count);
+        for (Pending each : exported) {
+            byte[][] kept = each.chunk().kept();
+            if (kept != null) {
+                KEPT_BYTES.addAndGet(-size(kept));
+                each.chunk().keep(null);
+            }
+        }
+        exported.clear();
+    }
+
+    /** Discards what is pending, when the log is closed. */
+    synchronized void clear() {
+        removeExported(pending.size());
+    }
+
+    /** Another part of Millrace follows the topic with a consumer, and should not wait for the export's interval. */
+    void watch() {
+        watchedUntilNanos = System.nanoTime() + WATCH_NANOS;
+    }
+
+    boolean isWatched() {
+        return System.nanoTime() - watchedUntilNanos < 0;
+    }
+
+    /**
+     * The record batches from an offset on, which may be none for now; null if the topic has that offset, or nobody does.
+     *
+     * @param maxBytes is exceeded by one chunk at most
+     */
+    @Nullable
+    ByteBuffer read(int partition, long offset, int maxBytes) throws IOException {
+        List<byte[]> found = new ArrayList<>();
+        int bytes = 0;
+        long end = committedEnds[partition];
+        if (offset > end) {
+            return null;
+        }
+        for (long next = offset; next < end && bytes < maxBytes; ) {
+            Pending holder = holderOf(partition, next);
+            if (holder == null && next == offset) {
+                return null;
+            }
+            byte[][] batches = holder == null ? null : encode(holder);
+            if (holder == null || batches == null) {
+                break;
+            }
+            found.add(batches[partition]);
+            bytes += batches[partition].length;
+            next = holder.chunk().end(partition);
+        }
+        if (found.size() == 1) {
+            return ByteBuffer.wrap(found.get(0));
+        }
+        ByteBuffer all = ByteBuffer.allocate(bytes);
+        found.forEach(all::put);
+        return all.flip();
+    }
+
+    private synchronized @Nullable Pending holderOf(int partition, long offset) {
+        int low = 0;
+        int high = pending.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (pending.get(middle).chunk().end(partition) <= offset) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low < pending.size() && pending.get(low).chunk().start(partition) <= offset ? pending.get(low) : null;
+    }
+
+    /** Null if the rows have to be read from the topic, where they are or will soon be. */
+    private byte @Nullable [][] encode(Pending holder) throws IOException {
+        Chunk chunk = holder.chunk();
+        if (!holder.commit().tryRead() || !chunk.file().retain()) {
+            return null;
+        }
+        try {
+            byte[][] batches = chunk.encodeWhole(holder.commit());
+            keep(holder, batches);
+            return batches;
+        } finally {
+            chunk.file().release();
+        }
+    }
+
+    /** Spares other readers and the export the encoding. */
+    private synchronized void keep(Pending holder, byte[][] batches) {
+        if (holder.chunk().kept() == null && KEPT_BYTES.get() < MAX_KEPT_BYTES && pending.lastIndexOf(holder) >= 0) {
+            KEPT_BYTES.addAndGet(size(batches));
+            holder.chunk().keep(batches);
+        }
+    }
+
+    private static long size(byte[][] batches) {
+        long bytes = 0;
+        for (byte[] ofPartition : batches) {
+            bytes += ofPartition.length;
+        }
+        return bytes;
+    }
+}

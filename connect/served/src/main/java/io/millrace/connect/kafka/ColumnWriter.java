@@ -1,0 +1,158 @@
+package io.millrace.connect.kafka;
+
+import io.millrace.connect.commits.TableLayout;
+import io.millrace.data.Batch;
+import io.millrace.data.BytesColumn;
+import io.millrace.data.Column;
+import io.millrace.data.Limits;
+import io.millrace.dataflow.SinkWriter;
+import io.millrace.dataflow.StagedOutput;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
+import org.apache.flink.core.memory.DataInputDeserializer;
+import org.apache.flink.core.memory.DataOutputSerializer;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
+import org.apache.flink.table.types.logical.RowType;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stages the rows of a served table as columns. A committed row has to reach the topic later, so those that cannot be encoded or are too large
+ * become dead letters here. Only rows that may be such are encoded to find out.
+ */
+final class ColumnWriter implements SinkWriter {
+    /** The header of a batch, and the lengths and headers of a record. */
+    private static final int RECORD_OVERHEAD_BYTES = 128;
+
+    /** JSON needs no more for a number, a time or a boolean, with the punctuation around it. */
+    private static final int MAX_SCALAR_BYTES = 64;
+
+    /** An escaped control character. */
+    private static final int MAX_BYTES_PER_BYTE = 6;
+
+    private final TableLayout layout;
+    private final SinkWriter events;
+    private final IntSupplier maxBatchBytes;
+    private final Refusals refusals;
+    private final boolean isNested;
+    private final long fixedBytes;
+    private @Nullable StagedRows staged;
+
+    /** @param events encodes rows as a Kafka sink does */
+    ColumnWriter(TableLayout layout, SinkWriter events, IntSupplier maxBatchBytes, Refusals refusals) {
+        this.layout = layout;
+        this.events = events;
+        this.maxBatchBytes = maxBatchBytes;
+        this.refusals = refusals;
+        RowType type = layout.type();
+        this.isNested = type.getChildren().stream().anyMatch(column -> !column.is(LogicalTypeFamily.PREDEFINED));
+        this.fixedBytes = type.getFieldNames().stream()
+                .mapToLong(name -> MAX_SCALAR_BYTES + (long) MAX_BYTES_PER_BYTE * name.length())
+                .sum();
+    }
+
+    @Override
+    public void write(Batch batch) {
+        if (batch.size() > 1 && (batch.size() > Limits.BATCH_ROWS || batch.sizeBytes() > 2L * Limits.BATCH_BYTES)) {
+            write(slice(batch, 0, batch.size() / 2));
+            write(slice(batch, batch.size() / 2, batch.size()));
+            return;
+        }
+        StagedRows rows = staged == null ? new StagedRows(layout) : staged;
+        staged = rows;
+        int limit = maxBatchBytes.getAsInt() - RECORD_OVERHEAD_BYTES;
+        if ((!isNested && maxRecordBytes(batch) <= limit) || isAccepted(encode(batch), limit)) {
+            rows.add(asStored(batch));
+            return;
+        }
+        for (int row = 0; row < batch.size(); row++) {
+            writeChecked(slice(batch, row, row + 1), limit, rows);
+        }
+    }
+
+    private static Batch slice(Batch batch, int start, int end) {
+        return batch.gather(IntStream.range(start, end).toArray(), end - start);
+    }
+
+    /** Key and value may both have every column. */
+    private long maxRecordBytes(Batch batch) {
+        long bytes = fixedBytes;
+        for (Column column : batch.columns()) {
+            if (column instanceof BytesColumn strings) {
+                int longest = 0;
+                for (int row = 0; row < strings.size(); row++) {
+                    longest = Math.max(longest, strings.length(row));
+                }
+                bytes += (long) MAX_BYTES_PER_BYTE * longest;
+            }
+        }
+        return 2 * bytes;
+    }
+
+    private StagedEvents encode(Batch batch) {
+        events.write(batch);
+        return (StagedEvents) Objects.requireNonNull(events.stage());
+    }
+
+    private static boolean isAccepted(StagedEvents encoded, int limit) {
+        return encoded.refused().isEmpty() && encoded.events().stream().allMatch(event -> size(event) <= limit);
+    }
+
+    private static long size(ProducerRecord<byte[], byte[]> event) {
+        return (event.key() == null ? 0L : event.key().length) + (event.value() == null ? 0 : event.value().length);
+    }
+
+    private void writeChecked(Batch row, int limit, StagedRows rows) {
+        StagedEvents encoded = encode(row);
+        if (isAccepted(encoded, limit)) {
+            rows.add(asStored(row));
+            return;
+        }
+        // The previous row of the key must not pass for the current one.
+        Batch deletion = layout.deletionOf(row);
+        boolean deletes = layout.hasKey() && isAccepted(encode(deletion), limit);
+        if (deletes) {
+            rows.add(asStored(deletion));
+        }
+        if (encoded.refused().isEmpty()) {
+            ProducerRecord<byte[], byte[]> event = encoded.events().get(0);
+            String reason = "Its " + size(event) + " bytes are more than the topic takes.";
+            rows.refuse(refusals.letter(event, new RecordTooLargeException(reason)), deletes);
+        } else {
+            rows.refuse(encoded.refused().get(0), deletes);
+        }
+    }
+
+    /** Nested values as they come back from the log, so that tables and topics get the same ones. */
+    private Batch asStored(Batch batch) {
+        if (!isNested) {
+            return batch;
+        }
+        try {
+            DataOutputSerializer out = new DataOutputSerializer(1024);
+            layout.writeRows(batch, out);
+            return layout.readRows(new DataInputDeserializer(out.getSharedBuffer(), 0, out.length()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public @Nullable StagedOutput stage() {
+        StagedRows rows = staged;
+        staged = null;
+        return rows;
+    }
+
+    @Override
+    public void close() {
+        if (staged != null) {
+            staged.close();
+        }
+        events.close();
+    }
+}

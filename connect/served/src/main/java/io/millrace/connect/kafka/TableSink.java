@@ -1,0 +1,345 @@
+package io.millrace.connect.kafka;
+
+import io.millrace.connect.commits.CommitLog;
+import io.millrace.connect.commits.LogWriter;
+import io.millrace.connect.commits.LoggedTable;
+import io.millrace.connect.commits.TableLayout;
+import io.millrace.data.Batch;
+import io.millrace.data.BatchBuilder;
+import io.millrace.data.Limits;
+import io.millrace.data.MillraceException;
+import io.millrace.dataflow.DeadLetter;
+import io.millrace.dataflow.Lineage;
+import io.millrace.dataflow.LogEnds;
+import io.millrace.dataflow.Sink;
+import io.millrace.dataflow.SinkWriter;
+import io.millrace.dataflow.StagedOutput;
+import io.millrace.kafka.ServedFormat.EpochHeader;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the topic that the readers of a served table see: through the commit log of the embedded broker, or else as a Kafka table does. */
+final class TableSink implements Sink, KafkaSink.Neighbor {
+    /** Smaller batches, as the shards of a small epoch give them, are joined: each costs a frame of the log. */
+    private static final int SMALL_BATCH_ROWS = 256;
+
+    private final String name;
+    private final String topic;
+    private final ClientProperties properties;
+    private final KafkaSink kafka;
+    private final @Nullable Route route;
+    private final Refusals refusals;
+
+    // Run state.
+    private volatile PipelineCommits commits = new PipelineCommits();
+    private volatile @Nullable Logged logged;
+    private volatile boolean tracksEnds;
+
+    /** Ascending; the last one stays. Guarded by itself. */
+    private final ArrayDeque<EpochEnds> ends = new ArrayDeque<>();
+
+    /**
+     * How a table gets into the commit log.
+     *
+     * @param exportInterval null for the default
+     */
+    record Route(
+            CommitLog log, TableLayout layout, @Nullable Duration exportInterval) {}
+
+    private record Logged(LoggedTable table, Lineage lineage, EpochMarkers markers) {}
+
+    private record EpochEnds(long epoch, LogEnds ends) {}
+
+    /** @param route null if the table cannot use a commit log */
+    TableSink(String name, String topic, ClientProperties properties, KafkaSink kafka, @Nullable Route route) {
+        this.name = name;
+        this.topic = topic;
+        this.properties = properties;
+        this.kafka = kafka;
+        this.route = kafka.usesTransactions() ? route : null;
+        this.refusals = new Refusals(properties, name);
+        kafka.serve(topic);
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** The sink that writes the same table with Kafka's producer. */
+    KafkaSink kafka() {
+        return kafka;
+    }
+
+    /** It has no leader, so it is offered all earlier sinks. */
+    @Override
+    public boolean join(Sink earlier) {
+        Sink other = earlier instanceof ServedSink keyed ? keyed.shown() : earlier;
+        if (other instanceof KafkaSink plain) {
+            shareTransactionsWith(plain);
+        } else if (other instanceof TableSink table && route == null) {
+            table.shareTransactionsWith(kafka);
+        } else if (other instanceof TableSink table && table.route == null) {
+            shareTransactionsWith(table.kafka);
+        } else if (other instanceof TableSink table && usesLogAt(table.properties.bootstrapServers())) {
+            commits = table.commits; // that table has met the same sinks
+        }
+        return false;
+    }
+
+    @Override
+    public void shareTransactionsWith(KafkaSink other) {
+        if (other.usesTransactions() && usesLogAt(other.bootstrapServers())) {
+            commits.useTransactions();
+        }
+    }
+
+    private boolean usesLogAt(String bootstrapServers) {
+        return route != null
+                && CommitLog.at(bootstrapServers).filter(route.log()::equals).isPresent();
+    }
+
+    @Override
+    public void open() throws InterruptedException {
+        kafka.open();
+    }
+
+    @Override
+    public OptionalLong resume(Lineage lineage) throws InterruptedException {
+        OptionalLong last = route == null ? OptionalLong.empty() : commits.resume(this, lineage);
+        return last.isPresent() ? last : kafka.resume(lineage);
+    }
+
+    LogWriter newLogWriter() {
+        return Objects.requireNonNull(route).log().newWriter();
+    }
+
+    /** Takes the table over from whatever wrote it before. Returns the last epoch of the lineage; empty if the log cannot write it. */
+    OptionalLong resumeInLog(LogWriter writer, Lineage lineage) throws InterruptedException {
+        Route own = Objects.requireNonNull(route);
+        String id = kafka.writer(lineage);
+        BrokerRetries retries = BrokerRetries.whileWriting(properties, name);
+        try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
+            topics.create(EpochMarkers.topic());
+        }
+        EpochMarkers markers = new EpochMarkers(properties, retries, id);
+        writer.fenceOthers(id);
+        EpochMarkers.Marker last = markers.lastAfterFencing(marker ->
+                !marker.process().startsWith(EpochHeader.LOG_WRITER_PREFIX) && !writer.hasClaimed(marker.writer()));
+        writer.claim(id);
+        LoggedTable table = writer.add(topic, own.layout(), own.exportInterval());
+        if (table == null) {
+            return OptionalLong.empty();
+        }
+        logged = new Logged(table, lineage, markers);
+        return OptionalLong.of(last != null && last.lineage().equals(lineage.id()) ? last.epoch() : 0);
+    }
+
+    LogWriter.Marker marker(LogWriter writer, long epoch) {
+        Logged own = Objects.requireNonNull(logged);
+        ProducerRecord<byte[], byte[]> event = own.markers().event(own.lineage().id(), epoch, writer.id());
+        return new LogWriter.Marker(event.key(), event.value());
+    }
+
+    MillraceException fenced() {
+        Logged own = logged;
+        return Transactions.fenced(own == null ? name : kafka.writer(own.lineage()), properties, name, null);
+    }
+
+    /** Continues with Kafka's producer, after the log has released the topic. */
+    void resumeInTransactions() throws InterruptedException {
+        kafka.resume(Objects.requireNonNull(logged).lineage());
+        if (tracksEnds) {
+            kafka.trackEnds();
+        }
+    }
+
+    @Override
+    public boolean trackEnds() throws InterruptedException {
+        if (logged == null || commits.usesTransactions()) {
+            return kafka.trackEnds();
+        }
+        tracksEnds = true;
+        noteEnds(Long.MIN_VALUE);
+        return true;
+    }
+
+    /** Called after each commit of the pipeline to the log. */
+    void noteEnds(long epoch) {
+        Logged own = logged;
+        if (tracksEnds && own != null) {
+            long[] offsets = own.table().endOffsets();
+            Map<String, Long> positions = new HashMap<>();
+            for (int partition = 0; partition < offsets.length; partition++) {
+                positions.put(PartitionSplit.nameOf(new TopicPartition(topic, partition)), offsets[partition]);
+            }
+            synchronized (ends) {
+                ends.add(new EpochEnds(epoch, new LogEnds(own.table().topicId(), positions)));
+            }
+        }
+    }
+
+    @Override
+    public @Nullable LogEnds endsAfter(long epoch) {
+        synchronized (ends) {
+            EpochEnds found = ends.poll();
+            while (!ends.isEmpty() && ends.peek().epoch() <= epoch) {
+                found = ends.poll();
+            }
+            boolean isLast = ends.isEmpty();
+            if (found != null) {
+                ends.addFirst(found);
+            }
+            LogEnds inKafka = found == null || (isLast && epoch > found.epoch()) ? kafka.endsAfter(epoch) : null;
+            return inKafka != null || found == null ? inKafka : found.ends();
+        }
+    }
+
+    @Override
+    public SinkWriter createWriter() {
+        return route == null || commits.usesTransactions()
+                ? kafka.createWriter()
+                : new ColumnWriter(route.layout(), kafka.createWriter(), this::maxBatchBytes, refusals);
+    }
+
+    private int maxBatchBytes() {
+        Logged own = logged;
+        return own == null || commits.usesTransactions()
+                ? Limits.MAX_EVENT_BYTES
+                : own.table().maxBatchBytes();
+    }
+
+    @Override
+    public CompletableFuture<Void> commit(long epoch, List<StagedOutput> staged) throws InterruptedException {
+        CompletableFuture<Void> committed = route == null ? null : commits.add(this, epoch, staged);
+        return committed == null ? commitInTransaction(epoch, staged) : committed;
+    }
+
+    CompletableFuture<Void> commitInTransaction(long epoch, List<StagedOutput> staged) throws InterruptedException {
+        return kafka.commit(epoch, asEvents(staged));
+    }
+
+    /** What the writers have staged, as a Kafka sink takes it. */
+    List<StagedOutput> asEvents(List<StagedOutput> staged) {
+        List<StagedOutput> events = new ArrayList<>();
+        for (StagedOutput output : staged) {
+            if (output instanceof StagedRows rows) {
+                try (rows;
+                        SinkWriter writer = kafka.createWriter()) {
+                    rows.forEach(writer::write);
+                    StagedEvents encoded = (StagedEvents) writer.stage();
+                    events.add(new StagedEvents(encoded == null ? List.of() : encoded.events(), rows.refused()));
+                }
+            } else {
+                events.add(output);
+            }
+        }
+        return events;
+    }
+
+    /** Adds what the writers have staged to a commit. */
+    void addParts(List<StagedOutput> staged, List<LogWriter.Part> parts) {
+        LoggedTable table = Objects.requireNonNull(logged).table();
+        List<StagedRows> all = staged.stream().map(StagedRows.class::cast).toList();
+        if (all.stream().allMatch(StagedRows::fitsInMemory)) {
+            parts.add(new LogWriter.Part(table, joinSmall(all), true));
+        } else {
+            all.forEach(rows -> parts.add(new LogWriter.Part(table, rows, false)));
+        }
+    }
+
+    private static List<Batch> joinSmall(List<StagedRows> staged) {
+        List<Batch> joined = new ArrayList<>();
+        List<Batch> small = new ArrayList<>();
+        long smallBytes = 0;
+        int smallRows = 0;
+        for (StagedRows rows : staged) {
+            for (Batch batch : rows) {
+                smallRows += batch.size();
+                smallBytes += batch.sizeBytes();
+                if (batch.size() >= SMALL_BATCH_ROWS
+                        || smallRows > Limits.BATCH_ROWS
+                        || smallBytes > Limits.BATCH_BYTES) {
+                    join(small, joined);
+                    joined.add(batch);
+                    smallRows = 0;
+                    smallBytes = 0;
+                } else {
+                    small.add(batch);
+                }
+            }
+        }
+        join(small, joined);
+        return joined;
+    }
+
+    /** Moves batches to a list as one. */
+    private static void join(List<Batch> batches, List<Batch> joined) {
+        if (batches.size() == 1) {
+            joined.add(batches.get(0));
+        } else if (!batches.isEmpty()) {
+            BatchBuilder all = BatchBuilder.like(batches.get(0));
+            int[] rows = IntStream.range(
+                            0, batches.stream().mapToInt(Batch::size).max().orElse(0))
+                    .toArray();
+            batches.forEach(batch -> all.appendAll(batch, rows, 0, batch.size()));
+            joined.add(all.build());
+        }
+        batches.clear();
+    }
+
+    /** The log has what the writers have staged. */
+    void release(List<StagedOutput> staged) {
+        for (StagedOutput output : staged) {
+            try (StagedRows rows = (StagedRows) output) {
+                refusals.add(rows.refused());
+            }
+        }
+    }
+
+    @Override
+    public void advanceTime(long watermarkMillis, long processingTimeMillis) throws InterruptedException {
+        if (route != null) {
+            commits.endEpoch();
+        }
+        kafka.advanceTime(watermarkMillis, processingTimeMillis);
+    }
+
+    @Override
+    public List<DeadLetter> takeRefused() {
+        List<DeadLetter> own = refusals.take();
+        if (own.isEmpty()) {
+            return kafka.takeRefused();
+        }
+        own.addAll(kafka.takeRefused());
+        return own;
+    }
+
+    @Override
+    public @Nullable String waitingFor() {
+        String inLog = commits.waitingFor();
+        return inLog == null ? kafka.waitingFor() : inLog;
+    }
+
+    @Override
+    public void finish() throws InterruptedException {
+        commits.finish();
+        kafka.finish();
+    }
+
+    @Override
+    public void close() {
+        commits.close();
+        kafka.close();
+    }
+}
