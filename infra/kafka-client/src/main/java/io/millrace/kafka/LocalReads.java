@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.IsolationLevel;
@@ -58,8 +59,8 @@ final class LocalReads implements TopicReads {
             awaitRetry(startNanos, topic);
             log = LocalLog.at(address);
         }
-        return log.get().partitions().stream()
-                .filter(partition -> partition.topic().equals(topic))
+        return IntStream.range(0, log.get().partitionCount(topic))
+                .mapToObj(number -> new TopicPartition(topic, number))
                 .toList();
     }
 

@@ -128,6 +128,14 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
 
     @Override
     public LocalLog.Partition over(TopicPartition name, LocalLog.Partition stored, Runnable onChange) {
+        if (name.topic().equals(InternalTopics.EPOCHS)) {
+            try {
+                beforeOffsets(name.topic()); // markers have no offsets before their export
+            } catch (RuntimeException e) {
+                stored.close();
+                throw e;
+            }
+        }
         return readers.open(name, stored, onChange);
     }
 
@@ -177,7 +185,7 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
         }
     }
 
-    /** On a thread of the broker. Clients retry what fails here. */
+    /** Clients retry what fails here. */
     private void await(CompletableFuture<Void> exported) {
         try {
             exported.get(exporter.problem() == null ? REQUEST_TIMEOUT_SECONDS : 0, TimeUnit.SECONDS);
