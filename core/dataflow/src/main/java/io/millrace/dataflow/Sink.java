@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where rows go. An epoch is written on worker threads, in parallel, into memory ({@link SinkWriter}); it is delivered as
- * one, on the commit thread, while the next epoch already runs.
+ * one, on the commit thread, while the next epoch already runs. The "commit thread" is a job of the scheduler: its calls come one at a
+ * time and may block, but not always on the same thread.
  *
  * <p>What {@link #commit} returns completes when the epoch's rows are safe at their destination, and only then do the positions
  * of the sources count as committed. A destination that acknowledges later need not keep the commit thread waiting: the next

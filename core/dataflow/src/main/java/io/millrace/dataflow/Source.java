@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Where rows come from. A source is a set of <em>splits</em> (partitions of a topic, files), each a sequence of events
  * with ascending positions that can be read again from any of them.
  *
- * <p>The engine asks for readers once and gives every reader a thread of its own; readers run ahead of the epochs and are
+ * <p>The engine asks for readers once and gives each a thread, unless it is a {@link PolledReader}; readers run ahead of the epochs and are
  * held back by the bound of the queue behind {@link SplitOutput}. Which rows belong to which epoch is decided afterwards,
  * by the coordinator, and recorded as ranges of positions.
  *

@@ -1,6 +1,6 @@
 package io.millrace.dataflow;
 
-/** Reads some splits of a source, on a thread of its own. */
+/** Reads some splits of a source, on a thread of its own unless it is a {@link PolledReader}. */
 public interface SourceReader extends AutoCloseable {
     /**
      * Reads on until the splits end or the thread is interrupted.

@@ -1,6 +1,7 @@
 package io.millrace.engine;
 
-import io.millrace.base.Threads;
+import io.millrace.base.Job;
+import io.millrace.base.Scheduler;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.graph.Graph;
@@ -11,6 +12,7 @@ import io.millrace.engine.run.PipelineCounters;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.Resumed;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,10 @@ public final class NativePipeline implements AutoCloseable {
     private static final long GIVE_UP_TIMEOUT_MILLIS = 500;
 
     private final EpochLoop loop;
-    private final Thread thread;
+    private final Job job;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile Runnable onEnd = () -> {};
+    private boolean hasStarted;
     private volatile State state = State.RUNNING;
     private volatile @Nullable MillraceException failure;
 
@@ -38,15 +43,15 @@ public final class NativePipeline implements AutoCloseable {
         FAILED
     }
 
-    private NativePipeline(String name, EpochLoop loop) {
+    private NativePipeline(EpochLoop loop) {
         this.loop = loop;
-        this.thread = Threads.daemon(name + "-epochs", this::run);
+        this.job = loop.schedule(this::step);
     }
 
     /**
      * Starts a pipeline. Sinks are opened before this returns, so a destination that is not there fails here.
      *
-     * @param name for threads and messages
+     * @param name for jobs, threads and messages
      */
     public static NativePipeline start(String name, Graph graph, PipelineSettings settings) {
         EpochLoop loop = createLoop(name, graph, settings);
@@ -60,8 +65,8 @@ public final class NativePipeline implements AutoCloseable {
             loop.close();
             throw e;
         }
-        NativePipeline pipeline = new NativePipeline(name, loop);
-        pipeline.thread.start();
+        NativePipeline pipeline = new NativePipeline(loop);
+        pipeline.job.wakeInParallel();
         return pipeline;
     }
 
@@ -77,9 +82,17 @@ public final class NativePipeline implements AutoCloseable {
         }
     }
 
-    private void run() {
+    private long step() {
         try {
-            state = loop.run() ? State.FINISHED : State.STOPPED;
+            if (!hasStarted) {
+                hasStarted = true;
+                loop.start();
+            }
+            long nanos = loop.isOver() ? 0 : loop.advance();
+            if (!loop.isOver()) {
+                return nanos;
+            }
+            state = loop.end() ? State.FINISHED : State.STOPPED;
         } catch (InterruptedException e) {
             state = State.STOPPED;
             Thread.currentThread().interrupt();
@@ -89,8 +102,22 @@ public final class NativePipeline implements AutoCloseable {
         } catch (Throwable e) {
             failure = new MillraceException(ErrorCode.INTERNAL, "The pipeline failed: " + e, null, e);
             state = State.FAILED;
-        } finally {
+        }
+        try {
             loop.close();
+        } finally {
+            job.close();
+            ended.countDown();
+            onEnd.run();
+        }
+        return Scheduler.NEVER;
+    }
+
+    /** Runs an action when the pipeline has ended, in place of any earlier one; perhaps twice. It must not block. */
+    public void whenEnded(Runnable action) {
+        onEnd = action;
+        if (ended.getCount() == 0) {
+            action.run();
         }
     }
 
@@ -174,7 +201,7 @@ public final class NativePipeline implements AutoCloseable {
 
     /** Waits for the end; throws what made the pipeline fail. */
     public void await() throws InterruptedException {
-        thread.join();
+        ended.await();
         MillraceException cause = failure;
         if (cause != null) {
             throw cause;
@@ -183,18 +210,16 @@ public final class NativePipeline implements AutoCloseable {
 
     /** Waits for the end, at most the time given; whether it has come. */
     public boolean await(long timeoutMillis) throws InterruptedException {
-        TimeUnit.MILLISECONDS.timedJoin(thread, timeoutMillis);
-        return !thread.isAlive();
+        return timeoutMillis <= 0 ? ended.getCount() == 0 : ended.await(timeoutMillis, TimeUnit.MILLISECONDS);
     }
 
     /** Stops reading, delivers what was read by a running epoch, and closes everything; within five seconds. */
     public void stop() throws InterruptedException {
         loop.requestStop();
-        thread.join(STOP_TIMEOUT_MILLIS);
-        if (thread.isAlive()) {
+        if (ended.getCount() > 0 && !await(STOP_TIMEOUT_MILLIS)) {
             // The destination does not take what is on its way: give up waiting for it.
-            thread.interrupt();
-            thread.join(GIVE_UP_TIMEOUT_MILLIS);
+            job.interrupt();
+            var unused = await(GIVE_UP_TIMEOUT_MILLIS);
         }
     }
 

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
@@ -56,6 +58,7 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
     private final Path folder;
     private final OverlayGate gate;
     private volatile Space space;
+    private final Set<OpenPartition> listening = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
     private record Space(DiskSpace free, long atNanos) {}
@@ -92,7 +95,12 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
             return null;
         }
         OpenPartition opened = new OpenPartition(name, replica, log, isolation, onChange);
-        return opened.isCurrent() && replica.maybeAddListener(opened) ? opened : null;
+        listening.add(opened);
+        if (opened.isCurrent() && replica.maybeAddListener(opened)) {
+            return opened;
+        }
+        listening.remove(opened);
+        return null;
     }
 
     @Override
@@ -169,6 +177,7 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
     public void close() {
         isClosed = true;
         unregister();
+        listening.forEach(partition -> partition.onChange.run());
     }
 
     private final class OpenPartition implements Partition, PartitionListener {
@@ -279,6 +288,7 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
         @Override
         public void close() {
             replica.removeListener(this);
+            listening.remove(this);
         }
     }
 }

@@ -56,6 +56,14 @@ final class ExpiredTombstones {
         this.lastRunMillis = System.currentTimeMillis() - output.downtimeMillis();
     }
 
+    /** The reader has slept at the end of its partitions, and any event would have woken it. */
+    void wasAtEnd() {
+        if (source.isUpsert()) {
+            long now = System.currentTimeMillis();
+            safeAtMillis.replaceAll((partition, before) -> now);
+        }
+    }
+
     /** Called before each fetch; reports losses to the output. */
     void check(Collection<PartitionSplit> splits) throws InterruptedException {
         if (!source.isUpsert() || source.isFollowing()) {

@@ -19,12 +19,17 @@ interface Fetcher extends AutoCloseable {
     static Fetcher open(ClientProperties properties, ConsumerProfile profile, BrokerRetries retries)
             throws InterruptedException {
         try {
-            return properties.clients().localLog().isPresent()
+            return isLocal(properties)
                     ? new LogFetcher(properties.bootstrapServers(), properties.isolation())
                     : new ConsumerFetcher(properties.clients(), profile);
         } catch (KafkaException e) {
             throw retries.translate(e);
         }
+    }
+
+    /** Whether a {@link LogFetcher} will do. */
+    static boolean isLocal(ClientProperties properties) {
+        return properties.clients().localLog().isPresent();
     }
 
     void assign(Collection<TopicPartition> partitions);

@@ -1,10 +1,8 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.data.BatchBuilder;
-import io.millrace.data.ErrorCode;
-import io.millrace.data.MillraceException;
+import io.millrace.dataflow.PolledReader;
 import io.millrace.dataflow.SourceBatch;
-import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SplitOutput;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,9 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads some partitions of a table with a {@link Fetcher} of its own. Partitions are assigned, not subscribed to: the epochs keep
- * the positions, so there is no group to balance.
+ * the positions, so there is no group to balance. It reads in rounds, which wait for events if it has a thread. On the embedded broker
+ * the engine polls it instead, when the log has grown.
  */
-final class KafkaReader implements SourceReader {
+final class KafkaReader implements PolledReader {
     private static final Duration POLL = Duration.ofMillis(200);
 
     /** While there is something else to do soon: a poll does not learn that a partition is wanted again. */
@@ -37,7 +36,7 @@ final class KafkaReader implements SourceReader {
     /** Between two rounds of a reader that does not poll, in which it refreshes its lag and takes new partitions. */
     private static final Duration REST = Duration.ofSeconds(1);
 
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+    static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long LAG_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -46,6 +45,7 @@ final class KafkaReader implements SourceReader {
     private final Discovery discovery;
     private final BrokerRetries retries;
     private final InitialEnds initialEnds;
+    private final SplitMoves moves;
 
     // Run state, of the reader's thread but for the consumer's wakeup.
     private final Map<TopicPartition, PartitionSplit> splits = new HashMap<>();
@@ -61,21 +61,41 @@ final class KafkaReader implements SourceReader {
     /** Whether the engine was told to expect further batches. */
     private boolean isMoreToCome;
 
+    /** Null unless the engine polls. */
+    private volatile @Nullable Polling polling;
+
+    private @Nullable Session polledSession;
+
+    /** Whether the last poll of the engine left nothing unread. */
+    private boolean isAtEnd;
+
     private long lastEventNanos;
     private long lastLagNanos;
-    private long lastDiscoveryNanos;
 
-    /**
-     * Looking for partitions that were not there at the start.
-     *
-     * @param enabled whether to look at all
-     * @param interval how often the first reader looks
-     * @param reader number of this reader
-     * @param assignment who gets what is found
-     */
-    record Discovery(boolean enabled, Duration interval, int reader, Assignment assignment) {
-        boolean isMine() {
-            return enabled && reader == 0;
+    private record Polling(Output output, LogFetcher log) {}
+
+    /** What the rounds use, from the first to the last. */
+    private final class Session implements AutoCloseable {
+        private final Fetcher own;
+        private final SplitOutput output;
+        private final EventDecoder decoder = source.newDecoder();
+        private final BatchBuilder builder = new BatchBuilder(source.request().producedType());
+        private final TopicRenewal renewal;
+        private final SharedReading shared;
+        private final ExpiredTombstones tombstones;
+
+        Session(Fetcher own, SplitOutput output, @Nullable Runnable wake) {
+            this.own = own;
+            this.output = output;
+            this.renewal = new TopicRenewal(source, retries, own);
+            this.shared = new SharedReading(source, splits, output, decoder, builder, wake);
+            this.tombstones = new ExpiredTombstones(source, retries, output);
+        }
+
+        @Override
+        public void close() {
+            shared.close();
+            renewal.close();
         }
     }
 
@@ -87,15 +107,21 @@ final class KafkaReader implements SourceReader {
         this.quiet = new QuietPartitions.Watch(source.scan().properties());
         this.retries = BrokerRetries.whileReading(
                 source.scan().properties(), source.request().table().name());
+        this.moves = new SplitMoves(source, this.splits, retries);
     }
 
     @Override
     public void run(SplitOutput output) throws InterruptedException {
         Fetcher own = source.openFetcher(retries);
         consumer = own;
-        try (TopicRenewal renewal = new TopicRenewal(source, retries, own)) {
-            addSplits(own, initialSplits, output);
-            read(own, renewal, output);
+        try (Session session = new Session(own, output, null)) {
+            begin(session);
+            while (hasMore()) {
+                if (splits.isEmpty()) {
+                    TimeUnit.MILLISECONDS.sleep(POLL.toMillis()); // a consumer without partitions refuses to poll
+                }
+                long unused = round(session);
+            }
         } catch (KafkaException e) {
             throw retries.translate(e);
         } finally {
@@ -103,6 +129,58 @@ final class KafkaReader implements SourceReader {
             consumer = null;
             own.close();
         }
+    }
+
+    @Override
+    public boolean canBePolled() {
+        return Fetcher.isLocal(source.scan().properties());
+    }
+
+    @Override
+    public long poll(Output output) throws InterruptedException {
+        try {
+            Session session = polledSession;
+            if (session == null) {
+                ClientProperties properties = source.scan().properties();
+                LogFetcher log = new LogFetcher(properties.bootstrapServers(), properties.isolation(), output::wake);
+                polling = new Polling(output, log);
+                consumer = log;
+                session = new Session(log, output, output::wake);
+                polledSession = session;
+                begin(session);
+            }
+            if (isAtEnd) {
+                session.tombstones.wasAtEnd();
+            }
+            isAtEnd = false;
+            long millis = hasMore() ? round(session) : 0;
+            return hasMore() ? Math.min(millis, discovery.millisUntilDue()) : ENDED;
+        } catch (KafkaException e) {
+            throw retries.translate(e);
+        }
+    }
+
+    @Override
+    public void endPolling() {
+        Polling polled = polling;
+        consumer = null;
+        if (polled != null) {
+            polled.log().close();
+        }
+        if (polledSession != null) {
+            polledSession.close();
+        }
+    }
+
+    private void begin(Session session) throws InterruptedException {
+        ownDecoder = session.decoder;
+        sharing = session.shared;
+        addSplits(session.own, initialSplits, session.output);
+        lastEventNanos = System.nanoTime();
+    }
+
+    private boolean hasMore() {
+        return !splits.isEmpty() || discovery.isEnabled();
     }
 
     private void addSplits(Fetcher own, List<PartitionSplit> added, SplitOutput output) throws InterruptedException {
@@ -113,59 +191,117 @@ final class KafkaReader implements SourceReader {
         }
         output.open(starts);
         own.assign(splits.keySet());
+        Polling polled = polling;
         for (PartitionSplit split : added) {
             own.seek(split.partition(), split.fetchPosition());
+            if (polled != null) {
+                source.trackLag(split.name(), polled.log().lagOf(split.partition()));
+            }
         }
     }
 
-    private void read(Fetcher own, TopicRenewal renewal, SplitOutput output) throws InterruptedException {
-        EventDecoder decoder = source.newDecoder();
-        ownDecoder = decoder;
-        BatchBuilder builder = new BatchBuilder(source.request().producedType());
-        lastEventNanos = System.nanoTime();
-        lastDiscoveryNanos = lastEventNanos;
-        try (SharedReading shared = new SharedReading(source, splits, output, decoder, builder)) {
-            sharing = shared;
-            ExpiredTombstones tombstones = new ExpiredTombstones(source, retries, output);
-            while (!splits.isEmpty() || discovery.enabled()) {
-                if (source.isClosed()) {
-                    throw new InterruptedException("the source was closed");
-                }
-                discover(own, output);
-                if (splits.isEmpty()) {
-                    TimeUnit.MILLISECONDS.sleep(POLL.toMillis()); // a consumer without partitions refuses to poll
-                    continue;
-                }
-                tombstones.check(splits.values());
-                if (verifyNewLeaders(own)) {
-                    shared.leave();
-                }
-                boolean isAnyPaused = pauseHeldBack(own, output.heldBack());
-                SharedTail.Role role = shared.role(!isAnyPaused && source.traces() == null && waitingFor() == null);
-                if (role == SharedTail.Role.FOLLOWER) {
-                    hasFollowed = true;
-                    emit(shared.follow(), shared.hasBacklog(), output);
-                    initialEnds.afterFollowing(own, splits, shared.hasBacklog(), retries);
-                    continue;
-                }
-                Map<TopicPartition, Events> events = poll(own, isAnyPaused, renewal, output);
-                if (events == null) {
-                    shared.leave(); // positions or topics are other ones now
-                    emit(List.of(), false, output);
-                    continue;
-                }
-                boolean hasBacklog = !isAnyPaused && hasBacklog(own, events);
-                emit(
-                        role == SharedTail.Role.LEADER
-                                ? lead(own, events, hasBacklog, shared)
-                                : decode(own, events, output, decoder, builder),
-                        hasBacklog,
-                        output);
-                finishEnded(own, output);
-                initialEnds.afterPoll(own, splits);
-                updateLag(own, System.nanoTime());
+    /** Fetches or follows once; returns when the next round is due for a reader that is polled. */
+    private long round(Session session) throws InterruptedException {
+        if (source.isClosed()) {
+            throw new InterruptedException("the source was closed");
+        }
+        List<PartitionSplit> found = discovery.find(session.own, retries);
+        if (!found.isEmpty()) {
+            addSplits(session.own, found, session.output);
+        }
+        if (splits.isEmpty()) {
+            return IDLE;
+        }
+        Polling polled = polling;
+        if (polled != null && !polled.output().hasRoom()) {
+            polled.log().mute(true);
+            var unused = session.shared.role(false); // others must not wait for this pipeline
+            return IDLE;
+        }
+        session.tombstones.check(splits.values());
+        if (moves.verifyNewLeaders(session.own)) {
+            session.shared.leave();
+        }
+        boolean isAnyPaused = pauseHeldBack(session.own, session.output.heldBack());
+        SharedTail.Role role = session.shared.role(!isAnyPaused && source.traces() == null && waitingFor() == null);
+        if (polled != null) {
+            polled.log().mute(role == SharedTail.Role.FOLLOWER);
+        }
+        if (role == SharedTail.Role.FOLLOWER) {
+            follow(session, polled);
+            return IDLE;
+        } else if (hasFollowed) {
+            hasFollowed = false;
+            splits.keySet().forEach(partition -> seekBack(session.own, partition));
+        }
+        boolean isHurried = role == SharedTail.Role.LEADER && session.shared.takeHurry();
+        if (polled != null && !isHurried && !isAnyPaused && defers(polled)) {
+            return IDLE;
+        } else if (!fetch(session, role, isAnyPaused)) {
+            return 0;
+        }
+        return polled == null ? 0 : idleMillis(polled.log(), isAnyPaused);
+    }
+
+    private void follow(Session session, @Nullable Polling polled) throws InterruptedException {
+        SharedReading shared = session.shared;
+        List<SourceBatch> batches = shared.follow();
+        boolean hasBacklog = shared.hasBacklog();
+        emit(batches, hasBacklog, session.output);
+        initialEnds.afterFollowing(session.own, splits, hasBacklog, retries);
+        if (polled != null) {
+            splits.keySet().forEach(partition -> seekBack(session.own, partition));
+            if (!hasFollowed) {
+                long unused = polled.log().unreadEvents(); // opens the partitions, to measure the lag
+            }
+            isAtEnd = !hasBacklog;
+            if (polled.output().isAwaited()) {
+                shared.hurryLeader();
             }
         }
+        hasFollowed = true;
+    }
+
+    private boolean defers(Polling polled) {
+        if (isMoreToCome || !initialEnds.areReached() || isAnyDue()) {
+            return false;
+        }
+        long unread = polled.log().unreadEvents();
+        return unread > 0 && polled.output().defers(unread);
+    }
+
+    /** False if the consumer had to be moved. */
+    private boolean fetch(Session session, SharedTail.Role role, boolean isAnyPaused) throws InterruptedException {
+        Fetcher own = session.own;
+        SplitOutput output = session.output;
+        Map<TopicPartition, Events> events = pollFetcher(own, isAnyPaused, session.renewal, output);
+        if (events == null) {
+            session.shared.leave(); // positions or topics are other ones now
+            emit(List.of(), false, output);
+            return false;
+        }
+        boolean hasBacklog = !isAnyPaused && hasBacklog(own, events);
+        emit(
+                role == SharedTail.Role.LEADER
+                        ? lead(own, events, hasBacklog, session.shared)
+                        : decode(own, events, output, session.decoder, session.builder),
+                hasBacklog,
+                output);
+        finishEnded(own, output);
+        initialEnds.afterPoll(own, splits);
+        updateLag(own, System.nanoTime());
+        return true;
+    }
+
+    private long idleMillis(LogFetcher log, boolean isAnyPaused) {
+        long millis = log.idleMillis();
+        if (isAnyDue()) {
+            return Math.min(millis, SHORT_POLL.toMillis());
+        } else if (isAnyPaused || log.hasNewMetadata() || waitingFor() != null) {
+            return Math.min(millis, POLL.toMillis());
+        }
+        isAtEnd = millis == IDLE;
+        return millis;
     }
 
     private void emit(List<SourceBatch> batches, boolean hasBacklog, SplitOutput output) throws InterruptedException {
@@ -189,25 +325,21 @@ final class KafkaReader implements SourceReader {
     }
 
     /** Null if the consumer had to be moved. */
-    private @Nullable Map<TopicPartition, Events> poll(
+    private @Nullable Map<TopicPartition, Events> pollFetcher(
             Fetcher own, boolean isAnyPaused, TopicRenewal renewal, SplitOutput output) throws InterruptedException {
-        if (hasFollowed) {
-            hasFollowed = false;
-            splits.keySet().forEach(partition -> seekBack(own, partition));
-        }
         if (!isAnyPaused && rest(own)) {
             return Map.of();
         }
         Map<TopicPartition, Events> events;
         try {
-            events = own.poll(isAnyPaused || isAnyDue() ? SHORT_POLL : POLL);
+            events = own.poll(polling != null ? Duration.ZERO : isAnyPaused || isAnyDue() ? SHORT_POLL : POLL);
         } catch (OffsetOutOfRangeException e) {
             if (!restartRenewed(own, renewal, output)) {
-                goOnAfter(own, e, output);
+                moves.goOnAfter(own, e, output);
             }
             return null;
         } catch (KafkaException e) {
-            if (!DamagedEvents.mayBeMeant(e) || !skipDamaged(own)) {
+            if (!DamagedEvents.mayBeMeant(e) || !moves.skipDamaged(own)) {
                 throw e;
             }
             return null;
@@ -244,7 +376,7 @@ final class KafkaReader implements SourceReader {
                 return false;
             }
         }
-        boolean discoversSooner = discovery.enabled() && discovery.interval().compareTo(REST) < 0;
+        boolean discoversSooner = discovery.isMoreFrequentThan(REST);
         return quiet.rest(discoversSooner ? POLL : REST);
     }
 
@@ -254,20 +386,6 @@ final class KafkaReader implements SourceReader {
             areAccepted &= split.accepts(events.getOrDefault(split.partition(), Events.NONE));
         }
         return areAccepted;
-    }
-
-    /** Returns whether a split had to go back, because its new leader has reused offsets. */
-    private boolean verifyNewLeaders(Fetcher own) throws InterruptedException {
-        List<PartitionSplit> unverified = splits.values().stream()
-                .filter(PartitionSplit::needsVerification)
-                .toList();
-        if (unverified.isEmpty()) {
-            return false;
-        }
-        Map<TopicPartition, Long> reused = LostPositions.reusedFrom(unverified, source, retries);
-        unverified.forEach(PartitionSplit::verified);
-        moveTo(own, reused);
-        return !reused.isEmpty();
     }
 
     private List<SourceBatch> decode(
@@ -351,109 +469,10 @@ final class KafkaReader implements SourceReader {
             return false;
         }
         List<TopicPartition> there = TopicDirectory.partitions(renewed.values());
-        List<TopicPartition> again = new ArrayList<>();
-        List<PartitionSplit> gone = new ArrayList<>();
-        for (PartitionSplit split : splits.values()) {
-            if (!renewed.containsKey(split.partition().topic())) {
-                continue;
-            }
-            if (split.hasEnd()) {
-                throw new MillraceException(
-                                ErrorCode.NOT_FOUND,
-                                "topic '" + split.partition().topic()
-                                        + "' was deleted and recreated before it was read to its end",
-                                "Start again to read the new one.",
-                                null)
-                        .with("table", source.request().table().name());
-            }
-            if (there.contains(split.partition())) {
-                again.add(split.partition());
-            } else {
-                gone.add(split);
-            }
-        }
-        Map<TopicPartition, Long> beginnings = retries.retry(() -> own.beginningOffsets(again, PROBE_TIMEOUT));
-        List<PartitionSplit> begun = new ArrayList<>();
-        beginnings.forEach((partition, beginning) -> {
-            PartitionSplit split = splits.get(partition);
-            split.beginAnew(beginning);
-            begun.add(split);
-            own.seek(partition, beginning);
-        });
-        source.resetGroup(begun);
-        for (PartitionSplit split : gone) {
-            GoneSplits.repeat(split.name(), split.position(), output);
-        }
+        List<PartitionSplit> gone = moves.restart(own, renewed.keySet(), there, output);
         finish(own, gone, output);
-        discovery.assignment().offer(there);
+        discovery.offer(there);
         return true;
-    }
-
-    private void goOnAfter(Fetcher own, OffsetOutOfRangeException lost, SplitOutput output)
-            throws InterruptedException {
-        String reset = source.scan().range().offsetReset(source.scan().properties());
-        String table = source.request().table().name();
-        Set<TopicPartition> begun = new HashSet<>();
-        splits.forEach((partition, split) -> {
-            if (split.hasBegun()) {
-                begun.add(partition);
-            }
-        });
-        Map<TopicPartition, Long> reused = LostPositions.reusedFrom(
-                lost.partitions().stream().map(splits::get).toList(), source, retries);
-        LostPositions.Expiry onExpiry = (partition, from, to) -> reportExpired(partition, from, to, output);
-        moveTo(
-                own,
-                reused.isEmpty()
-                        ? retries.retry(() -> LostPositions.goOn(own, lost, begun, reset, table, onExpiry))
-                        : reused);
-    }
-
-    /** A table that sets {@code auto.offset.reset} has said what to do. Losses within recorded epochs are found by their replay. */
-    private void reportExpired(TopicPartition partition, long from, long to, SplitOutput output) {
-        PartitionSplit split = splits.get(partition);
-        if (split == null
-                || !split.hasBegun()
-                || source.isFollowing()
-                || !source.scan().properties().offsetReset().equals("none")) {
-            return;
-        }
-        long first = Math.max(from, split.firstUnread(output));
-        long end = Math.min(to, split.end());
-        if (first < end) {
-            output.lost(
-                    split.name(),
-                    "offsets " + first + " to " + (end - 1) + " of " + split.name()
-                            + " were deleted before the pipeline had read them ('retention.ms' of the topic)");
-        }
-    }
-
-    private void moveTo(Fetcher own, Map<TopicPartition, Long> positions) {
-        positions.forEach((partition, position) -> {
-            splits.get(partition).moveTo(position);
-            own.seek(partition, position);
-        });
-    }
-
-    /**
-     * Goes on behind events that are damaged.
-     *
-     * @return whether there are any
-     */
-    private boolean skipDamaged(Fetcher own) throws InterruptedException {
-        boolean isAnyDamaged = false;
-        try (DamagedEvents damaged = new DamagedEvents(source, retries)) {
-            for (PartitionSplit split : splits.values()) {
-                long from = own.position(split.partition(), PROBE_TIMEOUT);
-                long to = damaged.firstReadable(split.partition(), from);
-                if (to > from) {
-                    split.skip(damaged.letter(split.partition(), from, to));
-                    own.seek(split.partition(), to);
-                    isAnyDamaged = true;
-                }
-            }
-        }
-        return isAnyDamaged;
     }
 
     /** From any thread. */
@@ -549,36 +568,12 @@ final class KafkaReader implements SourceReader {
         }
     }
 
-    private void discover(Fetcher own, SplitOutput output) throws InterruptedException {
-        if (!discovery.enabled()) {
-            return;
+    /** From any thread. */
+    void pollSoon() {
+        Polling polled = polling;
+        if (polled != null) {
+            polled.output().wake();
         }
-        long now = System.nanoTime();
-        if (discovery.isMine()
-                && now - lastDiscoveryNanos >= discovery.interval().toNanos()) {
-            lastDiscoveryNanos = now;
-            try {
-                discovery.assignment().offer(existingPartitions(own));
-            } catch (RetriableException e) {
-                retries.noAnswer(e);
-            }
-        }
-        List<TopicPartition> found = discovery.assignment().take(discovery.reader());
-        if (!found.isEmpty()) {
-            Map<TopicPartition, Long> beginnings = retries.retry(() -> own.beginningOffsets(found, PROBE_TIMEOUT));
-            List<PartitionSplit> added = new ArrayList<>();
-            for (TopicPartition partition : found) {
-                added.add(source.newSplit(partition, beginnings.getOrDefault(partition, 0L)));
-            }
-            addSplits(own, added, output);
-        }
-    }
-
-    private List<TopicPartition> existingPartitions(Fetcher own) {
-        TopicSelection topics = source.scan().topics();
-        return own.allPartitions(PROBE_TIMEOUT).stream()
-                .filter(partition -> topics.matches(partition.topic()))
-                .toList();
     }
 
     /** Ends a poll that waits; from any thread. */

@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -142,8 +143,7 @@ final class KafkaSource implements DecodingSource {
         for (int i = 0; i < count; i++) {
             List<PartitionSplit> mine =
                     assignment.take(i).stream().map(byPartition::get).toList();
-            KafkaReader.Discovery discovery = new KafkaReader.Discovery(discovers, scan.discovery(), i, assignment);
-            readers.add(new KafkaReader(this, mine, discovery));
+            readers.add(new KafkaReader(this, mine, new Discovery(this, discovers, i, assignment)));
         }
         List<SourceReader> all = new ArrayList<>(readers);
         if (isFollowing) {
@@ -406,6 +406,15 @@ final class KafkaSource implements DecodingSource {
 
     void updateLag(String split, long events) {
         lag.update(split, events);
+    }
+
+    void trackLag(String split, LongSupplier events) {
+        lag.track(split, events);
+    }
+
+    /** Has the readers take the partitions that were found for them. */
+    void pollReaders() {
+        readers.forEach(KafkaReader::pollSoon);
     }
 
     void finishLag(String split) {

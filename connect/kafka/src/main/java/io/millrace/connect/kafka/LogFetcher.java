@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.dataflow.PolledReader;
 import io.millrace.kafka.LocalLog;
 import java.time.Duration;
 import java.util.Collection;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -38,14 +40,17 @@ final class LogFetcher implements Fetcher {
     private final Map<TopicPartition, Assigned> assigned = new LinkedHashMap<>();
     private final Semaphore changes = new Semaphore(0);
     private final AtomicBoolean isWoken = new AtomicBoolean();
+    private final Runnable onChange;
+    private volatile boolean isMuted;
     private boolean hasNewMetadata;
+    private boolean hasAdvanced;
 
     private record Opened(LocalLog log, LocalLog.Partition partition) {}
 
     private final class Assigned {
         private final TopicPartition name;
-        private @Nullable Opened opened;
-        private long position = UNKNOWN;
+        private volatile @Nullable Opened opened;
+        private volatile long position = UNKNOWN;
         private long end = UNKNOWN;
         private volatile boolean isPaused;
 
@@ -56,35 +61,98 @@ final class LogFetcher implements Fetcher {
         /** Null while the partition is missing. */
         @Nullable
         Opened current() {
-            if (opened != null && !opened.partition().isCurrent()) {
+            Opened found = opened;
+            if (found != null && !found.partition().isCurrent()) {
                 close();
+                found = null;
                 hasNewMetadata = true;
             }
-            if (opened == null) {
-                opened = open(name, this::onChange);
-                hasNewMetadata |= opened != null;
+            if (found == null) {
+                found = open(name, this::report);
+                opened = found;
+                hasNewMetadata |= found != null;
             }
-            return opened;
+            return found;
         }
 
-        private void onChange() {
-            if (!isPaused && changes.availablePermits() == 0) {
-                changes.release();
+        private void report() {
+            if (!isPaused && !isMuted) {
+                onChange.run();
             }
+        }
+
+        /** {@link #UNKNOWN} while the partition is missing. From any thread. */
+        long lag() {
+            Opened found = opened;
+            return found == null ? UNKNOWN : Math.max(0, found.partition().endOffset() - position);
+        }
+
+        boolean isUnserved() {
+            return !isPaused && (opened == null || position < end);
         }
 
         void close() {
-            if (opened != null) {
-                opened.partition().close();
+            Opened found = opened;
+            if (found != null) {
+                found.partition().close();
             }
             opened = null;
             end = UNKNOWN;
         }
     }
 
+    /** For a caller that waits in {@link #poll}. */
     LogFetcher(String address, IsolationLevel isolation) {
         this.address = address;
         this.isolation = isolation;
+        this.onChange = () -> {
+            if (changes.availablePermits() == 0) {
+                changes.release();
+            }
+        };
+    }
+
+    /** @param onChange is told when a poll may find something; it must not block */
+    LogFetcher(String address, IsolationLevel isolation, Runnable onChange) {
+        this.address = address;
+        this.isolation = isolation;
+        this.onChange = onChange;
+    }
+
+    /** While it is muted, changes are not reported. */
+    void mute(boolean mutes) {
+        isMuted = mutes;
+    }
+
+    /** The events behind the positions now, as far as partitions exist. */
+    long unreadEvents() {
+        long events = 0;
+        for (Assigned each : assigned.values()) {
+            events += each.current() == null ? 0 : each.lag();
+        }
+        return events;
+    }
+
+    /** Measures the unread events of a partition, from any thread; negative while that is not known. */
+    LongSupplier lagOf(TopicPartition partition) {
+        return assigned(partition)::lag;
+    }
+
+    /** When to poll again if no change is reported, in the terms of {@link PolledReader#poll}. */
+    long idleMillis() {
+        if (!isAnyUnserved()) {
+            return PolledReader.IDLE;
+        }
+        return hasAdvanced ? 0 : TimeUnit.NANOSECONDS.toMillis(RETRY_NANOS);
+    }
+
+    private boolean isAnyUnserved() {
+        for (Assigned each : assigned.values()) {
+            if (each.isUnserved()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private @Nullable Opened open(TopicPartition name, Runnable onChange) {
@@ -134,9 +202,7 @@ final class LogFetcher implements Fetcher {
             if (!read.isEmpty() || leftNanos <= 0) {
                 return advance(read);
             }
-            boolean isAnyUnserved = assigned.values().stream()
-                    .anyMatch(each -> !each.isPaused && (each.opened == null || each.position < each.end));
-            await(isAnyUnserved ? Math.min(leftNanos, RETRY_NANOS) : leftNanos);
+            await(isAnyUnserved() ? Math.min(leftNanos, RETRY_NANOS) : leftNanos);
         }
     }
 
@@ -164,6 +230,7 @@ final class LogFetcher implements Fetcher {
     }
 
     private Map<TopicPartition, Events> advance(Map<TopicPartition, RecordBatches.Result> read) {
+        hasAdvanced = !read.isEmpty();
         Map<TopicPartition, Events> events = new HashMap<>();
         read.forEach((name, result) -> {
             Assigned each = assigned(name);

@@ -7,18 +7,20 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The unread events of a source, by split. Readers report them while they poll. One that is blocked by a slow pipeline does not, so an
- * outdated value is measured in the background when somebody looks at it. Thread-safe.
+ * outdated value is measured in the background when somebody looks at it. The embedded broker's log is asked directly. Thread-safe.
  */
 final class PartitionLag {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionLag.class);
     private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final Map<String, Sample> samples = new ConcurrentHashMap<>();
+    private final Map<String, LongSupplier> tracked = new ConcurrentHashMap<>();
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
     private final Measurement measurement;
 
@@ -35,11 +37,19 @@ final class PartitionLag {
 
     /** @param events negative if a new leader's end offset is still behind the reader's position */
     void update(String split, long events) {
-        samples.put(split, new Sample(Math.max(0, events), System.nanoTime(), false));
+        if (!tracked.containsKey(split)) {
+            samples.put(split, new Sample(Math.max(0, events), System.nanoTime(), false));
+        }
+    }
+
+    /** @param events gives the current value without blocking, or a negative one if there is none; updates are ignored from now on */
+    void track(String split, LongSupplier events) {
+        tracked.put(split, events);
     }
 
     void finish(String split) {
         samples.put(split, new Sample(0, 0, true));
+        tracked.remove(split);
     }
 
     Map<String, Long> get() {
@@ -50,6 +60,12 @@ final class PartitionLag {
             lag.put(split, sample.events());
             if (!sample.isFinal() && now - sample.nanos() > MAX_AGE_NANOS) {
                 outdated.put(split, sample);
+            }
+        });
+        tracked.forEach((split, supplier) -> {
+            long events = supplier.getAsLong();
+            if (events >= 0) {
+                lag.put(split, events);
             }
         });
         if (!outdated.isEmpty() && isMeasuring.compareAndSet(false, true)) {

@@ -25,6 +25,9 @@ final class SharedReading implements AutoCloseable {
     private final BatchBuilder builder;
     private final List<Boolean> needed;
 
+    /** Null if the reader has a thread, and can wait. */
+    private final @Nullable Runnable wake;
+
     private @Nullable SharedTail tail;
     private Set<TopicPartition> partitions = Set.of();
     private long lastChunk;
@@ -37,7 +40,9 @@ final class SharedReading implements AutoCloseable {
             Map<TopicPartition, PartitionSplit> splits,
             SplitOutput output,
             EventDecoder decoder,
-            BatchBuilder builder) {
+            BatchBuilder builder,
+            @Nullable Runnable wake) {
+        this.wake = wake;
         this.source = source;
         this.splits = splits;
         this.output = output;
@@ -62,7 +67,7 @@ final class SharedReading implements AutoCloseable {
         if (current == null || !partitions.equals(splits.keySet())) {
             leave();
             partitions = Set.copyOf(splits.keySet());
-            current = SharedTail.join(source.sharingKey(partitions), this, needed);
+            current = SharedTail.join(source.sharingKey(partitions), this, needed, wake);
             tail = current;
             lastChunk = 0;
         }
@@ -90,18 +95,23 @@ final class SharedReading implements AutoCloseable {
     /** Passes what the leader has decoded to the followers, and returns the leader's own batches. */
     List<SourceBatch> lead(Map<TopicPartition, SharedTail.Part> parts, boolean hasBacklog) {
         tail().append(this, decodedColumns, parts, hasBacklog);
-        tail().setLag(source.lag());
+        if (wake == null) { // polled readers measure their own
+            tail().setLag(source.lag());
+        }
         List<SourceBatch> batches = new ArrayList<>();
         take(new SharedTail.Chunk(0, decodedColumns, parts), batches);
         return batches;
     }
 
-    /** Waits briefly for the leader, and returns the follower's batches. */
+    /** Returns the follower's batches; a reader with a thread waits briefly for them. */
     List<SourceBatch> follow() throws InterruptedException {
         List<SourceBatch> batches = new ArrayList<>();
-        for (SharedTail.Chunk chunk : tail().after(lastChunk, WAIT_MILLIS)) {
+        for (SharedTail.Chunk chunk : tail().after(lastChunk, wake == null ? WAIT_MILLIS : 0)) {
             if (!take(chunk, batches)) {
                 lastChunk = 0; // its next role says whether the tail still reaches back far enough
+                if (wake != null) {
+                    wake.run();
+                }
                 break;
             }
             lastChunk = chunk.number();
@@ -114,6 +124,15 @@ final class SharedReading implements AutoCloseable {
             }
         }
         return batches;
+    }
+
+    /** See {@link SharedTail#hurry}. */
+    void hurryLeader() {
+        tail().hurry();
+    }
+
+    boolean takeHurry() {
+        return tail().takeHurry();
     }
 
     /** Whether the leader has more to read at once. */

@@ -4,6 +4,7 @@ import io.millrace.dataflow.SourceBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The newest events of some partitions, fetched and decoded once for all readers in this process that read them in the same way.
  *
  * <p>One reader leads: it polls as usual and appends what it gets. The others follow, and leave their consumers idle. The leader never waits
- * for a follower, and a follower waits only briefly for the leader: a reader that is not in step returns to its own consumer. Thread-safe.
+ * for a follower, and a follower waits only briefly for the leader: a reader that is not in step returns to its own consumer. Readers without a
+ * thread are woken instead, and their leader resigns when it cannot continue. Thread-safe.
  */
 final class SharedTail {
     /** A leader that has not polled for so long is held up by its pipeline or its broker. */
@@ -33,12 +35,17 @@ final class SharedTail {
     /** The columns that each reader needs. */
     private final Map<Object, List<Boolean>> readers = new HashMap<>();
 
+    /** Wakes each reader that has no thread. */
+    private final Map<Object, Runnable> polled = new LinkedHashMap<>();
+
     private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
     private final Map<TopicPartition, Long> ends = new HashMap<>();
+    private @Nullable List<Boolean> union;
     private @Nullable Object leader;
     private long heardNanos;
     private long lastNumber;
     private boolean hasBacklog;
+    private boolean isHurried;
     private volatile Map<String, Long> lag = Map.of();
 
     /** What one poll gave. */
@@ -61,12 +68,19 @@ final class SharedTail {
         this.key = key;
     }
 
-    /** @param key equal for readers of the same partitions that decode them alike */
-    static SharedTail join(Object key, Object reader, List<Boolean> columns) {
+    /**
+     * @param key equal for readers of the same partitions that decode them alike
+     * @param wake null for a reader that waits in {@link #after}
+     */
+    static SharedTail join(Object key, Object reader, List<Boolean> columns, @Nullable Runnable wake) {
         synchronized (TAILS) {
             SharedTail tail = TAILS.computeIfAbsent(key, SharedTail::new);
             synchronized (tail) {
                 tail.readers.put(reader, columns);
+                tail.union = null;
+                if (wake != null) {
+                    tail.polled.put(reader, wake);
+                }
             }
             return tail;
         }
@@ -77,6 +91,8 @@ final class SharedTail {
             synchronized (this) {
                 resign(reader);
                 readers.remove(reader);
+                polled.remove(reader);
+                union = null;
                 if (readers.isEmpty()) {
                     TAILS.remove(key);
                 }
@@ -90,7 +106,9 @@ final class SharedTail {
             resign(reader);
             return Role.ALONE;
         }
-        boolean isLed = leader != null && !reader.equals(leader) && System.nanoTime() - heardNanos < SILENCE_NANOS;
+        boolean isLed = leader != null
+                && !reader.equals(leader)
+                && (polled.containsKey(leader) || System.nanoTime() - heardNanos < SILENCE_NANOS);
         if (isLed && positions.entrySet().stream().allMatch(at -> at.getValue() <= end(at.getKey()) + MAX_LEAD)) {
             return positions.entrySet().stream().allMatch(at -> at.getValue() >= start(at.getKey()))
                     ? Role.FOLLOWER
@@ -99,10 +117,14 @@ final class SharedTail {
         if (isLed && positions.entrySet().stream().anyMatch(at -> at.getValue() < start(at.getKey()))) {
             return Role.ALONE;
         }
-        if (!positions.equals(ends)) {
+        boolean hasMoved = !positions.equals(ends);
+        if (hasMoved) {
             chunks.clear();
             ends.clear();
             ends.putAll(positions);
+        }
+        if (hasMoved || !reader.equals(leader)) {
+            wakeAllBut(reader); // they may be out of step now
         }
         leader = reader;
         heardNanos = System.nanoTime();
@@ -126,22 +148,55 @@ final class SharedTail {
     synchronized void resign(Object reader) {
         if (reader.equals(leader)) {
             leader = null;
-            notifyAll();
+            hasBacklog = false;
+            wakeAllBut(reader);
         }
+    }
+
+    private void wakeAllBut(Object reader) {
+        notifyAll();
+        polled.forEach((other, wake) -> {
+            if (!other.equals(reader)) {
+                wake.run();
+            }
+        });
+    }
+
+    /** A follower's pipeline waits for events, so the leader must not leave them for later. */
+    synchronized void hurry() {
+        Runnable wake = polled.get(leader);
+        if (wake != null) {
+            isHurried = true;
+            wake.run();
+        }
+    }
+
+    /** For the leader: whether {@link #hurry} was called since it last asked. */
+    synchronized boolean takeHurry() {
+        boolean was = isHurried;
+        isHurried = false;
+        return was;
     }
 
     /** The columns that any of the readers needs. */
     synchronized List<Boolean> columns() {
-        List<Boolean> union = new ArrayList<>();
-        for (List<Boolean> needed : readers.values()) {
-            for (int column = 0; column < needed.size(); column++) {
-                if (column == union.size()) {
-                    union.add(false);
-                }
-                union.set(column, union.get(column) || needed.get(column));
-            }
+        if (union == null) {
+            union = unionOfColumns();
         }
         return union;
+    }
+
+    private List<Boolean> unionOfColumns() {
+        List<Boolean> all = new ArrayList<>();
+        for (List<Boolean> needed : readers.values()) {
+            for (int column = 0; column < needed.size(); column++) {
+                if (column == all.size()) {
+                    all.add(false);
+                }
+                all.set(column, all.get(column) || needed.get(column));
+            }
+        }
+        return all;
     }
 
     /**
@@ -164,7 +219,7 @@ final class SharedTail {
             }
         }
         if (hasBacklog ? lastNumber % CHUNKS_PER_WAKE_UP == 0 : hadBacklog || !parts.isEmpty()) {
-            notifyAll();
+            wakeAllBut(reader);
         }
     }
 
@@ -176,10 +231,16 @@ final class SharedTail {
     @SuppressWarnings("WaitNotInLoop") // the reader asks again, after it has checked its role
     synchronized List<Chunk> after(long number, long timeoutMillis) throws InterruptedException {
         // A new leader may have dropped the chunks, so their numbers do not tell.
-        if ((chunks.isEmpty() || lastNumber <= number) && leader != null) {
+        if (timeoutMillis > 0 && (chunks.isEmpty() || lastNumber <= number) && leader != null) {
             wait(timeoutMillis);
         }
-        return chunks.stream().filter(chunk -> chunk.number() > number).toList();
+        List<Chunk> newer = new ArrayList<>();
+        for (Chunk chunk : chunks) {
+            if (chunk.number() > number) {
+                newer.add(chunk);
+            }
+        }
+        return newer;
     }
 
     /** As the leader has last seen it, by split. */

@@ -63,10 +63,7 @@ final class TopicRenewal implements AutoCloseable {
     Map<String, TopicDescription> find(Set<String> topics) throws InterruptedException {
         updates.forgetNewMetadata(); // before asking, so that what changes meanwhile is asked for again
         lastLookNanos = System.nanoTime();
-        if (directory == null) {
-            directory = new TopicDirectory(properties, retries);
-        }
-        Map<String, TopicDescription> found = directory.describe(topics);
+        Map<String, TopicDescription> found = describe(topics);
         Map<String, TopicDescription> renewed = new HashMap<>();
         for (String topic : topics) {
             TopicDescription now = found.get(topic);
@@ -86,7 +83,17 @@ final class TopicRenewal implements AutoCloseable {
             }
             sourceIds.put(topic, now.topicId());
         }
+        if (missing.isEmpty()) {
+            close(); // the next look may be days away, and the client has a thread
+        }
         return renewed;
+    }
+
+    private Map<String, TopicDescription> describe(Set<String> topics) throws InterruptedException {
+        if (directory == null) {
+            directory = new TopicDirectory(properties, retries);
+        }
+        return directory.describe(topics);
     }
 
     /** Whether the topic was not there at the last look. */
@@ -104,6 +111,7 @@ final class TopicRenewal implements AutoCloseable {
     public void close() {
         if (directory != null) {
             directory.close();
+            directory = null;
         }
     }
 }

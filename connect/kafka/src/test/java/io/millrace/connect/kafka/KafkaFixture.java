@@ -215,7 +215,7 @@ final class KafkaFixture {
 
         private void run(SourceReader reader) {
             try (reader) {
-                reader.run(this);
+                new Polls(this).run(reader);
             } catch (Exception e) {
                 synchronized (this) {
                     failure = e;

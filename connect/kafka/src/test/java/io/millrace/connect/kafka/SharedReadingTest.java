@@ -4,6 +4,7 @@ import static io.millrace.connect.kafka.KafkaFixture.await;
 import static io.millrace.connect.kafka.KafkaFixture.sendValues;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceReader;
@@ -17,8 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Readers of one topic decode it once while they are in step, and each gets what it would get alone. */
 class SharedReadingTest extends KafkaSourceCase {
-    private final String topic = newTopic(1);
-    private int sent;
+    final String topic = newTopic(1);
+    int sent;
 
     @Test
     void eventsAreDecodedOnceAndDeadLettersDependOnTheColumnsOfEachReader() throws Exception {
@@ -44,11 +45,11 @@ class SharedReadingTest extends KafkaSourceCase {
             // One of the two leads.
             for (List<Reader> pair : List.of(List.of(first, second), List.of(second, first))) {
                 sendUntilShared(first, second);
-                pair.get(0).gate = new CompletableFuture<>();
+                pair.get(0).holdUp();
                 for (int poll = 0; poll < 40; poll++) {
                     send(1, pair.get(1));
                 }
-                pair.get(0).gate.complete(null);
+                pair.get(0).release();
             }
             sendUntilShared(first, second);
             assertThat(first.rows(TYPE)).hasSize(sent).isEqualTo(second.rows(TYPE));
@@ -60,14 +61,14 @@ class SharedReadingTest extends KafkaSourceCase {
     }
 
     @SuppressWarnings("ReferenceEquality") // the very column
-    private void sendUntilShared(Reader one, Reader other) {
+    void sendUntilShared(Reader one, Reader other) {
         await(() -> {
             send(2, one, other);
             return one.last().rows().column(1) == other.last().rows().column(1);
         });
     }
 
-    private void send(int count, Reader... awaited) {
+    void send(int count, Reader... awaited) {
         sendValues(
                 broker,
                 topic,
@@ -80,10 +81,11 @@ class SharedReadingTest extends KafkaSourceCase {
         }
     }
 
-    private final class Reader extends RecordedSplits implements AutoCloseable {
-        private final Source source;
+    final class Reader extends RecordedSplits implements AutoCloseable {
+        final Source source;
         private final Thread thread;
-        volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
+        final Polls polls = new Polls(this);
+        private volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
 
         Reader(Boolean... needed) throws Exception {
             source = KafkaConnector.ofEvents()
@@ -91,7 +93,7 @@ class SharedReadingTest extends KafkaSourceCase {
             SourceReader reader = source.createReaders(Map.of()).get(0);
             thread = new Thread(() -> {
                 try {
-                    reader.run(this);
+                    polls.run(reader);
                 } catch (Exception e) {
                     // It was closed; any other failure shows as events that do not arrive.
                 }
@@ -108,6 +110,22 @@ class SharedReadingTest extends KafkaSourceCase {
         public void emit(List<SourceBatch> read) {
             gate.join();
             read.forEach(this::emit);
+        }
+
+        /** Its pipeline takes nothing more. */
+        void holdUp() {
+            gate = new CompletableFuture<>();
+            polls.hasRoom = false;
+        }
+
+        void release() {
+            gate.complete(null);
+            polls.hasRoom = true;
+            polls.wake();
+        }
+
+        void awaitInitialRead() {
+            await(() -> source.initialRead() == InitialRead.COMPLETE);
         }
 
         synchronized long position() {

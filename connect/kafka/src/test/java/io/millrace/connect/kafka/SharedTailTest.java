@@ -13,8 +13,8 @@ class SharedTailTest {
 
     @Test
     void aFollowerWaitsAfterANewLeaderHasDroppedTheChunks() {
-        SharedTail tail = SharedTail.join(this, "first", List.of());
-        SharedTail.join(this, "second", List.of());
+        SharedTail tail = SharedTail.join(this, "first", List.of(), null);
+        SharedTail.join(this, "second", List.of(), null);
         try {
             tail.roleOf("first", Map.of(PARTITION, 0L));
             tail.append("first", List.of(), Map.of(PARTITION, new SharedTail.Part(0, 1, Events.NONE, null)), false);

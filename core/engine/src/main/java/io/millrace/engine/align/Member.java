@@ -114,7 +114,10 @@ public final class Member {
     }
 
     private void follow(List<String> pipelines) {
-        upstream = pipelines;
+        if (!pipelines.equals(upstream)) {
+            timeline.follow(this, upstream, pipelines);
+            upstream = pipelines;
+        }
         taken.keySet().retainAll(pipelines);
         earliest.keySet().retainAll(pipelines);
         for (String pipeline : pipelines) {
@@ -197,7 +200,7 @@ public final class Member {
     private @Nullable Cut best(CutResolver resolver, boolean isDue, boolean waitsForUpstream) {
         Cut best = null;
         long first = Math.max(tick + 1, timeline.oldest());
-        for (long candidate = timeline.lastAllowedTick(this); candidate >= first; candidate--) {
+        for (long candidate = timeline.lastAllowedTick(this); candidate >= first; candidate = before(candidate, best)) {
             Cut cut = waitsForUpstream && !isUpstreamAt(candidate) ? null : resolver.at(candidate, !isFarBehind);
             if (cut == null) {
                 continue;
@@ -211,6 +214,14 @@ public final class Member {
             best = isBetter ? cut : best;
         }
         return best;
+    }
+
+    /** The next tick that can be better. Other pipelines append ticks too, so visiting all would cost more the more pipelines there are. */
+    private long before(long candidate, @Nullable Cut best) {
+        if (best == null || best.rows > setup.maxEpochRows()) {
+            return candidate - 1;
+        }
+        return (candidate - 1) & -(2 * Long.lowestOneBit(best.tick));
     }
 
     private boolean isUpstreamAt(long wanted) {
@@ -340,10 +351,24 @@ public final class Member {
         }
     }
 
-    /** Whether a statement or another pipeline waits for this one, so that it must not delay its epochs. */
-    public boolean isAwaited() {
+    /** Whether a statement waits for this pipeline, so that it must not delay its epochs. */
+    public boolean isAwaitedByRead() {
         synchronized (timeline) {
-            return timeline.isAwaited(this);
+            return timeline.isHeld(this) || timeline.needsNewestEvents(this);
+        }
+    }
+
+    /** Whether a statement waits until this pipeline has read all that its sources have. */
+    public boolean needsNewestEvents() {
+        synchronized (timeline) {
+            return timeline.needsNewestEvents(this);
+        }
+    }
+
+    /** Whether a pipeline that depends on this one has something to do, and waits for others. */
+    public boolean isAwaitedDownstream() {
+        synchronized (timeline) {
+            return timeline.isAwaitedDownstream(pipeline());
         }
     }
 
@@ -397,13 +422,12 @@ public final class Member {
         setup.wake().run();
     }
 
-    boolean reads(String pipeline) {
-        return upstream.contains(pipeline);
+    List<String> upstream() {
+        return upstream;
     }
 
-    boolean showsPartialResults(@Nullable String pipeline) {
-        return pipeline().equals(pipeline)
-                && pending.stream().anyMatch(cut -> cut.isPartial)
+    boolean showsPartialResults() {
+        return pending.stream().anyMatch(cut -> cut.isPartial)
                 && (isVisible || timeline.history(pipeline()).publisher() == null);
     }
 

@@ -174,7 +174,12 @@ public final class Read {
     }
 
     boolean dependsOn(Member member) {
-        return pipelines().contains(member.pipeline());
+        return topics.stream().anyMatch(topic -> timeline.pipelinesBehind(topic).contains(member.pipeline()))
+                && timeline.isTracked(member.pipeline());
+    }
+
+    Set<String> awaited() {
+        return awaited;
     }
 
     boolean holds(Member member) {
@@ -220,7 +225,7 @@ public final class Read {
         return writers;
     }
 
-    private Set<String> pipelines() {
+    Set<String> pipelines() {
         Set<String> pipelines = new HashSet<>();
         topics.forEach(topic -> pipelines.addAll(timeline.pipelinesBehind(topic)));
         pipelines.removeIf(pipeline -> !timeline.isTracked(pipeline));

@@ -2,6 +2,7 @@ package io.millrace.engine.align;
 
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -35,6 +36,13 @@ public final class Timeline {
 
     private final Map<String, History> histories = new HashMap<>();
     private final List<Member> members = new ArrayList<>();
+
+    // Indexes, so that the work for one epoch does not grow with the number of pipelines.
+    private final Map<String, Set<String>> writtenBy = new HashMap<>();
+    private final Map<String, List<Member>> versions = new HashMap<>();
+    private final Map<String, List<Member>> readers = new HashMap<>();
+    private final Map<String, Set<String>> behind = new HashMap<>();
+
     private final List<Read> pendingReads = new ArrayList<>();
 
     /** Those that wait for acknowledged events to reach their tables. */
@@ -55,6 +63,8 @@ public final class Timeline {
         writers.values().removeIf(pipeline::equals);
         written.forEach(topic -> writers.put(topic, pipeline));
         reads.put(pipeline, Set.copyOf(read));
+        writtenBy.put(pipeline, Set.copyOf(written));
+        behind.clear();
         if (written.isEmpty()) {
             histories.remove(pipeline);
         } else {
@@ -67,6 +77,7 @@ public final class Timeline {
     public synchronized Member join(Member.Setup setup) {
         Member member = new Member(this, setup);
         members.add(member);
+        versions.computeIfAbsent(setup.pipeline(), added -> new ArrayList<>()).add(member);
         return member;
     }
 
@@ -77,9 +88,11 @@ public final class Timeline {
 
     /** The pipelines that a table depends on, its writer included. */
     public synchronized Set<String> pipelinesBehind(String topic) {
-        Set<String> found = new HashSet<>();
-        addPipelinesBehind(topic, found);
-        return found;
+        return behind.computeIfAbsent(topic, added -> {
+            Set<String> found = new HashSet<>();
+            addPipelinesBehind(topic, found);
+            return Collections.unmodifiableSet(found);
+        });
     }
 
     private void addPipelinesBehind(String topic, Set<String> found) {
@@ -109,7 +122,8 @@ public final class Timeline {
     /** Whether a table is being rebuilt from more input than one epoch can hold, so that its rows belong to no point. */
     public synchronized boolean isBetweenPoints(String topic) {
         String writer = writers.get(topic);
-        return members.stream().anyMatch(member -> member.showsPartialResults(writer));
+        return writer != null
+                && versions.getOrDefault(writer, List.of()).stream().anyMatch(Member::showsPartialResults);
     }
 
     /** Starts to read tables at one point; see {@link Read}. */
@@ -124,8 +138,7 @@ public final class Timeline {
     }
 
     boolean isTracked(String pipeline) {
-        return writers.entrySet().stream()
-                .anyMatch(table -> table.getValue().equals(pipeline) && !untracked.contains(table.getKey()));
+        return writtenBy.getOrDefault(pipeline, Set.of()).stream().anyMatch(topic -> pipeline.equals(writerOf(topic)));
     }
 
     /** Says whether the writer of a table can tell where its epochs end. */
@@ -207,11 +220,24 @@ public final class Timeline {
 
     void publish(Member member, Point point) {
         history(member.pipeline()).add(member, point);
-        members.stream().filter(other -> other.reads(member.pipeline())).forEach(Member::wake);
+        readers.getOrDefault(member.pipeline(), List.of()).forEach(Member::wake);
+    }
+
+    /** The upstream pipelines of a member have changed. */
+    void follow(Member member, List<String> before, List<String> now) {
+        before.forEach(pipeline -> remove(readers, pipeline, member));
+        now.forEach(pipeline ->
+                readers.computeIfAbsent(pipeline, added -> new ArrayList<>()).add(member));
+    }
+
+    private static void remove(Map<String, List<Member>> index, String pipeline, Member member) {
+        index.computeIfPresent(pipeline, (same, listed) -> listed.remove(member) && listed.isEmpty() ? null : listed);
     }
 
     void leave(Member member, boolean hasEnded) {
         members.remove(member);
+        remove(versions, member.pipeline(), member);
+        follow(member, member.upstream(), List.of());
         history(member.pipeline()).leave(member, hasEnded, nowMillis());
         updateSharedKeys();
         members.forEach(Member::wake);
@@ -221,34 +247,44 @@ public final class Timeline {
     void begin(Read read) {
         pendingReads.add(read);
         serveReads();
-        members.stream().filter(read::holds).forEach(Member::wake);
+        wakeAll(read.awaited());
     }
 
     void end(Read read) {
         if (pendingReads.remove(read)) {
-            members.stream().filter(read::holds).forEach(Member::wake);
+            wakeAll(read.awaited());
         }
     }
 
     void beginFresh(Read read) {
         freshReads.add(read);
-        members.stream().filter(read::dependsOn).forEach(Member::wake);
+        wakeAll(read.pipelines());
     }
 
     void endFresh(Read read) {
         freshReads.remove(read);
     }
 
-    boolean isAwaited(Member member) {
-        for (Member other : members) {
-            if (other.isWaiting()
-                    && other.tableSources().values().stream()
-                            .anyMatch(topic -> pipelinesBehind(topic).contains(member.pipeline()))) {
-                return true;
-            }
-        }
-        return pendingReads.stream().anyMatch(read -> read.holds(member))
-                || freshReads.stream().anyMatch(read -> read.dependsOn(member));
+    private void wakeAll(Set<String> pipelines) {
+        pipelines.forEach(pipeline -> versions.getOrDefault(pipeline, List.of()).forEach(Member::wake));
+    }
+
+    boolean isHeld(Member member) {
+        return !pendingReads.isEmpty() && pendingReads.stream().anyMatch(read -> read.holds(member));
+    }
+
+    boolean needsNewestEvents(Member member) {
+        return !freshReads.isEmpty() && freshReads.stream().anyMatch(read -> read.dependsOn(member));
+    }
+
+    boolean isAwaitedDownstream(String pipeline) {
+        return isAwaitedDownstream(pipeline, new HashSet<>());
+    }
+
+    private boolean isAwaitedDownstream(String pipeline, Set<String> visited) {
+        return visited.add(pipeline)
+                && readers.getOrDefault(pipeline, List.of()).stream()
+                        .anyMatch(reader -> reader.isWaiting() || isAwaitedDownstream(reader.pipeline(), visited));
     }
 
     /** To be called when a member has committed an epoch. */

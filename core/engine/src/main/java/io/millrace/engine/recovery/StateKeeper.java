@@ -1,6 +1,7 @@
 package io.millrace.engine.recovery;
 
-import io.millrace.base.Threads;
+import io.millrace.base.Job;
+import io.millrace.base.Scheduler;
 import io.millrace.dataflow.Steps;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.state.StateOutput;
@@ -16,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ public final class StateKeeper implements AutoCloseable {
     /** The last epoch whose record is written, if perhaps not on the disk. */
     private long recorded;
 
-    private final Thread thread;
+    private volatile @Nullable Job job;
 
     /** What is to be written for snapshots, in order. */
     private final Queue<Runnable> steps = new ConcurrentLinkedQueue<>();
@@ -96,7 +96,6 @@ public final class StateKeeper implements AutoCloseable {
         this.log = new EpochLog(folder, nodes, nextEpoch);
         log.hadArrived(arrived);
         this.completed = firstEpoch - 1;
-        this.thread = Threads.daemon(folder.lineage().pipeline() + "-state", this::write);
     }
 
     /** Takes part in snapshots, on the thread that writes them. */
@@ -120,15 +119,15 @@ public final class StateKeeper implements AutoCloseable {
 
     /** Snapshots are written in the background from now on. */
     public void start() {
-        thread.start();
+        Job started = Scheduler.SNAPSHOTS.add(folder.lineage().pipeline() + "-state", this::write);
+        job = started;
+        if (!steps.isEmpty()) {
+            started.wake();
+        }
     }
 
-    private void write() {
-        while (!isClosed) {
-            if (!step()) {
-                LockSupport.park(this);
-            }
-        }
+    private long write() {
+        return step() && !steps.isEmpty() ? 0 : Scheduler.NEVER;
     }
 
     /** Writes the next bit of a snapshot; whether there was one. From any thread: whoever waits for a snapshot helps. */
@@ -371,7 +370,10 @@ public final class StateKeeper implements AutoCloseable {
                     queuedBytes.addAndGet(-bytes); // only now, so that the next large part can reuse these chunks
                 }
             });
-            LockSupport.unpark(thread);
+            Job own = job;
+            if (own != null) {
+                own.wake();
+            }
         }
 
         private void abandon() {
@@ -404,7 +406,10 @@ public final class StateKeeper implements AutoCloseable {
         while (System.nanoTime() - beganNanos < CLOSE_NANOS && step()) {}
         isClosed = true;
         steps.clear();
-        LockSupport.unpark(thread);
+        Job own = job;
+        if (own != null) {
+            own.close();
+        }
         synchronized (steps) { // what is being written belongs to the folder
             try (others) {
                 log.close();

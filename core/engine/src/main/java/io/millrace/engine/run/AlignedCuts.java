@@ -113,6 +113,7 @@ final class AlignedCuts {
     @Nullable
     Step next(boolean isTimerDue, int maxRows) {
         republish();
+        feeds.hurry(member.needsNewestEvents());
         CutInput.Ahead ahead = feeds.ahead(maxRows, this::logId);
         if (ahead == null) {
             return null;
@@ -208,6 +209,9 @@ final class AlignedCuts {
             incomplete = hidden.isEmpty() ? null : commit;
             ends.keySet().removeAll(hidden);
             member.committed(commit.cut(), ends, times);
+            if (!hidden.isEmpty()) {
+                feeds.signal(); // the loop looks again until they are visible
+            }
         }
     }
 
@@ -221,9 +225,13 @@ final class AlignedCuts {
         return goal != null || incomplete != null || member.isWaiting();
     }
 
-    /** Whether the next epoch is under way, or a statement or another pipeline waits for it. */
+    /** Whether the next epoch is under way, or a statement waits for it. */
     boolean isUrgent() {
-        return isWaiting() || member.isAwaited();
+        return isWaiting() || member.isAwaitedByRead();
+    }
+
+    boolean isAwaitedDownstream() {
+        return member.isAwaitedDownstream();
     }
 
     /** What the pipeline has been waiting for, for people; null if nothing. From any thread. */

@@ -1,6 +1,7 @@
 package io.millrace.engine.run;
 
-import io.millrace.base.Threads;
+import io.millrace.base.Job;
+import io.millrace.base.Scheduler;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
@@ -24,23 +25,24 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers epochs, one after the other, on a thread of its own while the next one runs: dead letters first, then to every
+ * Delivers epochs, one after the other, as a job of its own while the next one runs: dead letters first, then to every
  * sink its rows and the time, then, when all sinks have acknowledged it, the positions of the sources. An epoch is handed to
  * the sinks without waiting for the one before to be acknowledged, but positions are committed in the order of epochs.
  * Whatever fails in between leaves the positions where they were, so that the events are read again.
  *
- * <p>All that it does, it does in {@link #step}; the thread only waits in between.
+ * <p>All that it does, it does in {@link #step}, so that a test can run it without the job.
  */
 final class Committer {
     private static final Logger LOG = LoggerFactory.getLogger(Committer.class);
@@ -74,7 +76,7 @@ final class Committer {
     /** Those after them, of which only sinks that gather rows have something left. */
     private final ArrayDeque<Sent> gathered = new ArrayDeque<>();
 
-    private final Thread thread;
+    private final CountDownLatch ended = new CountDownLatch(1);
     private final Latencies latencies;
     private final AtomicLong rowsDelivered = new AtomicLong();
     private final AtomicLong deadLetterCount = new AtomicLong();
@@ -84,8 +86,11 @@ final class Committer {
     private volatile boolean hasCaughtUp;
     private volatile boolean hasEnded;
     private @Nullable LastingState lasting;
+    private volatile @Nullable Job job;
+    private volatile @Nullable Runnable onRoom;
+    private long quietSinceNanos;
 
-    /** What the thread is told. */
+    /** What the job is told. */
     private sealed interface Message {}
 
     /**
@@ -136,7 +141,7 @@ final class Committer {
         void awaitAll() {
             all = CompletableFuture.allOf(outstanding.toArray(CompletableFuture[]::new));
             if (!all.isDone()) {
-                CompletableFuture<Void> unused = all.whenComplete((done, failure) -> LockSupport.unpark(thread));
+                CompletableFuture<Void> unused = all.whenComplete((done, failure) -> wake());
             }
         }
 
@@ -161,7 +166,7 @@ final class Committer {
     /** When the events of a source batch were written: what is left of it for its latency. */
     private record Written(long firstMillis, long lastMillis, int rows) {}
 
-    Committer(String name, Graph graph, DeadLetters deadLetters, InstantSource clock, Consumer<Throwable> onFailure) {
+    Committer(Graph graph, DeadLetters deadLetters, InstantSource clock, Consumer<Throwable> onFailure) {
         this.graph = graph;
         this.deadLetters = deadLetters;
         this.rejectedRows = new RejectedRows(graph);
@@ -169,7 +174,6 @@ final class Committer {
         this.latencies = new Latencies(clock);
         this.onFailure = onFailure;
         this.startMillis = clock.millis();
-        this.thread = Threads.daemon(name + "-commit", this::run);
     }
 
     /** Records epochs, and leaves out what had arrived before the restart; said before the start. */
@@ -177,23 +181,21 @@ final class Committer {
         lasting = state;
     }
 
-    void start() {
-        thread.start();
+    void start(String pipeline, LongConsumer onCpuNanos) {
+        job = Scheduler.EPOCHS.add(pipeline + "-commit", this::run, onCpuNanos);
     }
 
-    /** Waits while too many epochs are on their way. */
-    void awaitRoom() throws InterruptedException {
-        while (!hasRoom() && thread.isAlive()) {
-            if (room.tryAcquire(100, TimeUnit.MILLISECONDS)) {
-                room.release();
-            }
-        }
+    /** Runs an action once, when room is next released. The caller has to look again after this call. */
+    void whenRoomGrows(Runnable action) {
+        onRoom = action;
     }
 
-    /** Waits until no epoch is on its way, at most the time given. */
-    void awaitIdle(long millis) throws InterruptedException {
-        if (room.tryAcquire(Limits.COMMITS_IN_FLIGHT, millis, TimeUnit.MILLISECONDS)) {
-            room.release(Limits.COMMITS_IN_FLIGHT);
+    private void release(int count) {
+        room.release(count);
+        Runnable action = onRoom;
+        if (action != null) {
+            onRoom = null;
+            action.run();
         }
     }
 
@@ -236,32 +238,50 @@ final class Committer {
 
     private void tell(Message message) {
         queue.add(message);
-        LockSupport.unpark(thread);
+        wake();
+    }
+
+    private void wake() {
+        Job own = job;
+        if (own != null) {
+            own.wake();
+        }
     }
 
     /** Waits until all that was handed over is delivered; whether it was within the time given. */
     boolean awaitEnd(long timeoutMillis) throws InterruptedException {
-        thread.join(timeoutMillis);
-        return !thread.isAlive();
-    }
-
-    void interrupt() {
-        thread.interrupt();
-    }
-
-    private void run() {
-        long quietSinceNanos = System.nanoTime();
-        while (!hasEnded && !Thread.currentThread().isInterrupted()) {
-            if (step()) {
-                quietSinceNanos = System.nanoTime();
-                continue;
-            }
-            LockSupport.parkNanos(this, LOOK_NANOS);
-            if (System.nanoTime() - quietSinceNanos >= SLOW_NANOS) {
-                sayWhatIsSlow();
-                quietSinceNanos = System.nanoTime();
-            }
+        Job own = job;
+        if (own != null) {
+            own.wakeInParallel();
         }
+        return ended.await(timeoutMillis, TimeUnit.MILLISECONDS);
+    }
+
+    /** Gives up what is not delivered. */
+    void interrupt() {
+        Job own = job;
+        if (own != null) {
+            own.close();
+            own.interrupt();
+        }
+    }
+
+    private long run() {
+        boolean hasAdvanced = step();
+        long now = System.nanoTime();
+        if (hasEnded) {
+            ended.countDown();
+            return Scheduler.NEVER;
+        } else if (hasAdvanced) {
+            quietSinceNanos = now;
+        } else if (now - quietSinceNanos >= SLOW_NANOS) {
+            sayWhatIsSlow();
+            quietSinceNanos = now;
+        }
+        if (queue.isEmpty()) {
+            return sent.isEmpty() ? Scheduler.NEVER : SLOW_NANOS;
+        }
+        return hasAdvanced ? 0 : LOOK_NANOS;
     }
 
     private void sayWhatIsSlow() {
@@ -322,7 +342,7 @@ final class Committer {
             }
             hasCaughtUp = true;
         } else if (next == Signal.FLUSH) {
-            room.release();
+            release(1);
         } else {
             hasEnded = true;
         }
@@ -424,7 +444,7 @@ final class Committer {
             next.onArrival().run();
             recordLatency(next.batches());
             epochsCommitted.incrementAndGet();
-            room.release(permits.remove());
+            release(permits.remove());
             gathered.add(next);
         }
         while (!gathered.isEmpty() && gathered.peek().gathering().areThere()) {

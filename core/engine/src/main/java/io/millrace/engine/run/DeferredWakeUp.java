@@ -25,6 +25,13 @@ final class DeferredWakeUp {
         this.nanoClock = nanoClock;
     }
 
+    /** The reader cannot continue; returns whether the loop still has to be woken. */
+    boolean end() {
+        boolean was = isDeferring;
+        isDeferring = false;
+        return was;
+    }
+
     /** Whether the loop can be left asleep after these batches were queued. */
     boolean defers(List<SourceBatch> batches, boolean isMoreToCome) {
         if (!isMoreToCome) {

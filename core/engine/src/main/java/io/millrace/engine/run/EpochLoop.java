@@ -1,13 +1,12 @@
 package io.millrace.engine.run;
 
+import io.millrace.base.Job;
+import io.millrace.base.Scheduler;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.dataflow.SourceBatch;
 import io.millrace.engine.align.Cut;
 import io.millrace.engine.epoch.EpochRecord;
-import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.graph.Graph;
-import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.recovery.SnapshotExtent;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.recovery.StateKeeper;
@@ -19,26 +18,29 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The life of a pipeline: poll, cut, run, commit.
  *
  * <ol>
- *   <li><b>poll</b> readers decode ahead, each on its thread, into {@link SourceFeeds}
+ *   <li><b>poll</b> readers decode ahead into {@link SourceFeeds}
  *   <li><b>cut</b> an epoch takes what is there ({@link io.millrace.engine.epoch.EpochCut}), under one clock
  *   <li><b>run</b> the {@link Dataflow} runs it, level by level
  *   <li><b>commit</b> the {@link Committer} delivers it while the next one runs
  * </ol>
  *
- * <p>What an epoch takes depends on the {@link Phase}. All work is done in {@link #step}; {@link #run} only waits in between. So a test can run loop, committer, readers and
- * the writing of snapshots in turns, in any order, on one thread.
+ * <p>What an epoch takes depends on the {@link Phase}. All work is done in {@link #step}, which a job of the {@link Scheduler} calls. So a test can run
+ * loop, committer, readers and the writing of snapshots in turns, in any order, on one thread.
  */
 public final class EpochLoop implements AutoCloseable {
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     private static final long FINISH_TIMEOUT_MILLIS = TimeUnit.SECONDS.toMillis(3);
-    private static final long MAX_WAIT_MILLIS = 1_000;
+
+    /** While a timer is set, since the machine's clock may jump. */
+    private static final long MAX_TIMER_WAIT_MILLIS = 1_000;
 
     private final String name;
     private final Graph graph;
@@ -51,6 +53,7 @@ public final class EpochLoop implements AutoCloseable {
     private final SourceReaders readers;
     private final PipelineClock clock;
     private final EpochPace pace;
+    private final SourcePacing pacing;
     private final OrdinaryCuts cuts;
     private final SplitAlignment alignment;
     private final TableLoading loading;
@@ -86,23 +89,18 @@ public final class EpochLoop implements AutoCloseable {
         this.dataflow = handed == null ? new Dataflow(name, graph, settings.workers()) : handed.dataflow();
         this.followed = handed == null ? null : handed.reached();
         this.alignment = new SplitAlignment(graph);
-        this.committer = new Committer(name, graph, settings.deadLetters(), settings.clock(), feeds::fail);
+        this.committer = new Committer(graph, settings.deadLetters(), settings.clock(), feeds::fail);
         this.catchUp = new CatchUp(graph, feeds, clock.steadyMillis());
-        this.readers = new SourceReaders(graph, feeds);
-        this.cuts = new OrdinaryCuts(name, graph, feeds, pace, settings);
+        this.pacing = new SourcePacing(Pacer.OF_PROCESS, graph, settings);
+        this.readers = new SourceReaders(graph, feeds, pacing);
+        this.cuts = new OrdinaryCuts(name, graph, feeds, pace, pacing, settings);
         this.counters = new LoopCounters(graph, feeds, committer, dataflow);
         this.loading = new TableLoading(graph, feeds, catchUp);
     }
 
     /** Opens sinks, and finds where an earlier run was and what there is to read. */
     public void open() throws InterruptedException {
-        graph.joinSinks();
-        for (GraphNode.SinkNode node : graph.sinks()) {
-            TableCalls.write(node.table(), () -> {
-                node.sink().open();
-                return null;
-            });
-        }
+        TableCalls.openSinks(graph);
         if (settings.state() != null) {
             LastingState found = openState(settings.state());
             lasting = found;
@@ -151,20 +149,58 @@ public final class EpochLoop implements AutoCloseable {
     }
 
     /**
-     * Runs epochs to the end.
+     * Adds the job that runs the epochs; the caller wakes it, and closes it in the end.
      *
-     * @return whether all input has ended, rather than a stop been asked for
+     * @param step calls {@link #advance} until {@link #isOver}, and then {@link #end}
      */
-    public boolean run() throws InterruptedException {
-        committer.start();
+    public Job schedule(LongSupplier step) {
+        Job job = Scheduler.EPOCHS.add(name + "-epochs", step, pacing::chargeCpu);
+        feeds.onChange(job::wake);
+        dataflow.stateMemory().onPressure(job::wake);
+        return job;
+    }
+
+    /** Starts the readers, and the jobs that write. */
+    public void start() {
+        committer.start(name, pacing::chargeCpu);
         if (lasting != null) {
             lasting.keeper().start();
         }
         readers.start(name);
-        while (!isOver()) {
-            await();
+    }
+
+    /** Takes a step if the committer has room; returns the nanoseconds until the next is due without a wake-up. */
+    public long advance() {
+        checkFailure();
+        if (committer.hasRoom()) {
             step();
         }
+        boolean needsDelivery = phase == Phase.FILLING || phase == Phase.RELEASING || phase == Phase.CORRECTING;
+        if (needsDelivery || !committer.hasRoom()) {
+            committer.whenRoomGrows(feeds::signal);
+            if (needsDelivery ? committer.isDelivering() : !committer.hasRoom()) {
+                return Scheduler.whenIdle();
+            }
+        }
+        long nanos =
+                switch (phase) {
+                    case REPLAYING -> {
+                        EpochRecord again = recorded.peek();
+                        yield again == null || again.ranges().isEmpty() || feeds.isReady() ? 0 : Scheduler.NEVER;
+                    }
+                    case BOUNDED -> feeds.hasChanged() ? 0 : Scheduler.afterMillis(AlignedCuts.LOOK_MILLIS);
+                    case RUNNING -> cuts.idleNanos();
+                    case FILLING, RELEASING, CORRECTING, ENDED, FINISHED, CLOSED -> 0;
+                };
+        return nanos == 0 ? 0 : Math.min(nanos, untilTimerNanos());
+    }
+
+    /**
+     * Waits until the epochs that have run are delivered, and takes the last snapshot.
+     *
+     * @return whether all input has ended, rather than a stop been asked for
+     */
+    public boolean end() throws InterruptedException {
         readers.stop();
         committer.end();
         boolean hasEnded = phase == Phase.ENDED;
@@ -177,32 +213,23 @@ public final class EpochLoop implements AutoCloseable {
     }
 
     /** Whether no epoch will run any more. */
-    boolean isOver() {
+    public boolean isOver() {
         return phase.isOver() || feeds.isStopping();
     }
 
-    /** Waits until {@link #step} has something to do. */
-    private void await() throws InterruptedException {
-        committer.awaitRoom();
-        switch (phase) {
-            case REPLAYING -> {
-                EpochRecord again = recorded.peek();
-                feeds.await(again == null || again.ranges().isEmpty() ? 0 : waitMillis());
-            }
-            case FILLING, RELEASING, CORRECTING -> committer.awaitIdle(AlignedCuts.LOOK_MILLIS);
-            case BOUNDED -> feeds.awaitChange(Math.min(waitMillis(), AlignedCuts.LOOK_MILLIS));
-            case RUNNING -> cuts.await(waitMillis());
-            case ENDED, FINISHED, CLOSED -> {}
+    private long untilTimerNanos() {
+        if (phase == Phase.REPLAYING) {
+            return Scheduler.afterMillis(CatchUp.LOOK_MILLIS);
         }
-    }
-
-    /** How long the loop may wait before a timer is due. */
-    private long waitMillis() {
-        long limit = catchUp.isInSight() ? MAX_WAIT_MILLIS : CatchUp.LOOK_MILLIS;
         long chore = Math.min(counters.nextTimerMillis(), lasting == null ? Long.MAX_VALUE : lasting.nextTimerMillis());
         long now = clock.steadyMillis();
-        long millis = chore <= now ? 0 : Math.min(limit, chore - now);
-        return cuts.isHeldUp() ? millis : Math.min(millis, clock.millisUntil(dataflow.nextTimerMillis()));
+        long millis =
+                chore <= now ? 0 : Math.min(chore - now, catchUp.isInSight() ? Long.MAX_VALUE : CatchUp.LOOK_MILLIS);
+        long timer = cuts.isHeldUp() ? Long.MAX_VALUE : dataflow.nextTimerMillis();
+        if (timer != Long.MAX_VALUE) {
+            millis = Math.min(millis, Math.min(MAX_TIMER_WAIT_MILLIS, clock.millisUntil(timer)));
+        }
+        return Math.min(Scheduler.afterMillis(millis), Scheduler.whenIdle());
     }
 
     /** Runs the next epoch, if there is anything for one; does not wait. To be called when the committer has room. */
@@ -341,7 +368,7 @@ public final class EpochLoop implements AutoCloseable {
     void finish(boolean delivered) throws InterruptedException {
         checkFailure();
         if (phase == Phase.ENDED && !isWarmUp()) {
-            finishSinks();
+            TableCalls.finishSinks(graph);
             cuts.republish();
             phase = Phase.FINISHED;
         }
@@ -356,12 +383,6 @@ public final class EpochLoop implements AutoCloseable {
     /** @param endsLoading whether joins release their events in this epoch, even if their tables are still loading */
     private void runEpoch(AlignedCuts.Step step, boolean endsLoading) {
         SourceFeeds.Taken taken = step.taken();
-        List<EpochRecord.Range> ranges = new ArrayList<>();
-        for (SourceFeeds.TakenBatch each : taken.batches()) {
-            SourceBatch batch = each.batch();
-            ranges.add(new EpochRecord.Range(
-                    new SplitName(each.source(), batch.split()), batch.from(), batch.to(), batch.digest()));
-        }
         List<EpochRecord.Opened> opened = taken.opened().stream()
                 .filter(each -> lasting == null || !lasting.isKnown(each.split()))
                 .toList();
@@ -370,7 +391,7 @@ public final class EpochLoop implements AutoCloseable {
                         epoch + 1,
                         clock.processingTimeMillis(),
                         opened,
-                        ranges,
+                        taken.ranges(),
                         taken.finishedSplits(),
                         taken.finishedSources(),
                         List.of(),
@@ -407,6 +428,7 @@ public final class EpochLoop implements AutoCloseable {
             feeds.holdBack(alignment.splitsAhead(dataflow.splitCounters()));
         }
         counters.ran(rows);
+        pacing.ran(rows);
         if (lasting != null) {
             lasting.took(record);
         }
@@ -445,15 +467,6 @@ public final class EpochLoop implements AutoCloseable {
         }
     }
 
-    private void finishSinks() {
-        for (GraphNode.SinkNode node : graph.sinks()) {
-            TableCalls.finish(node.table(), () -> {
-                node.sink().finish();
-                return null;
-            });
-        }
-    }
-
     /** The other pipelines that it has been waiting for, for people; null if none. */
     public @Nullable String waitingFor() {
         return cuts.waitingFor();
@@ -478,7 +491,7 @@ public final class EpochLoop implements AutoCloseable {
         }
     }
 
-    /** Asks {@link #run} to return after the running epoch. */
+    /** No epoch begins after the running one. */
     public void requestStop() {
         feeds.stop();
     }

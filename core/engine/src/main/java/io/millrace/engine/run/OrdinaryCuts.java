@@ -4,6 +4,7 @@ import io.millrace.engine.align.Cut;
 import io.millrace.engine.graph.Graph;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ final class OrdinaryCuts {
     private final Graph graph;
     private final SourceFeeds feeds;
     private final EpochPace pace;
+    private final SourcePacing pacing;
     private final PipelineSettings settings;
     private final DatabaseSources databases;
 
@@ -28,9 +30,16 @@ final class OrdinaryCuts {
     private boolean hasInputEnded;
 
     /** How much longer the next epoch waits for more input, as of the last look. */
-    private long pauseMillis;
+    private long pauseNanos;
 
-    OrdinaryCuts(String name, Graph graph, SourceFeeds feeds, EpochPace pace, PipelineSettings settings) {
+    OrdinaryCuts(
+            String name,
+            Graph graph,
+            SourceFeeds feeds,
+            EpochPace pace,
+            SourcePacing pacing,
+            PipelineSettings settings) {
+        this.pacing = pacing;
         this.name = name;
         this.graph = graph;
         this.feeds = feeds;
@@ -75,24 +84,26 @@ final class OrdinaryCuts {
         return hasInputEnded;
     }
 
-    /** Waits until {@link #next} may have something; at most the time given. */
-    void await(long millis) throws InterruptedException {
+    /** How long {@link #next} will have nothing unless the loop is woken; {@code Long.MAX_VALUE} if there is no limit. */
+    long idleNanos() {
         AlignedCuts cuts = aligned;
-        if (pauseMillis > 0) {
-            feeds.awaitChange(Math.min(Math.min(millis, pauseMillis), AlignedCuts.LOOK_MILLIS));
-        } else if (cuts == null) {
-            feeds.await(millis);
-        } else {
-            feeds.awaitChange(isHeldUp || cuts.isWaiting() ? Math.min(millis, AlignedCuts.LOOK_MILLIS) : millis);
+        long lookNanos = TimeUnit.MILLISECONDS.toNanos(AlignedCuts.LOOK_MILLIS);
+        if (pauseNanos == 0 && cuts == null) {
+            return feeds.isReady() ? 0 : Long.MAX_VALUE;
+        } else if (feeds.hasChanged()) {
+            return 0;
+        } else if (pauseNanos > 0) {
+            return Math.min(pauseNanos, lookNanos);
         }
+        return isHeldUp || (cuts != null && cuts.isWaiting()) ? lookNanos : Long.MAX_VALUE;
     }
 
     /** What the next epoch takes; null if none is to run now. */
     AlignedCuts.@Nullable Step next(boolean isTimerDue, boolean hasCaughtUp) {
         AlignedCuts cuts = aligned;
         boolean isDue = isTimerDue || isHeldUp || hasInputEnded;
-        pauseMillis = isDue || !pace.mayWait() ? 0 : pauseMillis(cuts, hasCaughtUp);
-        if (pauseMillis > 0) {
+        pauseNanos = isDue ? 0 : pauseNanos(cuts, hasCaughtUp);
+        if (pauseNanos > 0) {
             return null;
         } else if (cuts == null) {
             SourceFeeds.Taken taken = feeds.take(pace.rows());
@@ -104,10 +115,17 @@ final class OrdinaryCuts {
         return step;
     }
 
-    private long pauseMillis(@Nullable AlignedCuts cuts, boolean hasCaughtUp) {
+    private long pauseNanos(@Nullable AlignedCuts cuts, boolean hasCaughtUp) {
+        if (!pace.mayWait() && !(hasCaughtUp && pacing.delaysQueuedRows())) {
+            return 0;
+        }
         long nowNanos = System.nanoTime();
         EpochPace.Backlog backlog = feeds.backlog(nowNanos); // first, so that a later wake-up is not lost
-        return cuts != null && cuts.isUrgent() ? 0 : pace.waitMillis(backlog, nowNanos, hasCaughtUp);
+        if (pace.mayWait()) {
+            boolean isUrgent = cuts != null && (cuts.isUrgent() || cuts.isAwaitedDownstream());
+            return isUrgent ? 0 : TimeUnit.MILLISECONDS.toNanos(pace.waitMillis(backlog, nowNanos, hasCaughtUp));
+        }
+        return cuts != null && cuts.isUrgent() ? 0 : pacing.waitNanos(feeds, backlog, nowNanos);
     }
 
     /** Whether the results so far include only a part of a transaction. */

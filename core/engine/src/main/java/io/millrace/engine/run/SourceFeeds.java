@@ -8,15 +8,14 @@ import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.recovery.Transition;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -26,28 +25,33 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where readers and the epoch loop meet: a queue of decoded batches for every split of every source. Readers wait here when
- * too much is queued for their source, the loop waits here when nothing is. One lock for all; it is taken once a batch.
+ * Where readers and the epoch loop meet: a queue of decoded batches for every split of every source. Readers pause when too
+ * much is queued for their source, and wake the loop when they have added something. One lock for all; it is taken once a batch. Members
+ * that are not private are shared with {@link FeedOutput}, the readers' end.
  */
 final class SourceFeeds {
-    private final ReentrantLock lock = new ReentrantLock();
+    final ReentrantLock lock = new ReentrantLock();
     private final Condition wake = lock.newCondition();
-    private final Condition room = lock.newCondition();
+    final Condition room = lock.newCondition();
     private final SortedMap<Integer, SourceFeed> feeds = new TreeMap<>();
-    private volatile @Nullable RecordedEpochs recorded;
-    private @Nullable Throwable failure;
-    private boolean isStopping;
+    volatile @Nullable RecordedEpochs recorded;
+    private volatile @Nullable Throwable failure;
+    private volatile boolean isStopping;
     private final CutInput cutInput = new CutInput(feeds);
-    private volatile boolean keepsRowPositions;
-    private volatile List<Transition.Skip> skips = List.of();
-    private volatile BiConsumer<SplitName, String> onLoss = (split, reason) -> {};
-    private volatile long downtimeMillis;
+    volatile boolean keepsRowPositions;
+    volatile List<Transition.Skip> skips = List.of();
+    volatile BiConsumer<SplitName, String> onLoss = (split, reason) -> {};
+    volatile long downtimeMillis;
+
+    private final List<PolledReading> polled = new CopyOnWriteArrayList<>();
+    private volatile Runnable onChange = () -> {};
+    private volatile boolean isHurried;
 
     /** Whether anything has happened since the loop last looked {@link #ahead}. */
-    private boolean hasChanged = true;
+    private volatile boolean hasChanged = true;
 
     /** The split whose next batch an epoch that is run again needs; null if none. */
-    private volatile @Nullable SplitName awaited;
+    volatile @Nullable SplitName awaited;
 
     /** What is there of that epoch. */
     private List<TakenBatch> again = new ArrayList<>();
@@ -68,6 +72,16 @@ final class SourceFeeds {
 
         boolean isEmpty() {
             return opened.isEmpty() && batches.isEmpty() && finishedSplits.isEmpty() && finishedSources.isEmpty();
+        }
+
+        List<EpochRecord.Range> ranges() {
+            List<EpochRecord.Range> ranges = new ArrayList<>();
+            for (TakenBatch each : batches) {
+                SourceBatch batch = each.batch();
+                ranges.add(new EpochRecord.Range(
+                        new SplitName(each.source(), batch.split()), batch.from(), batch.to(), batch.digest()));
+            }
+            return ranges;
         }
     }
 
@@ -101,155 +115,10 @@ final class SourceFeeds {
 
     /** The end at which a source's readers put their batches. */
     SplitOutput output(int source) {
-        return new FeedOutput(source);
+        return new FeedOutput(this, source);
     }
 
-    private final class FeedOutput implements SplitOutput {
-        private final int source;
-        private final Set<String> own = new HashSet<>();
-        private final DeferredWakeUp backlog = new DeferredWakeUp(System::nanoTime);
-        private boolean hasAnnounced;
-
-        FeedOutput(int source) {
-            this.source = source;
-        }
-
-        @Override
-        public void open(Collection<String> splits) throws InterruptedException {
-            Map<String, Long> fromTheStart = new HashMap<>();
-            splits.forEach(split -> fromTheStart.put(split, 0L));
-            open(fromTheStart);
-        }
-
-        @Override
-        public void open(Map<String, Long> positions) throws InterruptedException {
-            lock.lockInterruptibly();
-            try {
-                SourceFeed feed = feed(source);
-                if (!hasAnnounced) {
-                    hasAnnounced = true;
-                    feed.readersSilent--;
-                }
-                own.addAll(positions.keySet());
-                positions.forEach((split, position) -> {
-                    if (feed.queues.putIfAbsent(split, new SplitQueue(position)) == null) {
-                        feed.opened.put(split, position);
-                    }
-                });
-                signalLocked();
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        @Override
-        public void emit(SourceBatch batch) throws InterruptedException {
-            emit(List.of(batch));
-        }
-
-        @Override
-        public void emit(List<SourceBatch> batches) throws InterruptedException {
-            add(batches, false);
-        }
-
-        @Override
-        public void emitWithMoreToCome(List<SourceBatch> batches) throws InterruptedException {
-            add(batches, true);
-        }
-
-        private void add(List<SourceBatch> batches, boolean isMoreToCome) throws InterruptedException {
-            List<SplitQueue.Queued> read = new ArrayList<>();
-            for (SourceBatch batch : batches) {
-                for (SourceBatch part : SkippedEvents.without(skips, batch)) {
-                    read.add(SplitQueue.Queued.of(part, System.nanoTime()));
-                }
-            }
-            lock.lockInterruptibly();
-            try {
-                SourceFeed feed = feed(source);
-                for (SplitQueue.Queued queued : read) {
-                    String split = queued.batch().split();
-                    SplitQueue queue = feed.queues.get(split);
-                    if (queue == null) {
-                        throw new IllegalStateException("split " + split + " is not open");
-                    }
-                    while (feed.isFullFor(split, queue) && awaitedFromHere() == null) {
-                        signalLocked(); // for what of this is queued already
-                        room.await();
-                    }
-                    queue.add(queued);
-                }
-                if (!backlog.defers(batches, isMoreToCome && awaited == null && !feed.isAwaited())) {
-                    signalLocked();
-                }
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        /** The split of this reader that the loop waits for: it comes only when the reader goes on. Null if there is none. */
-        private @Nullable String awaitedFromHere() {
-            SplitName split = awaited;
-            return split != null && split.source() == source && own.contains(split.split()) ? split.split() : null;
-        }
-
-        @Override
-        public long endOfBatch(String split, long from) {
-            RecordedEpochs epochs = recorded;
-            return epochs == null ? Long.MAX_VALUE : epochs.endAfter(new SplitName(source, split), from);
-        }
-
-        @Override
-        public void lost(String split, String reason) {
-            onLoss.accept(new SplitName(source, split), reason);
-        }
-
-        @Override
-        public long downtimeMillis() {
-            return downtimeMillis;
-        }
-
-        @Override
-        public boolean wantsRowPositions() {
-            return keepsRowPositions;
-        }
-
-        @Override
-        public Set<String> heldBack() {
-            lock.lock();
-            try {
-                Set<String> names = new HashSet<>();
-                String needed = awaitedFromHere();
-                SourceFeed feed = feed(source);
-                boolean isAnyShort = feed.isAnyShort();
-                feed.queues.forEach((split, queue) -> {
-                    boolean isAhead =
-                            (isAnyShort || (needed != null && !needed.equals(split))) && SourceFeed.isFull(queue);
-                    if ((queue.isHeldBack() || isAhead) && !feed.isShort(split)) {
-                        names.add(split);
-                    }
-                });
-                return names;
-            } finally {
-                lock.unlock();
-            }
-        }
-
-        @Override
-        public void finish(String split) throws InterruptedException {
-            lock.lockInterruptibly();
-            try {
-                own.remove(split);
-                feed(source).finished.add(split);
-                feed(source).ended.add(split);
-                signalLocked();
-            } finally {
-                lock.unlock();
-            }
-        }
-    }
-
-    private SourceFeed feed(int source) {
+    SourceFeed feed(int source) {
         SourceFeed feed = feeds.get(source);
         if (feed == null) {
             throw new IllegalStateException("source " + source + " is not known");
@@ -263,7 +132,7 @@ final class SourceFeeds {
         try {
             SourceFeed feed = feed(source);
             feed.readersRunning--;
-            if (!((FeedOutput) output).hasAnnounced) {
+            if (!((FeedOutput) output).hasAnnounced()) {
                 feed.readersSilent--;
             }
             signalLocked();
@@ -297,23 +166,13 @@ final class SourceFeeds {
     }
 
     boolean isStopping() {
-        lock.lock();
-        try {
-            return isStopping;
-        } finally {
-            lock.unlock();
-        }
+        return isStopping;
     }
 
     /** What went wrong elsewhere; null if nothing has. */
     @Nullable
     Throwable failure() {
-        lock.lock();
-        try {
-            return failure;
-        } finally {
-            lock.unlock();
-        }
+        return failure;
     }
 
     /** Whether all readers of a source have said which splits they have. */
@@ -397,7 +256,7 @@ final class SourceFeeds {
         return allDone;
     }
 
-    /** What waits for an epoch. It counts as a look for {@link #awaitChange}. */
+    /** What waits for an epoch. It counts as a look for {@link #hasChanged}. */
     EpochPace.Backlog backlog(long nowNanos) {
         return locked(() -> {
             hasChanged = false;
@@ -420,7 +279,7 @@ final class SourceFeeds {
         lock.lock();
         try {
             feeds.values().forEach(feed -> feed.epochRows = epochRows);
-            room.signalAll();
+            signalRoom();
         } finally {
             lock.unlock();
         }
@@ -477,7 +336,7 @@ final class SourceFeeds {
         return locked(() -> {
             Taken taken = taken(cutInput.takeWithin(limits, maxRows, known));
             hasChanged |= !taken.isEmpty();
-            room.signalAll();
+            signalRoom();
             return taken;
         });
     }
@@ -503,7 +362,7 @@ final class SourceFeeds {
         try {
             boolean isComplete = cutInput.want(cut);
             if (!isComplete && !cutInput.overflows()) {
-                room.signalAll();
+                signalRoom();
                 return null;
             }
             Taken taken = taken(isComplete ? cutInput.takeAll(cut, maxRows) : cutInput.takePart(cut, maxRows));
@@ -527,22 +386,63 @@ final class SourceFeeds {
         try {
             cutInput.wantNothing();
             hasChanged = true;
+            signalRoom();
         } finally {
             lock.unlock();
         }
     }
 
-    /** Waits until something has happened since the last look {@link #ahead}; at most the time given. */
-    void awaitChange(long maxMillis) throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            long leftNanos = TimeUnit.MILLISECONDS.toNanos(maxMillis);
-            while (leftNanos > 0 && !hasChanged && failure == null && !isStopping) {
-                leftNanos = wake.awaitNanos(leftNanos);
+    /** Whether something has happened since the last look {@link #ahead}. */
+    boolean hasChanged() {
+        return hasChanged;
+    }
+
+    /** Whether there is something to take, or all sources have ended. */
+    boolean isReady() {
+        return locked(this::hasSomething);
+    }
+
+    /** Whether batches are queued, and all are from these sources. */
+    boolean hasOnlyRowsOf(Set<Integer> sources) {
+        return locked(() -> {
+            boolean hasRows = false;
+            for (Map.Entry<Integer, SourceFeed> entry : feeds.entrySet()) {
+                if (!entry.getValue().isDrained()) {
+                    if (!sources.contains(entry.getKey())) {
+                        return false;
+                    }
+                    hasRows = true;
+                }
             }
-        } finally {
-            lock.unlock();
+            return hasRows;
+        });
+    }
+
+    /** @param wake has the loop look soon; it is called under the lock */
+    void onChange(Runnable wake) {
+        onChange = wake;
+    }
+
+    void addPolled(PolledReading reading) {
+        polled.add(reading);
+    }
+
+    /** Says whether a statement waits for the newest events, so that no reader may leave them for later. */
+    void hurry(boolean isAwaited) {
+        boolean was = isHurried;
+        isHurried = isAwaited;
+        if (isAwaited && !was) {
+            polled.forEach(PolledReading::wake);
         }
+    }
+
+    boolean isHurried() {
+        return isHurried;
+    }
+
+    private void signalRoom() {
+        room.signalAll();
+        polled.forEach(PolledReading::onRoom);
     }
 
     /** Has the loop look again. From any thread. */
@@ -555,12 +455,13 @@ final class SourceFeeds {
         }
     }
 
-    private void signalLocked() {
+    void signalLocked() {
         hasChanged = true;
         wake.signal();
+        onChange.run();
     }
 
-    private <T> T locked(Supplier<T> action) {
+    <T> T locked(Supplier<T> action) {
         lock.lock();
         try {
             return action.get();
@@ -628,7 +529,7 @@ final class SourceFeeds {
             again = new ArrayList<>();
             return taken;
         } finally {
-            room.signalAll();
+            signalRoom();
             lock.unlock();
         }
     }
@@ -647,7 +548,7 @@ final class SourceFeeds {
     void wakeReaders() {
         lock.lock();
         try {
-            room.signalAll();
+            signalRoom();
         } finally {
             lock.unlock();
         }
@@ -678,7 +579,7 @@ final class SourceFeeds {
         try {
             feeds.forEach((source, feed) -> feed.queues.forEach(
                     (split, queue) -> queue.holdBack(splits.contains(new SplitName(source, split)))));
-            room.signalAll();
+            signalRoom();
         } finally {
             lock.unlock();
         }

@@ -2,6 +2,8 @@ package io.millrace.engine.run;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.GraphNode;
 import java.util.concurrent.Callable;
 
 /** Calls of the sources and sinks of tables. Whatever goes wrong there names the table. */
@@ -16,8 +18,23 @@ final class TableCalls {
         return run(table, "written", ErrorCode.UNAVAILABLE, call);
     }
 
-    static <T> T finish(String table, Callable<T> call) {
-        return run(table, "finished", ErrorCode.IO, call);
+    static void openSinks(Graph graph) {
+        graph.joinSinks();
+        for (GraphNode.SinkNode node : graph.sinks()) {
+            write(node.table(), () -> {
+                node.sink().open();
+                return null;
+            });
+        }
+    }
+
+    static void finishSinks(Graph graph) {
+        for (GraphNode.SinkNode node : graph.sinks()) {
+            run(node.table(), "finished", ErrorCode.IO, () -> {
+                node.sink().finish();
+                return null;
+            });
+        }
     }
 
     private static <T> T run(String table, String what, ErrorCode code, Callable<T> call) {

@@ -1,36 +1,35 @@
 package io.millrace.engine.run;
 
-import io.millrace.base.Threads;
+import io.millrace.base.Job;
+import io.millrace.base.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads that run the tasks of a level. The caller is one of them, so a single worker needs no other thread. A task has a
+ * Runs the tasks of a level, on the caller's thread and on as many of the scheduler's as are free. A task has a
  * home, where it runs first of all, so that its state stays in the caches of one core; who is done with its own takes over
  * those of others. Tasks of a level touch nothing in common.
  */
 final class Workers implements AutoCloseable {
-    private final List<Thread> threads = new ArrayList<>();
-    private volatile @Nullable Job job;
-    private volatile boolean closed;
+    private final List<Job> helpers = new ArrayList<>();
+    private volatile @Nullable Level level;
 
     /** A task, and the number that says which worker is its home: the same in every epoch. */
     record Homed(int number, Runnable task) {}
 
     /** The tasks of one level, and how far they have come. */
-    private static final class Job {
+    private static final class Level {
         final List<Homed> tasks;
         final int workers;
         final AtomicIntegerArray started;
         final CountDownLatch left;
         final AtomicReferenceArray<@Nullable Throwable> failures;
 
-        Job(List<Homed> tasks, int workers) {
+        Level(List<Homed> tasks, int workers) {
             this.tasks = tasks;
             this.workers = workers;
             this.started = new AtomicIntegerArray(tasks.size());
@@ -68,26 +67,22 @@ final class Workers implements AutoCloseable {
     Workers(String name, int count) {
         for (int i = 1; i < count; i++) {
             int worker = i;
-            Thread thread = Threads.daemon(name + "-worker-" + i, () -> work(worker));
-            threads.add(thread);
-            thread.start();
+            helpers.add(Scheduler.EPOCHS.add(name + "-worker-" + i, () -> help(worker)));
         }
     }
 
     boolean isParallel() {
-        return !threads.isEmpty();
+        return !helpers.isEmpty();
     }
 
     /** Runs all tasks and returns when they are done; throws what the first of them that failed has thrown. */
     void run(List<Homed> tasks) {
-        Job current = new Job(tasks, threads.size() + 1);
-        job = current;
-        for (Thread thread : threads) {
-            LockSupport.unpark(thread);
-        }
+        Level current = new Level(tasks, helpers.size() + 1);
+        level = current;
+        helpers.forEach(Job::wakeInParallel);
         current.help(0);
         awaitUninterruptibly(current.left);
-        job = null;
+        level = null;
         for (int i = 0; i < tasks.size(); i++) {
             Throwable failure = current.failures.get(i);
             if (failure instanceof RuntimeException e) {
@@ -114,24 +109,16 @@ final class Workers implements AutoCloseable {
         }
     }
 
-    private void work(int worker) {
-        Job done = null;
-        while (!closed) {
-            Job current = job;
-            if (current == null || current == done) {
-                LockSupport.park(this);
-            } else {
-                current.help(worker);
-                done = current;
-            }
+    private long help(int worker) {
+        Level current = level;
+        if (current != null) {
+            current.help(worker);
         }
+        return Scheduler.NEVER;
     }
 
     @Override
     public void close() {
-        closed = true;
-        for (Thread thread : threads) {
-            LockSupport.unpark(thread);
-        }
+        helpers.forEach(Job::close);
     }
 }

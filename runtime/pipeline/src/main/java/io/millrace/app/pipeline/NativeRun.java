@@ -75,6 +75,12 @@ final class NativeRun implements RunningPipeline {
         return true;
     }
 
+    @Override
+    public boolean whenEnded(Runnable action) {
+        pipeline.whenEnded(action);
+        return version.isShown(); // until then, the take-over may fail
+    }
+
     private synchronized void end() {
         if (endedMillis == 0) {
             endedMillis = System.currentTimeMillis();

@@ -1,22 +1,29 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.base.Job;
+import io.millrace.base.Scheduler;
 import io.millrace.serve.pipeline.CpuMeter;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the CPU time of pipelines by their threads, which the engine names {@code PIPELINE-ROLE}. This adds no work to an epoch. Threads
- * that pipelines share, such as those of the broker, count for none of them.
+ * Measures the CPU time of pipelines by their jobs and threads, which the engine names {@code PIPELINE-ROLE}. Other work, such as that of
+ * the broker, counts for none of them.
  */
 final class PipelineThreads implements CpuMeter {
     private Set<String> knownPipelines = Set.of();
-    private Map<Long, Seen> seen = Map.of();
+
+    /** By the id of a thread, or by job. */
+    private Map<Object, Seen> seen = Map.of();
 
     private record Owner(String pipeline, Stage stage) {}
 
@@ -34,27 +41,47 @@ final class PipelineThreads implements CpuMeter {
             return used;
         }
         pipelines.forEach(pipeline -> used.put(pipeline, new EnumMap<>(Stage.class)));
-        boolean ownersAreKnown = pipelines.equals(knownPipelines);
-        Map<Long, Seen> now = new HashMap<>();
+        Sample sample = new Sample(pipelines, used);
         for (long id : threads.getAllThreadIds()) {
-            Seen before = seen.get(id);
-            Owner owner =
-                    before != null && ownersAreKnown ? before.owner() : owner(threads.getThreadInfo(id), pipelines);
-            long reported = before == null ? 0 : before.nanos();
-            // A thread that has just ended has the time -1.
-            long nanos = owner == null ? reported : Math.max(reported, threads.getThreadCpuTime(id));
-            if (owner != null) {
-                used.get(owner.pipeline()).merge(owner.stage(), nanos - reported, Long::sum);
-            }
-            now.put(id, new Seen(owner, nanos));
+            sample.add(id, () -> nameOf(threads.getThreadInfo(id)), () -> threads.getThreadCpuTime(id));
         }
-        seen = now;
+        for (Scheduler scheduler : List.of(Scheduler.EPOCHS, Scheduler.SNAPSHOTS)) {
+            for (Job job : scheduler.jobs()) {
+                sample.add(job, job::name, job::cpuNanos);
+            }
+        }
+        seen = sample.now;
         knownPipelines = pipelines;
         return used;
     }
 
-    private static @Nullable Owner owner(@Nullable ThreadInfo thread, Set<String> pipelines) {
-        return thread == null ? null : ownerByName(thread.getThreadName(), pipelines);
+    private final class Sample {
+        private final Set<String> pipelines;
+        private final Map<String, Map<Stage, Long>> used;
+        private final boolean ownersAreKnown;
+        private final Map<Object, Seen> now = new HashMap<>();
+
+        Sample(Set<String> pipelines, Map<String, Map<Stage, Long>> used) {
+            this.pipelines = pipelines;
+            this.used = used;
+            this.ownersAreKnown = pipelines.equals(knownPipelines);
+        }
+
+        void add(Object key, Supplier<String> name, LongSupplier cpuNanos) {
+            Seen before = seen.get(key);
+            Owner owner = before != null && ownersAreKnown ? before.owner() : ownerByName(name.get(), pipelines);
+            long reported = before == null ? 0 : before.nanos();
+            // A thread that has just ended has the time -1.
+            long nanos = owner == null ? reported : Math.max(reported, cpuNanos.getAsLong());
+            if (owner != null) {
+                used.get(owner.pipeline()).merge(owner.stage(), nanos - reported, Long::sum);
+            }
+            now.put(key, new Seen(owner, nanos));
+        }
+    }
+
+    private static String nameOf(@Nullable ThreadInfo thread) {
+        return thread == null ? "" : thread.getThreadName();
     }
 
     /** Names of pipelines can have hyphens too, so the longest that fits wins. */

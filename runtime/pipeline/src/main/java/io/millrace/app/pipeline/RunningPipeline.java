@@ -37,6 +37,15 @@ public interface RunningPipeline extends AutoCloseable {
     /** Has a snapshot taken of all that is committed, and waits for it unless the pipeline is stalled. */
     default void awaitSnapshot() throws InterruptedException {}
 
+    /**
+     * Asks for an action to be run when {@link #await} has something to report, in place of any earlier one. It must not block.
+     *
+     * @return false if the caller has to keep asking
+     */
+    default boolean whenEnded(Runnable action) {
+        return false;
+    }
+
     /** What it has done so far; final once it has ended. */
     RunSummary summary();
 

@@ -57,6 +57,11 @@ public final class WarmingRun implements RunningPipeline {
     }
 
     @Override
+    public boolean whenEnded(Runnable action) {
+        return !isWarmUp && run.whenEnded(action);
+    }
+
+    @Override
     public RunSummary summary() {
         return run.summary();
     }

@@ -6,6 +6,7 @@ import ch.qos.logback.core.AppenderBase;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
+import io.millrace.base.Scheduler;
 import io.millrace.data.Secrets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,7 @@ public final class Journal implements AutoCloseable {
      */
     public record Entry(String at, @Nullable String pipeline, String text) {}
 
-    /** @param pipelines the names of all pipelines: their threads are named after them, which tells who says something */
+    /** @param pipelines the names of all pipelines: their jobs and threads are named after them, which tells who says something */
     public Journal(Path file, Supplier<List<String>> pipelines) {
         this.file = file;
         this.pipelines = pipelines;
@@ -63,7 +64,7 @@ public final class Journal implements AutoCloseable {
     private final class Listener extends AppenderBase<ILoggingEvent> {
         @Override
         protected void append(ILoggingEvent event) {
-            write(pipelineOf(event.getThreadName()), event.getFormattedMessage());
+            write(pipelineOf(Scheduler.currentName()), event.getFormattedMessage());
         }
     }
 

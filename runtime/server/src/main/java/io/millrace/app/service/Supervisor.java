@@ -4,24 +4,27 @@ import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.app.service.SupervisorEvent.Answer;
 import io.millrace.app.service.SupervisorEvent.Command;
 import io.millrace.app.service.SupervisorEvent.Order;
+import io.millrace.base.Job;
 import io.millrace.base.Liveness;
-import io.millrace.base.Threads;
+import io.millrace.base.Scheduler;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.SqlFile;
 import io.millrace.serve.pipeline.PipelineStatus;
-import java.util.concurrent.BlockingQueue;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the pipeline of one SQL file as it should be: a thread and a queue of orders around {@link SupervisorMachine}, which makes the
+ * Keeps the pipeline of one SQL file as it should be: a job and a queue of orders around {@link SupervisorMachine}, which makes the
  * decisions. Every future completes, exceptionally if the supervisor ends first.
  */
 final class Supervisor implements AutoCloseable {
@@ -32,9 +35,11 @@ final class Supervisor implements AutoCloseable {
     private final LongSupplier monotonicMillis;
     private final PipelineFactory factory;
     private final SupervisorDriver driver;
-    private final BlockingQueue<Queued> orders = new LinkedBlockingQueue<>();
+    private final Queue<Queued> orders = new ConcurrentLinkedQueue<>();
     private final Liveness.Watch liveness;
-    private final Thread thread;
+    private final Runnable vitalStep;
+    private final Job job;
+    private final CountDownLatch ended = new CountDownLatch(1);
     private final Object lock = new Object();
     private boolean isInterruptible;
     private volatile boolean isEnding;
@@ -54,10 +59,10 @@ final class Supervisor implements AutoCloseable {
         this.name = name;
         this.monotonicMillis = monotonicMillis;
         this.factory = factory;
-        this.driver = new SupervisorDriver(name, factory, notices, new ThreadHost());
+        this.driver = new SupervisorDriver(name, factory, notices, new JobHost());
         this.liveness = new Liveness.Watch("supervises " + name);
-        this.thread = Threads.daemon(name, liveness.vital(this::supervise));
-        thread.start();
+        this.vitalStep = liveness.vital(this::serveNext);
+        this.job = Scheduler.SUPERVISORS.add(name, this::step);
     }
 
     String name() {
@@ -156,8 +161,9 @@ final class Supervisor implements AutoCloseable {
                 isEnding = order == Command.END;
                 orders.add(queued);
                 if (isInterruptible) {
-                    thread.interrupt();
+                    job.interrupt();
                 }
+                job.wakeInParallel();
             }
         }
         return queued.done();
@@ -171,27 +177,45 @@ final class Supervisor implements AutoCloseable {
         return new MillraceException(ErrorCode.UNAVAILABLE, name + " is shutting down");
     }
 
-    private void supervise() {
-        Queued current = new Queued(Command.TICK);
+    private long step() {
+        vitalStep.run();
+        if (!orders.isEmpty()) {
+            return 0;
+        }
+        return needsTicks() ? Scheduler.afterMillis(TICK_MILLIS) : Scheduler.whenIdle();
+    }
+
+    /** Serves the next order, or else a tick. */
+    private void serveNext() {
+        Queued current = Objects.requireNonNullElseGet(orders.poll(), () -> new Queued(Command.TICK));
+        boolean continues = false;
         try {
-            for (current = take(); !isEnding; current = take()) {
+            if (isEnding) {
+                driver.serve(Command.END, new CompletableFuture<>());
+            } else {
                 driver.serve(current.order(), current.done());
+                continues = true;
             }
-            driver.serve(Command.END, new CompletableFuture<>());
         } finally {
-            end();
-            abandon(current);
-            orders.forEach(this::abandon);
+            if (!continues) {
+                end();
+                job.close();
+                abandon(current);
+                orders.forEach(this::abandon);
+                ended.countDown();
+            }
         }
     }
 
-    private Queued take() {
-        try {
-            Queued queued = orders.poll(TICK_MILLIS, TimeUnit.MILLISECONDS);
-            return queued == null ? new Queued(Command.TICK) : queued;
-        } catch (InterruptedException e) {
-            return new Queued(Command.TICK); // an interrupt is only meant for a start
+    /** False while only an order or the end of the pipeline can change anything; that end then wakes the job. */
+    private boolean needsTicks() {
+        SupervisorView view = driver.view();
+        SupervisorState state = view.state();
+        RunningPipeline main = view.main();
+        if (state.next() != null || state.isTakingOver()) {
+            return true;
         }
+        return main == null ? state.phase() == PipelineStatus.State.WAITING : !main.whenEnded(job::wake);
     }
 
     /** Never waits for the pipeline. */
@@ -222,13 +246,13 @@ final class Supervisor implements AutoCloseable {
         liveness.close();
         end();
         try {
-            thread.join(CLOSE_MILLIS);
+            var unused = ended.await(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private final class ThreadHost implements SupervisorDriver.Host {
+    private final class JobHost implements SupervisorDriver.Host {
         @Override
         public long wallMillis() {
             return System.currentTimeMillis();

@@ -1,0 +1,365 @@
+package io.millrace.base;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadInfo;
+import java.lang.management.ThreadMXBean;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs many {@link Job}s on few threads, in the order in which they were woken.
+ *
+ * <p>A step may block, or compute for long. A watcher thread notices that other jobs wait behind it, and stops counting its thread, so that
+ * another one starts. The number of threads therefore follows the number of blocked steps, not the number of jobs. All threads end when the
+ * last job is closed.
+ */
+public final class Scheduler {
+    /** As the result of a step: the next one runs only when the job is woken. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    private static final int CORES = Math.max(2, Runtime.getRuntime().availableProcessors());
+
+    /** Reads, computes and commits epochs. */
+    public static final Scheduler EPOCHS = new Scheduler("millrace-epochs", CORES, Integer.MAX_VALUE);
+
+    /** Writes snapshots. They all wait for the same disk, so more threads would not help. */
+    public static final Scheduler SNAPSHOTS = new Scheduler("millrace-snapshots", CORES, 4 * CORES);
+
+    /** Starts, stops and watches pipelines. */
+    public static final Scheduler SUPERVISORS = new Scheduler("millrace-supervisors", CORES, Integer.MAX_VALUE);
+
+    /** How often the watcher looks while jobs are queued. Shorter steps are not worth a hand-over to another thread. */
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** After this time, a step that computes no longer keeps others waiting. It doubles with each core that such steps occupy. */
+    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long ORIGIN_NANOS = System.nanoTime();
+    private static final ThreadLocal<@Nullable Worker> CURRENT = new ThreadLocal<>();
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+    private final String name;
+    private final int parallelism;
+    private final int maxThreads;
+    private final Liveness.Watch liveness = new Liveness.Watch("runs pipelines");
+
+    // Guarded by this.
+    private final List<Job> jobs = new ArrayList<>();
+    private final ArrayDeque<Job> queue = new ArrayDeque<>();
+    private final List<Worker> busy = new ArrayList<>();
+
+    /** The most recently used first, so that the others can end. */
+    private final ArrayDeque<Worker> idle = new ArrayDeque<>();
+
+    /** Busy workers that do not count toward the parallelism. */
+    private int blocked;
+
+    private int slow;
+    private @Nullable Thread watcher;
+    private long watcherDueNanos = NEVER;
+
+    /** No job's timer is earlier. */
+    private long nextTimerNanos = NEVER;
+
+    private enum Standing {
+        COUNTED,
+        BLOCKED,
+        SLOW
+    }
+
+    /** @param parallelism how many steps run at a time, apart from blocked and slow ones */
+    Scheduler(String name, int parallelism, int maxThreads) {
+        this.name = name;
+        this.parallelism = parallelism;
+        this.maxThreads = maxThreads;
+    }
+
+    /**
+     * Adds a job, which first runs when it is woken, and has to be closed. A step that throws closes it.
+     *
+     * @param step returns the nanoseconds until the next step is due without a wake-up: 0 or more, or {@link #NEVER}
+     */
+    public Job add(String jobName, LongSupplier step) {
+        return add(jobName, step, nanos -> {});
+    }
+
+    /** @param onCpuNanos gets the CPU time of each step; it must not block or throw */
+    public synchronized Job add(String jobName, LongSupplier step, LongConsumer onCpuNanos) {
+        if (watcher == null) {
+            watcher = startThread(name + "-watcher", this::watch);
+        }
+        Job job = new Job(this, jobName, step, onCpuNanos);
+        jobs.add(job);
+        return job;
+    }
+
+    /** The jobs that are not closed. */
+    public synchronized List<Job> jobs() {
+        return List.copyOf(jobs);
+    }
+
+    /** The name of the job whose step the caller is in, or else of its thread. */
+    public static String currentName() {
+        Worker worker = CURRENT.get();
+        Job job = worker == null ? null : worker.job;
+        return job == null ? Thread.currentThread().getName() : job.name();
+    }
+
+    /** Converts a delay for the result of a step; {@code Long.MAX_VALUE} becomes {@link #NEVER}. */
+    public static long afterMillis(long millis) {
+        return TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+
+    /**
+     * The result of a step after which the job expects to be woken. A rare step without a cause bounds the harm of a change that nobody
+     * reports. These steps fall on whole seconds, so that many share one wake-up of a thread.
+     */
+    public static long whenIdle() {
+        return TimeUnit.SECONDS.toNanos(31) - nowNanos() % TimeUnit.SECONDS.toNanos(1);
+    }
+
+    private static long nowNanos() {
+        return System.nanoTime() - ORIGIN_NANOS;
+    }
+
+    private Thread startThread(String threadName, Runnable task) {
+        Thread thread = Threads.daemon(threadName, liveness.vital(task));
+        thread.setContextClassLoader(Scheduler.class.getClassLoader());
+        thread.start();
+        return thread;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the very scheduler
+    synchronized void wake(Job job, boolean inParallel) {
+        if (job.isClosed) {
+            return;
+        } else if (job.thread != null) {
+            job.isWokenAgain = true;
+            return;
+        }
+        long now = nowNanos();
+        enqueue(job);
+        Worker caller = CURRENT.get();
+        if (inParallel || caller == null || caller.scheduler() != this || caller.standing != Standing.COUNTED) {
+            dispatch(now);
+        }
+        alertWatcher(now);
+    }
+
+    synchronized void interrupt(Job job) {
+        if (job.thread != null) {
+            job.thread.interrupt();
+        }
+    }
+
+    synchronized void close(Job job) {
+        job.isClosed = true;
+        queue.remove(job);
+        if (jobs.remove(job) && jobs.isEmpty()) {
+            LockSupport.unpark(watcher);
+            idle.forEach(worker -> LockSupport.unpark(worker.thread));
+        }
+    }
+
+    private void enqueue(Job job) {
+        if (!job.isQueued) {
+            queue.add(job);
+            job.isQueued = true;
+            job.dueNanos = NEVER;
+        }
+    }
+
+    private int counted() {
+        return busy.size() - blocked - slow;
+    }
+
+    /** Gives queued jobs to further threads, as far as the parallelism allows. */
+    private void dispatch(long now) {
+        while (!queue.isEmpty() && counted() < parallelism && busy.size() < maxThreads) {
+            Worker worker = idle.isEmpty() ? new Worker() : idle.pop();
+            busy.add(worker);
+            worker.take(queue.remove(), now);
+            LockSupport.unpark(worker.thread);
+        }
+    }
+
+    private void alertWatcher(long now) {
+        long due = queue.isEmpty() ? nextTimerNanos : Math.min(nextTimerNanos, now + LOOK_NANOS);
+        if (due < watcherDueNanos) {
+            watcherDueNanos = due;
+            LockSupport.unpark(watcher);
+        }
+    }
+
+    private void watch() {
+        while (true) {
+            long waitNanos;
+            synchronized (this) {
+                if (jobs.isEmpty()) {
+                    watcher = null;
+                    watcherDueNanos = NEVER;
+                    return;
+                }
+                long now = nowNanos();
+                if (now >= watcherDueNanos) {
+                    look(now);
+                }
+                waitNanos = watcherDueNanos - now;
+            }
+            var unused = Thread.interrupted();
+            LockSupport.parkNanos(this, waitNanos);
+        }
+    }
+
+    private void look(long now) {
+        try {
+            if (now >= nextTimerNanos) {
+                fireTimers(now);
+            }
+            if (!queue.isEmpty() && counted() >= parallelism) {
+                busy.forEach(worker -> worker.reviewStanding(now));
+            }
+            dispatch(now);
+            watcherDueNanos = queue.isEmpty() ? nextTimerNanos : Math.min(nextTimerNanos, now + LOOK_NANOS);
+        } catch (OutOfMemoryError e) {
+            watcherDueNanos = now + SLICE_NANOS; // the pipeline that has filled the heap will fail, and free it
+        }
+    }
+
+    /** A scan needs no memory, and nothing has to be kept in order when a job is woken before its timer, as most are. */
+    private void fireTimers(long now) {
+        long next = NEVER;
+        for (int i = 0; i < jobs.size(); i++) {
+            Job job = jobs.get(i);
+            if (job.dueNanos <= now) {
+                enqueue(job);
+            }
+            next = Math.min(next, job.dueNanos);
+        }
+        nextTimerNanos = next;
+    }
+
+    private synchronized void finish(Worker worker, Job job, long delayNanos) {
+        long now = nowNanos();
+        boolean wasLong = now - worker.sinceNanos >= LOOK_NANOS / 2;
+        job.thread = null;
+        var unused = Thread.interrupted(); // it was meant for that step
+        if (!job.isClosed && (delayNanos <= 0 || job.isWokenAgain)) {
+            enqueue(job);
+        } else if (!job.isClosed && delayNanos < NEVER - now) {
+            job.dueNanos = now + delayNanos;
+            nextTimerNanos = Math.min(nextTimerNanos, job.dueNanos);
+        }
+        worker.countAgain();
+        if (queue.isEmpty() || counted() > parallelism) {
+            worker.job = null;
+            busy.remove(worker);
+            idle.push(worker);
+        } else {
+            worker.take(queue.remove(), now);
+            if (wasLong) {
+                dispatch(now);
+            }
+        }
+        alertWatcher(now);
+    }
+
+    private final class Worker {
+        private volatile @Nullable Job job;
+
+        // Guarded by the scheduler.
+        private Standing standing = Standing.COUNTED;
+        private long sinceNanos;
+        private final Thread thread = startThread(name, this::work);
+
+        Scheduler scheduler() {
+            return Scheduler.this;
+        }
+
+        void take(Job next, long now) {
+            next.isQueued = false;
+            next.isWokenAgain = false;
+            next.thread = thread;
+            sinceNanos = now;
+            job = next;
+        }
+
+        private void work() {
+            CURRENT.set(this);
+            long cpuNanos = cpuNanos();
+            for (Job next = awaitJob(); next != null; next = awaitJob()) {
+                long delayNanos = next.runStep();
+                long before = cpuNanos;
+                cpuNanos = cpuNanos();
+                next.addCpuNanos(Math.max(0, cpuNanos - before));
+                finish(this, next, delayNanos);
+            }
+        }
+
+        private long cpuNanos() {
+            return THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : 0;
+        }
+
+        /** Null if the thread is to end. */
+        private @Nullable Job awaitJob() {
+            long endNanos = job == null ? nowNanos() + KEEP_ALIVE_NANOS : NEVER;
+            while (job == null) {
+                synchronized (Scheduler.this) {
+                    if (job != null) {
+                        break;
+                    } else if (jobs.isEmpty() || nowNanos() >= endNanos) {
+                        idle.remove(this);
+                        return null;
+                    }
+                    var unused = Thread.interrupted();
+                }
+                LockSupport.parkNanos(Scheduler.this, endNanos - nowNanos());
+            }
+            return job;
+        }
+
+        /** The more threads are exempt, the longer it takes, or a busy machine or a contended lock would start a thread for every job. */
+        void reviewStanding(long now) {
+            if (standing != Standing.COUNTED) {
+                return;
+            }
+            long ageNanos = now - sinceNanos;
+            if (ageNanos >= Math.min(SLICE_NANOS, LOOK_NANOS * (1 + blocked / (4 * parallelism))) && isBlocked()) {
+                standing = Standing.BLOCKED;
+                blocked++;
+            } else if (ageNanos >= SLICE_NANOS << Math.min(slow / parallelism, 10)) {
+                standing = Standing.SLOW;
+                slow++;
+            } else {
+                return;
+            }
+            thread.setName(name + " (" + Objects.requireNonNull(job).name() + ")"); // for thread dumps
+        }
+
+        /** A thread that waits for a socket or a disk is runnable to the JVM, but in native code. */
+        private boolean isBlocked() {
+            if (thread.getState() != Thread.State.RUNNABLE) {
+                return true;
+            }
+            ThreadInfo info = THREADS.getThreadInfo(thread.getId());
+            return info != null && info.isInNative();
+        }
+
+        void countAgain() {
+            if (standing != Standing.COUNTED) {
+                blocked -= standing == Standing.BLOCKED ? 1 : 0;
+                slow -= standing == Standing.SLOW ? 1 : 0;
+                standing = Standing.COUNTED;
+                thread.setName(name);
+            }
+        }
+    }
+}

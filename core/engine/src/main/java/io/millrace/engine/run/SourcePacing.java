@@ -1,0 +1,95 @@
+package io.millrace.engine.run;
+
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.GraphNode;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One pipeline's part in the {@link Pacer}. Polled readers wait for its turn before they read, which also makes their batches larger. The
+ * rows of other readers wait in the queues. Tables of upstream pipelines never wait, because those pipelines have done so.
+ */
+final class SourcePacing {
+    private final Pacer.Account account;
+    private final Pacer.Gate gate;
+    private final int fullEpochRows;
+    private final Set<Integer> paced = new HashSet<>();
+    private final List<PolledReading> polled = new CopyOnWriteArrayList<>();
+
+    /** Of the paced sources, those without a polled reader. Empty until the start, so that a simulated pipeline reads no real clock. */
+    private volatile Set<Integer> queued = Set.of();
+
+    /** Of the loop: when queued rows last had their turn. */
+    private long turnNanos = System.nanoTime();
+
+    SourcePacing(Pacer pacer, Graph graph, PipelineSettings settings) {
+        this.account = pacer.account();
+        this.gate = pacer.gate();
+        this.fullEpochRows = settings.maxEpochRows();
+        Alignment place = settings.alignment();
+        for (GraphNode.SourceNode node : graph.sources()) {
+            if (!node.isBounded() && (place == null || !place.servedTopics().containsKey(node.table()))) {
+                paced.add(node.index());
+            }
+        }
+    }
+
+    void start(List<Reading> readings) {
+        Set<Integer> others = new HashSet<>(paced);
+        for (Reading reading : readings) {
+            if (reading.output() instanceof PolledReading own) {
+                polled.add(own);
+                others.remove(reading.source().index());
+            }
+        }
+        queued = others;
+    }
+
+    void chargeCpu(long nanos) {
+        account.charge(nanos, 0);
+    }
+
+    void ran(long rows) {
+        account.charge(0, rows);
+    }
+
+    boolean appliesTo(int source, long waitingRows) {
+        return waitingRows < fullEpochRows && paced.contains(source);
+    }
+
+    /** How long the pipeline's input still waits; if that is 0, it has its turn. */
+    @SuppressWarnings("ReferenceEquality") // the very reader
+    long waitNanos(@Nullable PolledReading asking) {
+        long waitNanos = gate.waitNanos();
+        if (waitNanos == 0) {
+            for (PolledReading other : polled) {
+                if (other != asking) {
+                    other.shareTurn();
+                }
+            }
+        }
+        return waitNanos;
+    }
+
+    boolean delaysQueuedRows() {
+        return !queued.isEmpty();
+    }
+
+    /** How long the loop leaves this backlog in the queues. Rows that have had their turn may take several epochs, and do not wait again. */
+    long waitNanos(SourceFeeds feeds, EpochPace.Backlog backlog, long nowNanos) {
+        if (backlog.isUrgent()
+                || backlog.rows() >= fullEpochRows
+                || backlog.ageNanos() >= nowNanos - turnNanos
+                || !feeds.hasOnlyRowsOf(queued)) {
+            return 0;
+        }
+        long waitNanos = waitNanos(null);
+        if (waitNanos == 0) {
+            turnNanos = nowNanos;
+        }
+        return waitNanos;
+    }
+}
