@@ -57,7 +57,7 @@ final class ServedValues {
         0.01,
         9_999_999.99,
         1e7,
-        2e23,
+        Double.parseDouble("2e23"), // JDK 17 writes it with more digits than it needs
         Double.NaN,
         Double.longBitsToDouble(-1),
         Double.POSITIVE_INFINITY,

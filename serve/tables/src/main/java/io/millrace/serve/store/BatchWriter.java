@@ -28,7 +28,7 @@ final class BatchWriter {
     private final List<SegmentWriter> halfDeleted = new ArrayList<>();
     private long sequence;
 
-    /** The locations of the rows that were appended and have no sequence number yet. */
+    /** The locations of the rows that were appended and whose keys do not point at them yet. */
     private int nextLocation;
 
     private int endLocation;
@@ -90,7 +90,7 @@ final class BatchWriter {
             scratch[row - from] = ++sequence;
             cells.setChanged(row, sequence, false);
         }
-        target.vector(sequenceVector).addNumbers(scratch, to - from);
+        target.vectors()[sequenceVector].addNumbers(scratch, to - from);
     }
 
     private void changeKeys(int from, int to, int[] scratch) {
@@ -122,16 +122,14 @@ final class BatchWriter {
                 locations[count++] = keys.location(slot);
             }
         }
-        for (int column : keyColumns) {
-            touch(column, locations, count);
-        }
-        touch(lengthVector, locations, count);
-    }
-
-    private void touch(int vector, int[] locations, int count) {
         long sum = 0;
         for (int i = 0; i < count; i++) {
-            sum += table.segmentAt(locations[i]).vector(vector).touch(locations[i] & ROW_MASK);
+            ColumnVector[] vectors = table.segmentAt(locations[i]).vectors();
+            int stored = locations[i] & ROW_MASK;
+            sum += vectors[lengthVector].touch(stored);
+            for (int column : keyColumns) {
+                sum += vectors[column].touch(stored);
+            }
         }
         keys.consume(sum);
     }
@@ -150,7 +148,7 @@ final class BatchWriter {
                 cells.setRemoved(row, table.rowAt(old).detach());
             }
             SegmentWriter segment = table.segmentAt(old);
-            delete(segment, old & ROW_MASK, (int) segment.vector(lengthVector).number(old & ROW_MASK));
+            delete(segment, old & ROW_MASK, (int) segment.vectors()[lengthVector].number(old & ROW_MASK));
             if (isDeletion) {
                 keys.remove(hash, old);
             } else {
@@ -163,17 +161,17 @@ final class BatchWriter {
             cells.setChanged(row, ++sequence, hadRow);
         }
         if (!isDeletion) {
-            table.segmentAt(nextLocation++).vector(sequenceVector).addNumber(sequence);
+            table.segmentAt(nextLocation++).vectors()[sequenceVector].addNumber(sequence);
         }
     }
 
     /** Equal cells imply equal keys, unless the stored key is verbatim; keys may be equal without them. */
     private boolean hasKey(int location, int row) {
-        SegmentWriter segment = table.segmentAt(location);
+        ColumnVector[] vectors = table.segmentAt(location).vectors();
         int stored = location & ROW_MASK;
-        boolean hasCells = segment.vector(verbatimKeyVector).isEmpty(stored);
+        boolean hasCells = vectors[verbatimKeyVector].isEmpty(stored);
         for (int i = 0; hasCells && i < keyColumns.length; i++) {
-            hasCells = cells.hasCellOf(keyColumns[i], row, segment.vector(keyColumns[i]), stored);
+            hasCells = cells.hasCellOf(keyColumns[i], row, vectors[keyColumns[i]], stored);
         }
         return hasCells || table.rowAt(location).key().equals(cells.key(row));
     }
@@ -203,8 +201,8 @@ final class BatchWriter {
         for (; nextLocation != endLocation; nextLocation++) {
             SegmentWriter segment = table.segmentAt(nextLocation);
             int row = nextLocation & ROW_MASK;
-            segment.vector(sequenceVector).addNumber(sequence);
-            table.markDeleted(segment, row, (int) segment.vector(lengthVector).number(row));
+            segment.vectors()[sequenceVector].addNumber(sequence);
+            table.markDeleted(segment, row, (int) segment.vectors()[lengthVector].number(row));
         }
     }
 }

@@ -22,7 +22,7 @@ public final class CellBatch {
     private final RowLayout layout;
     private final int size;
 
-    /** Vector after vector. Where cells are bytes, their start in {@link #data} is in the upper half and their end in the lower. */
+    /** Vector after vector. Where cells are bytes, they are {@linkplain ColumnVector#slice slices} of {@link #data}. */
     private final long[] numbers;
 
     private final byte[] flags;
@@ -83,18 +83,6 @@ public final class CellBatch {
 
     void setData(byte[] bytes) {
         data = bytes;
-    }
-
-    static long slice(int start, int end) {
-        return (long) start << 32 | end;
-    }
-
-    static int sliceStart(long slice) {
-        return (int) (slice >>> 32);
-    }
-
-    static int sliceEnd(long slice) {
-        return (int) slice;
     }
 
     void setNull(int column, int row) {
@@ -217,7 +205,7 @@ public final class CellBatch {
         }
         long number = numbers[start(column) + row];
         return layout.hasBytes(column)
-                ? Arrays.copyOfRange(data, sliceStart(number), sliceEnd(number))
+                ? Arrays.copyOfRange(data, ColumnVector.sliceStart(number), ColumnVector.sliceEnd(number))
                 : (Object) number;
     }
 
@@ -229,7 +217,7 @@ public final class CellBatch {
         }
         long number = numbers[start(column) + row];
         return stored.hasBytes()
-                ? stored.has(storedRow, data, sliceStart(number), sliceEnd(number))
+                ? stored.has(storedRow, data, ColumnVector.sliceStart(number), ColumnVector.sliceEnd(number))
                 : stored.number(storedRow) == number;
     }
 
@@ -240,20 +228,14 @@ public final class CellBatch {
         for (int i = 0; i < count; i++) {
             scratch[i] = source[start + rows[i]];
         }
-        boolean hasNulls = hasNulls(vector);
-        if (!hasNulls && !target.hasBytes()) {
-            target.addNumbers(scratch, count);
-            return;
-        }
-        for (int i = 0; i < count; i++) {
-            if (hasNulls && isNull(vector, rows[i])) {
-                target.addNull();
-            } else if (target.hasBytes()) {
-                target.addBytes(data, sliceStart(scratch[i]), sliceEnd(scratch[i]));
-            } else {
-                target.addNumber(scratch[i]);
+        if (hasNulls(vector)) {
+            for (int i = 0; i < count; i++) {
+                if (isNull(vector, rows[i])) {
+                    target.setNullAhead(i);
+                }
             }
         }
+        target.addAll(scratch, count, data);
     }
 
     private boolean hasNulls(int vector) {

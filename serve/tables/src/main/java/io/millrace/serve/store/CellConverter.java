@@ -135,8 +135,8 @@ public final class CellConverter {
         int start = cells.start(column);
         for (int row = 0; row < cells.size(); row++) {
             long state = numbers[hashes + row];
-            int from = CellBatch.sliceStart(numbers[start + row]);
-            int to = CellBatch.sliceEnd(numbers[start + row]);
+            int from = ColumnVector.sliceStart(numbers[start + row]);
+            int to = ColumnVector.sliceEnd(numbers[start + row]);
             if (cells.isNull(column, row)) {
                 numbers[hashes + row] = RowKey.hashNull(state);
             } else if (type.kind() == ValueType.Kind.TEXT) {

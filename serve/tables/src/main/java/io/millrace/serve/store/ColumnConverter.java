@@ -217,7 +217,7 @@ final class ColumnConverter {
                         data.put(ValueType.wide(value.unscaledValue()));
                     }
                     int length = JsonLengths.decimal(value.signum() < 0, digits, type.scale());
-                    set(row, CellBatch.slice(first, data.size()), length);
+                    set(row, ColumnVector.slice(first, data.size()), length);
                 }
             }
         }
@@ -263,7 +263,7 @@ final class ColumnConverter {
                         require(row, millis > -MAX_NANO_MILLIS && millis < MAX_NANO_MILLIS);
                         int first = data.size();
                         ValueType.writeWide(millis * NANOS_PER_MILLI + nanos, data);
-                        set(row, CellBatch.slice(first, data.size()), timestampLength(millis, nanos));
+                        set(row, ColumnVector.slice(first, data.size()), timestampLength(millis, nanos));
                     } else {
                         require(row, hasFourDigitYear(millis) && nanos % 1000 == 0);
                         set(row, millis * 1000 + nanos / 1000, timestampLength(millis, nanos));
@@ -282,7 +282,7 @@ final class ColumnConverter {
                     require(row, length >= 0);
                     int first = data.size();
                     data.put(bytes, begin, end);
-                    set(row, CellBatch.slice(first, data.size()), length);
+                    set(row, ColumnVector.slice(first, data.size()), length);
                 }
             }
         }
@@ -292,7 +292,7 @@ final class ColumnConverter {
                 if (hasValue(row)) {
                     int first = data.size();
                     data.put(Base64.getEncoder().encode(values.copy(from + row)));
-                    set(row, CellBatch.slice(first, data.size()), 2 + data.size() - first);
+                    set(row, ColumnVector.slice(first, data.size()), 2 + data.size() - first);
                 }
             }
         }

@@ -43,6 +43,11 @@ public final class ColumnVector {
     /** How many numbers a growing vector makes room for at once, when it first needs any. */
     private int expectedSize;
 
+    /** Of the numbers that were added, so that {@link #packed} need not read them again. */
+    private long min = Long.MAX_VALUE;
+
+    private long max = Long.MIN_VALUE;
+
     private ColumnVector(boolean hasBytes, int width, long base, int size, byte[] numbers, byte[] data, byte[] flags) {
         this.hasBytes = hasBytes;
         this.width = width;
@@ -136,7 +141,7 @@ public final class ColumnVector {
     }
 
     boolean isEmpty(int row) {
-        return start(row) == number(row);
+        return data.length == 0 || start(row) == number(row);
     }
 
     /** Reads a little of a row, so that the processor has it in its cache. The result has no meaning. */
@@ -191,27 +196,85 @@ public final class ColumnVector {
      * @param scratch has room for so many numbers
      */
     void addFrom(ColumnVector other, int[] rows, int count, long[] scratch) {
-        if (other.mayHaveNulls() || other.dataBytes() > 0) {
-            for (int i = 0; i < count; i++) {
-                addFrom(other, rows[i]);
+        if (other.width == 0 && other.dataBytes() == 0 && !other.mayHaveNulls()) {
+            addRepeated(hasBytes ? start(size) : other.base, count);
+            return;
+        }
+        other.gather(rows, count, scratch);
+        for (int i = 0; hasBytes && i < count; i++) {
+            scratch[i] = slice(other.start(rows[i]), (int) scratch[i]);
+        }
+        for (int i = 0; other.mayHaveNulls() && i < count; i++) {
+            if (other.isNull(rows[i])) {
+                flagAhead(i, other.flags[rows[i]]);
             }
-        } else if (hasBytes) {
-            addEmpty(count);
-        } else if (other.width == 0) {
-            addRepeated(other.base, count);
-        } else {
-            other.gather(rows, count, scratch);
-            addNumbers(scratch, count);
+        }
+        addAll(scratch, count, other.data);
+    }
+
+    /** A cell of bytes as one number: where it starts and ends in an array. */
+    static long slice(int start, int end) {
+        return (long) start << 32 | end;
+    }
+
+    static int sliceStart(long slice) {
+        return (int) (slice >>> 32);
+    }
+
+    static int sliceEnd(long slice) {
+        return (int) slice;
+    }
+
+    /** Makes a cell null that the next {@link #addAll} appends. */
+    void setNullAhead(int index) {
+        flagAhead(index, NULL);
+    }
+
+    private void flagAhead(int index, byte flag) {
+        if (size + index >= flags.length) {
+            flags = withRoom(flags, size + index + 1);
+        }
+        flags[size + index] = flag;
+    }
+
+    /**
+     * Appends {@code cells[0..count)}, and may overwrite them.
+     *
+     * @param source where cells are bytes, what they are {@linkplain #slice slices} of; that of a null is empty
+     */
+    void addAll(long[] cells, int count, byte[] source) {
+        if (hasBytes) {
+            copySlices(cells, count, source);
+        } else if (flags.length > size) {
+            repeatUnderNulls(cells, count);
+        }
+        addNumbers(cells, count);
+    }
+
+    /** Replaces each slice with the end of its copy. */
+    private void copySlices(long[] slices, int count, byte[] source) {
+        int end = start(size);
+        int needed = end;
+        for (int i = 0; i < count; i++) {
+            needed += sliceEnd(slices[i]) - sliceStart(slices[i]);
+        }
+        byte[] target = withRoom(data, needed);
+        data = target;
+        for (int i = 0; i < count; i++) {
+            int from = sliceStart(slices[i]);
+            int length = sliceEnd(slices[i]) - from;
+            System.arraycopy(source, from, target, end, length);
+            end += length;
+            slices[i] = end;
         }
     }
 
-    private void addFrom(ColumnVector other, int row) {
-        if (other.isNull(row)) {
-            addFlagged(other.flags[row]);
-        } else if (hasBytes) {
-            addBytes(other.data, other.start(row), (int) other.number(row));
-        } else {
-            addNumber(other.number(row));
+    /** Repeating a number does not widen the packed vector. */
+    private void repeatUnderNulls(long[] cells, int count) {
+        long previous = size == 0 ? 0 : number(size - 1);
+        for (int i = 0; i < count; i++) {
+            previous = isNull(size + i) ? previous : cells[i];
+            cells[i] = previous;
         }
     }
 
@@ -220,6 +283,11 @@ public final class ColumnVector {
         byte[] source = numbers;
         long least = base;
         switch (width) {
+            case 1 -> {
+                for (int i = 0; i < count; i++) {
+                    into[i] = least + (source[rows[i]] & 0xFF);
+                }
+            }
             case 2 -> {
                 for (int i = 0; i < count; i++) {
                     into[i] = least + (char) CHARS.get(source, 2 * rows[i]);
@@ -239,16 +307,16 @@ public final class ColumnVector {
     }
 
     void addNumber(long value) {
-        if (width == 0 && (size == 0 || value == base)) {
-            base = value;
-            size++;
+        if (width == Long.BYTES && (size + 1) * Long.BYTES <= numbers.length) {
+            LONGS.set(numbers, Long.BYTES * size++, value);
+            min = Math.min(min, value);
+            max = Math.max(max, value);
         } else {
-            reserve(1);
-            setNumber(size++, value);
+            addRepeated(value, 1);
         }
     }
 
-    /** Appends {@code values[0..count)} to a vector of numbers. */
+    /** Appends {@code values[0..count)} to the numbers. */
     void addNumbers(long[] values, int count) {
         if (width == 0 && areAll(size == 0 ? values[0] : base, values, count)) {
             addRepeated(values[0], count);
@@ -257,9 +325,20 @@ public final class ColumnVector {
         reserve(count);
         byte[] target = numbers;
         int first = size;
+        long least = min;
+        long most = max;
         for (int i = 0; i < count; i++) {
-            LONGS.set(target, 8 * (first + i), values[i]);
+            long value = values[i];
+            if (hasBytes) {
+                INTS.set(target, 4 * (first + i), (int) value);
+            } else {
+                LONGS.set(target, 8 * (first + i), value);
+            }
+            least = Math.min(least, value);
+            most = Math.max(most, value);
         }
+        min = least;
+        max = most;
         size += count;
     }
 
@@ -272,6 +351,8 @@ public final class ColumnVector {
     }
 
     private void addRepeated(long value, int count) {
+        min = Math.min(min, value);
+        max = Math.max(max, value);
         if (width == 0 && (size == 0 || value == base)) {
             base = value;
         } else {
@@ -303,7 +384,7 @@ public final class ColumnVector {
         }
     }
 
-    void addBytes(byte[] source, int from, int to) {
+    private void addBytes(byte[] source, int from, int to) {
         int start = start(size);
         if (start + to - from > data.length) {
             data = withRoom(data, start + to - from);
@@ -312,15 +393,8 @@ public final class ColumnVector {
         addNumber((long) start + to - from);
     }
 
-    void addNull() {
-        addFlagged(NULL);
-    }
-
     private void addFlagged(byte flag) {
-        if (size >= flags.length) {
-            flags = withRoom(flags, size + 1);
-        }
-        flags[size] = flag;
+        flagAhead(0, flag);
         addNumber(size == 0 ? 0 : number(size - 1)); // repeating a number does not widen the packed vector
     }
 
@@ -340,6 +414,8 @@ public final class ColumnVector {
             end = position;
         }
         size += rows.length;
+        min = 0;
+        max = size - 1L;
     }
 
     /** Lengths are powers of two, so that the numbers of a full segment fit exactly, in whatever steps they were added. */
@@ -354,19 +430,8 @@ public final class ColumnVector {
         return new ColumnVector(hasBytes, width, base, size, numbers, data, flags);
     }
 
+    /** Of a growing vector with at least one row. */
     ColumnVector packed() {
-        long min = size == 0 ? 0 : number(0);
-        long max = min;
-        byte[] source = numbers;
-        boolean isWide = width == Long.BYTES && base == 0;
-        for (int row = width == 0 ? 0 : size - 1; row > 0; row--) {
-            long number = isWide ? (long) LONGS.get(source, 8 * row) : number(row);
-            if (number < min) {
-                min = number;
-            } else if (number > max) {
-                max = number;
-            }
-        }
         int bytes = (Long.SIZE - Long.numberOfLeadingZeros(max - min) + 7) / 8;
         int narrow = bytes <= 2 ? bytes : bytes <= 4 ? 4 : 8;
         ColumnVector packed = new ColumnVector(
@@ -393,6 +458,10 @@ public final class ColumnVector {
         } else if (wide.width == Long.BYTES && width == Integer.BYTES) {
             for (int row = 0; row < count; row++) {
                 INTS.set(target, 4 * row, (int) ((long) LONGS.get(source, 8 * row) + shift));
+            }
+        } else if (wide.width == Long.BYTES && width == Byte.BYTES) {
+            for (int row = 0; row < count; row++) {
+                target[row] = (byte) ((long) LONGS.get(source, 8 * row) + shift);
             }
         } else if (width > 0) {
             for (int row = 0; row < count; row++) {

@@ -34,7 +34,7 @@ final class JsonLengths {
     /** The digits of a number that is not negative. */
     static int digits(long value) {
         long odd = value | 1;
-        int atLeast = (Long.SIZE - Long.numberOfLeadingZeros(odd)) * 1233 >>> 12; // 1233 / 4096 is log10(2)
+        int atLeast = ((Long.SIZE - Long.numberOfLeadingZeros(odd)) * 1233) >>> 12; // 1233 / 4096 is log10(2)
         return odd >= POWERS_OF_TEN[atLeast] ? atLeast + 1 : atLeast;
     }
 

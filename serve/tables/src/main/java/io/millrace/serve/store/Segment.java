@@ -45,6 +45,11 @@ final class Segment {
                 : Objects.requireNonNull(file).read(number);
     }
 
+    /** Not to be changed. */
+    ColumnVector[] residentVectors() {
+        return Objects.requireNonNull(vectors);
+    }
+
     @Nullable
     SegmentFile file() {
         return file;

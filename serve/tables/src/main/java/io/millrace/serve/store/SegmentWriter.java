@@ -113,8 +113,8 @@ final class SegmentWriter {
     }
 
     /** Of a resident segment. */
-    ColumnVector vector(int number) {
-        return segment.vector(number);
+    ColumnVector[] vectors() {
+        return segment.residentVectors();
     }
 
     /** The first row at or after this one that is not deleted; -1 if there is none. */
