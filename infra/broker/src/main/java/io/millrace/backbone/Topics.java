@@ -8,6 +8,7 @@ import static io.millrace.backbone.BrokerException.Reason.TOPIC_REFUSED;
 import io.millrace.access.Rights;
 import io.millrace.data.NearestName;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.LocalTopics;
 import io.millrace.kafka.TopicAdmin;
 import java.time.Duration;
 import java.util.Collection;
@@ -35,14 +36,19 @@ import org.apache.kafka.common.errors.InvalidPartitionsException;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
 
 /** The topics of a broker, embedded or not. Every call waits for the broker's answer, up to a time limit. */
 public final class Topics implements AutoCloseable {
     private static final Duration LISTING_INTERVAL = Duration.ofMillis(10);
 
-    private final Admin admin;
+    private final KafkaClients clients;
     private final String bootstrapServers;
     private final Duration timeout;
+
+    /** With a broker in this process, it is created only for what {@link LocalTopics} cannot answer. */
+    private @Nullable Admin admin;
 
     /**
      * Connects when first used.
@@ -58,7 +64,15 @@ public final class Topics implements AutoCloseable {
     public Topics(KafkaClients clients, Duration timeout) {
         this.bootstrapServers = clients.bootstrapServers();
         this.timeout = timeout;
-        this.admin = clients.admin(timeout);
+        this.clients = clients;
+        this.admin = clients.localLog().isPresent() ? null : clients.admin(timeout);
+    }
+
+    private synchronized Admin admin() {
+        if (admin == null) {
+            admin = clients.admin(timeout);
+        }
+        return admin;
     }
 
     /** The topics of an embedded broker. */
@@ -76,7 +90,7 @@ public final class Topics implements AutoCloseable {
         Optional<Integer> partitions = spec.partitions() == 0 ? Optional.empty() : Optional.of(spec.partitions());
         NewTopic topic = new NewTopic(spec.name(), partitions, Optional.empty()).configs(spec.config());
         try {
-            TopicAdmin topics = new TopicAdmin(admin, timeout);
+            TopicAdmin topics = new TopicAdmin(admin(), timeout);
             // The settings of other topics are the user's.
             return Rights.isInternal(spec.name()) ? topics.createIfMissing(topic) : topics.createExactly(topic);
         } catch (AuthorizationException | AuthenticationException e) {
@@ -94,7 +108,7 @@ public final class Topics implements AutoCloseable {
     /** Gives a topic a setting that it has no value of its own for. */
     public void setIfDefault(String name, String setting, String value) {
         try {
-            new TopicAdmin(admin, timeout).setIfDefault(name, setting, value);
+            new TopicAdmin(admin(), timeout).setIfDefault(name, setting, value);
         } catch (KafkaException e) {
             throw failed("set '" + setting + "' of the topic '" + name + "' to " + value, e);
         } catch (InterruptedException e) {
@@ -109,8 +123,14 @@ public final class Topics implements AutoCloseable {
 
     /** The names of all topics but Kafka's internal ones, sorted. */
     public List<String> list() {
+        Optional<LocalTopics> local = LocalTopics.of(clients);
+        if (local.isPresent()) {
+            return local.get().names().stream()
+                    .filter(name -> !Topic.isInternal(name))
+                    .toList();
+        }
         try {
-            return await(admin.listTopics().names()).stream().sorted().toList();
+            return await(admin().listTopics().names()).stream().sorted().toList();
         } catch (ExecutionException e) {
             throw failed("list the topics", e.getCause());
         }
@@ -124,10 +144,10 @@ public final class Topics implements AutoCloseable {
     public TopicInfo describe(String name) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
         try {
-            TopicDescription description =
-                    await(admin.describeTopics(List.of(name)).topicNameValues().get(name));
+            TopicDescription description = await(
+                    admin().describeTopics(List.of(name)).topicNameValues().get(name));
             Map<String, String> config = new HashMap<>();
-            await(admin.describeConfigs(List.of(resource)).values().get(resource))
+            await(admin().describeConfigs(List.of(resource)).values().get(resource))
                     .entries()
                     .forEach(entry -> config.put(entry.name(), entry.value() == null ? "" : entry.value()));
             int partitions = description.partitions().size();
@@ -149,7 +169,7 @@ public final class Topics implements AutoCloseable {
         }
         Map<Integer, Long> offsets = new HashMap<>();
         for (Map.Entry<TopicPartition, ListOffsetsResultInfo> entry :
-                await(admin.listOffsets(wanted).all()).entrySet()) {
+                await(admin().listOffsets(wanted).all()).entrySet()) {
             offsets.put(entry.getKey().partition(), entry.getValue().offset());
         }
         return offsets;
@@ -162,7 +182,7 @@ public final class Topics implements AutoCloseable {
      */
     public void delete(String name) {
         try {
-            await(admin.deleteTopics(List.of(name)).topicNameValues().get(name));
+            await(admin().deleteTopics(List.of(name)).topicNameValues().get(name));
             awaitListed(name, false);
         } catch (ExecutionException e) {
             throw explain("delete", name, e.getCause());
@@ -175,7 +195,7 @@ public final class Topics implements AutoCloseable {
      */
     private void awaitListed(String name, boolean listed) throws ExecutionException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        while (await(admin.listTopics().names()).contains(name) != listed) {
+        while (await(admin().listTopics().names()).contains(name) != listed) {
             if (System.nanoTime() > deadline) {
                 throw away("see the topic '" + name + "' " + (listed ? "made" : "removed"), new TimeoutException());
             }
@@ -226,7 +246,9 @@ public final class Topics implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        admin.close(Duration.ofSeconds(1));
+    public synchronized void close() {
+        if (admin != null) {
+            admin.close(Duration.ofSeconds(1));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.kafka;
 
+import io.millrace.base.Backoff;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -36,13 +37,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalReads implements TopicReads {
     private static final int READ_BYTES = 256 << 10;
-    private static final long RETRY_MILLIS = 5;
+
+    /** All pipelines of a start may wait for one open transaction, so they must not poll fast for long. */
+    private static final Backoff RETRY = Backoff.exponential(Duration.ofMillis(2), Duration.ofMillis(200));
 
     private final String address;
     private final String topic;
     private final IsolationLevel isolation;
     private final Duration requestTimeout;
     private final Map<TopicPartition, Long> positions = new LinkedHashMap<>();
+    private long pauses;
 
     LocalReads(String address, String topic, IsolationLevel isolation, Duration requestTimeout) {
         this.address = address;
@@ -105,9 +109,9 @@ final class LocalReads implements TopicReads {
         pause();
     }
 
-    private static void pause() {
+    private void pause() {
         try {
-            Thread.sleep(RETRY_MILLIS);
+            Thread.sleep(RETRY.delay(++pauses).toMillis());
         } catch (InterruptedException e) {
             throw new InterruptException(e);
         }
@@ -141,6 +145,8 @@ final class LocalReads implements TopicReads {
         });
         if (after.equals(positions)) {
             pause();
+        } else {
+            pauses = 0;
         }
         positions.putAll(after);
         return read;

@@ -4,6 +4,8 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.LocalLog;
+import io.millrace.kafka.LocalTopics;
 import io.millrace.kafka.TopicAdmin;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,9 +14,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -27,8 +31,10 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,22 +48,46 @@ final class TopicDirectory implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration DEFAULT_TOMBSTONE_RETENTION = Duration.ofDays(1);
 
-    private final SharedAdmin shared;
-    private final Admin admin;
-    private final TopicAdmin topicAdmin;
+    private final ClientProperties properties;
     private final String bootstrapServers;
     private final BrokerRetries retries;
 
+    /** With the embedded broker, it is taken only for what {@link LocalTopics} cannot answer. */
+    private @Nullable SharedAdmin shared;
+
+    private boolean isClosed;
+
     TopicDirectory(ClientProperties properties, BrokerRetries retries) throws InterruptedException {
+        this.properties = properties;
         this.bootstrapServers = properties.bootstrapServers();
         this.retries = retries;
         try {
-            this.shared = SharedAdmin.take(properties);
-            this.admin = shared.admin();
-            this.topicAdmin = new TopicAdmin(admin, TIMEOUT);
+            this.shared = properties.clients().localLog().isPresent() ? null : SharedAdmin.take(properties);
         } catch (KafkaException e) {
             throw retries.translate(e);
         }
+    }
+
+    private synchronized Admin admin() {
+        if (shared == null) {
+            if (isClosed) {
+                throw new TimeoutException("the client is closed");
+            }
+            shared = SharedAdmin.take(properties);
+        }
+        return shared.admin();
+    }
+
+    private TopicAdmin topicAdmin() {
+        return new TopicAdmin(admin(), TIMEOUT);
+    }
+
+    private Optional<LocalTopics> local() {
+        return LocalTopics.of(properties.clients());
+    }
+
+    private boolean existsLocally(String topic) {
+        return local().filter(topics -> topics.exists(topic)).isPresent();
     }
 
     /**
@@ -66,24 +96,37 @@ final class TopicDirectory implements AutoCloseable {
      * @throws MillraceException with {@code NOT_FOUND} if a topic does not exist, naming the nearest that does
      */
     SortedMap<String, TopicDescription> topics(TopicSelection selection) throws InterruptedException {
+        LocalTopics local = local().orElse(null);
+        if (local != null) {
+            List<String> wanted = selection.pattern() == null ? selection.topics() : selection.matching(local.names());
+            Map<String, TopicDescription> found = local.describe(wanted);
+            if (found.keySet().containsAll(wanted)) {
+                return new TreeMap<>(found);
+            }
+        }
         return retries.retry(() -> {
-            Set<String> existing = topicAdmin.names();
+            Set<String> existing = topicAdmin().names();
             List<String> wanted = selection.pattern() == null ? selection.topics() : selection.matching(existing);
             for (String topic : wanted) {
                 requireExisting(topic, existing);
             }
-            return new TreeMap<>(topicAdmin.await(admin.describeTopics(wanted).allTopicNames()));
+            return new TreeMap<>(
+                    topicAdmin().await(admin().describeTopics(wanted).allTopicNames()));
         });
     }
 
     /** Those of the topics that exist. */
     Map<String, TopicDescription> describe(Set<String> topics) throws InterruptedException {
+        LocalTopics local = local().orElse(null);
+        if (local != null) {
+            return local.describe(topics);
+        }
         return retries.retry(() -> {
             Map<String, TopicDescription> found = new HashMap<>();
             for (Map.Entry<String, KafkaFuture<TopicDescription>> topic :
-                    admin.describeTopics(topics).topicNameValues().entrySet()) {
+                    admin().describeTopics(topics).topicNameValues().entrySet()) {
                 try {
-                    found.put(topic.getKey(), topicAdmin.await(topic.getValue()));
+                    found.put(topic.getKey(), topicAdmin().await(topic.getValue()));
                 } catch (UnknownTopicOrPartitionException e) {
                     // It is left out.
                 }
@@ -105,21 +148,26 @@ final class TopicDirectory implements AutoCloseable {
 
     /** Where partitions end, with events of transactions that are open. */
     Map<TopicPartition, Long> ends(Collection<TopicPartition> partitions) throws InterruptedException {
-        return offsets(partitions, OffsetSpec.latest());
+        return offsets(partitions, OffsetSpec.latest(), LocalLog.Partition::endOffset);
     }
 
     Map<TopicPartition, Long> beginnings(Collection<TopicPartition> partitions) throws InterruptedException {
-        return offsets(partitions, OffsetSpec.earliest());
+        return offsets(partitions, OffsetSpec.earliest(), LocalLog.Partition::startOffset);
     }
 
-    private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetSpec which)
+    private Map<TopicPartition, Long> offsets(
+            Collection<TopicPartition> partitions, OffsetSpec which, ToLongFunction<LocalLog.Partition> locally)
             throws InterruptedException {
+        Optional<Map<TopicPartition, Long>> known = local().flatMap(topics -> topics.offsets(partitions, locally));
+        if (known.isPresent()) {
+            return known.get();
+        }
         Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
         partitions.forEach(partition -> wanted.put(partition, which));
         return retries.retry(() -> {
             Map<TopicPartition, Long> ends = new HashMap<>();
-            topicAdmin
-                    .await(admin.listOffsets(wanted).all())
+            topicAdmin()
+                    .await(admin().listOffsets(wanted).all())
                     .forEach((partition, end) -> ends.put(partition, end.offset()));
             return ends;
         });
@@ -151,12 +199,14 @@ final class TopicDirectory implements AutoCloseable {
 
     /** Makes the topic unless it exists, and waits until the broker tells of it: that takes it a moment. */
     void create(NewTopic topic) throws InterruptedException {
-        retries.retry(() -> topicAdmin.createIfMissing(topic));
+        if (!existsLocally(topic.name())) {
+            retries.retry(() -> topicAdmin().createIfMissing(topic));
+        }
     }
 
     /** Gives an existing topic a setting that it has no value of its own for. */
     void setIfDefault(String topic, String setting, String value) throws InterruptedException {
-        topicAdmin.setIfDefault(topic, setting, value);
+        topicAdmin().setIfDefault(topic, setting, value);
     }
 
     /** How long a topic keeps tombstones: {@code Long.MAX_VALUE} without compaction, and Kafka's default if it cannot be asked. */
@@ -165,8 +215,10 @@ final class TopicDirectory implements AutoCloseable {
         return retries.retry(() -> {
             Config config;
             try {
-                config = topicAdmin.await(
-                        admin.describeConfigs(List.of(resource)).values().get(resource));
+                config = topicAdmin()
+                        .await(admin().describeConfigs(List.of(resource))
+                                .values()
+                                .get(resource));
             } catch (AuthorizationException | UnknownTopicOrPartitionException e) {
                 return DEFAULT_TOMBSTONE_RETENTION.toMillis();
             }
@@ -180,8 +232,10 @@ final class TopicDirectory implements AutoCloseable {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         return retries.retry(() -> {
             try {
-                ConfigEntry policy = topicAdmin
-                        .await(admin.describeConfigs(List.of(resource)).values().get(resource))
+                ConfigEntry policy = topicAdmin()
+                        .await(admin().describeConfigs(List.of(resource))
+                                .values()
+                                .get(resource))
                         .get("cleanup.policy");
                 return policy == null || policy.value() == null ? "delete" : policy.value();
             } catch (AuthorizationException | UnknownTopicOrPartitionException e) {
@@ -193,14 +247,15 @@ final class TopicDirectory implements AutoCloseable {
     /** Deletes those of the topics that exist, and waits until they are gone. */
     void delete(Set<String> topics) throws InterruptedException {
         retries.retry(() -> {
-            topicAdmin.deleteIfPresent(topics);
+            topicAdmin().deleteIfPresent(topics);
             return true;
         });
     }
 
     /** The names of all topics. */
     Set<String> names() throws InterruptedException {
-        return retries.retry(topicAdmin::names);
+        LocalTopics local = local().orElse(null);
+        return local != null ? local.names() : retries.retry(() -> topicAdmin().names());
     }
 
     /**
@@ -210,16 +265,17 @@ final class TopicDirectory implements AutoCloseable {
      * @throws MillraceException with {@code NOT_FOUND} if it does not exist and the broker does not make topics by itself
      */
     void ensureWritable(NewTopic topic) throws InterruptedException {
-        boolean missing = retries.retry(() -> {
-            Set<String> existing = topicAdmin.names();
-            if (existing.contains(topic.name())) {
-                return false;
-            }
-            if (!makesTopicsItself()) {
-                requireExisting(topic.name(), existing);
-            }
-            return true;
-        });
+        boolean missing = !existsLocally(topic.name())
+                && retries.retry(() -> {
+                    Set<String> existing = topicAdmin().names();
+                    if (existing.contains(topic.name())) {
+                        return false;
+                    }
+                    if (!makesTopicsItself()) {
+                        requireExisting(topic.name(), existing);
+                    }
+                    return true;
+                });
         if (missing) {
             create(topic);
         }
@@ -247,17 +303,20 @@ final class TopicDirectory implements AutoCloseable {
     }
 
     private String brokerSetting(String name) throws InterruptedException {
-        Collection<Node> nodes = topicAdmin.await(admin.describeCluster().nodes());
+        Collection<Node> nodes = topicAdmin().await(admin().describeCluster().nodes());
         ConfigResource broker = new ConfigResource(
                 ConfigResource.Type.BROKER, nodes.iterator().next().idString());
         Map<ConfigResource, Config> configs =
-                topicAdmin.await(admin.describeConfigs(List.of(broker)).all());
+                topicAdmin().await(admin().describeConfigs(List.of(broker)).all());
         ConfigEntry entry = configs.get(broker).get(name);
         return entry == null || entry.value() == null ? "" : entry.value();
     }
 
     @Override
-    public void close() {
-        shared.release();
+    public synchronized void close() {
+        isClosed = true;
+        if (shared != null) {
+            shared.release();
+        }
     }
 }

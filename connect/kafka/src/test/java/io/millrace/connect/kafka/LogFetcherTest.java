@@ -11,7 +11,10 @@ import io.millrace.backbone.Topics;
 import io.millrace.base.Threads;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.LocalLog;
+import io.millrace.kafka.LocalTopics;
 import io.millrace.kafka.ProducerProfile;
+import io.millrace.kafka.TopicAdmin;
 import io.millrace.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +32,7 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +78,35 @@ class LogFetcherTest {
             deleteBefore(partition, start);
             assertSameEvents(partition, start, end, random);
         }
+    }
+
+    @Test
+    void topicsAreDescribedAsAnAdminClientWould() throws Exception {
+        topics.create(TopicSpec.of("described").withPartitions(3));
+        TopicPartition partition = create(TopicSpec.of("measured"));
+        long end = writeRandomly(partition, new Random(FIRST_SEED));
+        deleteBefore(partition, 1);
+        LocalTopics local = LocalTopics.of(clients).orElseThrow();
+        try (Admin admin = clients.admin()) {
+            assertThat(local.names()).isEqualTo(new TopicAdmin(admin, Await.LIMIT).names());
+            Uuid id = admin.describeTopics(List.of("described"))
+                    .allTopicNames()
+                    .get()
+                    .get("described")
+                    .topicId();
+            assertThat(local.describe(List.of("described", "missing")).values())
+                    .singleElement()
+                    .satisfies(topic -> {
+                        assertThat(topic.topicId()).isEqualTo(id);
+                        assertThat(topic.partitions()).hasSize(3);
+                    });
+        }
+        assertThat(local.offsets(List.of(partition), LocalLog.Partition::startOffset))
+                .contains(Map.of(partition, 1L));
+        assertThat(local.offsets(List.of(partition), LocalLog.Partition::endOffset))
+                .contains(Map.of(partition, end));
+        assertThat(local.offsets(List.of(new TopicPartition("missing", 0)), LocalLog.Partition::endOffset))
+                .isEmpty();
     }
 
     /** The broker's cleaner looks for work every 15 seconds. */

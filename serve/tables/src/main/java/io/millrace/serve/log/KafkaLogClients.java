@@ -3,9 +3,11 @@ package io.millrace.serve.log;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.LocalLog;
+import io.millrace.kafka.LocalTopics;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.TopicScanner;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -79,6 +81,18 @@ public final class KafkaLogClients implements LogClients {
             Thread.currentThread().interrupt();
             throw new LogUnavailableException("Interrupted while listing topics at " + bootstrapServers + ".", e);
         }
+    }
+
+    @Override
+    public Map<String, String> topicIds(Collection<String> topics) {
+        LocalTopics local = LocalTopics.of(clients("millrace-serve-admin")).orElse(null);
+        if (local == null) {
+            return LogClients.super.topicIds(topics);
+        }
+        Map<String, String> ids = new HashMap<>();
+        local.describe(topics)
+                .forEach((name, topic) -> ids.put(name, topic.topicId().toString()));
+        return ids;
     }
 
     @Override
