@@ -32,7 +32,7 @@ public final class CompactedTopic implements AutoCloseable {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
     /** How many offsets before the end {@link #latest} reads first; a key that is written often is among them. */
-    private static final long FIRST_WINDOW = 2_000;
+    private static final long FIRST_WINDOW = 250;
 
     private static final int WINDOW_GROWTH = 8;
 

@@ -9,10 +9,8 @@ import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.TopicAdmin;
 import io.millrace.planner.PlannedTable;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +19,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
  * What the topic {@code millrace.epochs} says that a pipeline has delivered. Sinks that write in transactions leave a marker there with each
@@ -40,27 +35,8 @@ record DeliveredEpochs(Map<PlannedTable, List<DeliveredEpochs.Marker>> bySink, S
 
     record Marker(String lineage, long epoch, long atMillis) {}
 
-    /** @throws KafkaException if the broker does not answer */
-    static DeliveredEpochs read(String broker, String pipeline, List<PlannedTable> sinks) {
-        Map<String, List<Marker>> byWriter = new TreeMap<>();
-        try (CompactedTopic topic = CompactedTopic.committed(clients(broker), InternalTopics.EPOCHS)) {
-            topic.readToEnd(new CompactedTopic.Listener() {
-                @Override
-                public void accept(ConsumerRecord<byte[], byte[]> record) {
-                    if (record.value() != null
-                            && new String(record.key(), StandardCharsets.UTF_8).contains("-" + pipeline)) {
-                        add(record, byWriter);
-                    }
-                }
-
-                @Override
-                public void reset() {
-                    byWriter.clear();
-                }
-            });
-        } catch (UnknownTopicOrPartitionException | AuthorizationException e) {
-            // No pipeline with this login has left a marker.
-        }
+    /** @param byWriter from {@link MarkerReader#of} */
+    static DeliveredEpochs of(Map<String, List<Marker>> byWriter, String pipeline, List<PlannedTable> sinks) {
         Map<PlannedTable, List<Marker>> bySink = new LinkedHashMap<>();
         Set<String> lineages = new TreeSet<>();
         byWriter.forEach((writer, markers) -> {
@@ -73,22 +49,6 @@ record DeliveredEpochs(Map<PlannedTable, List<DeliveredEpochs.Marker>> bySink, S
             }
         });
         return new DeliveredEpochs(bySink, lineages);
-    }
-
-    private static void add(ConsumerRecord<byte[], byte[]> record, Map<String, List<Marker>> byWriter) {
-        try {
-            JsonNode value = Json.mapper().readTree(record.value());
-            Marker marker = new Marker(
-                    value.path("lineage").asText(), value.path("epoch").asLong(), record.timestamp());
-            List<Marker> markers = byWriter.computeIfAbsent(
-                    Json.mapper().readTree(record.key()).path("writer").asText(), writer -> new ArrayList<>());
-            if (!markers.isEmpty() && !markers.get(0).lineage().equals(marker.lineage())) {
-                markers.clear();
-            }
-            markers.add(marker);
-        } catch (IOException e) {
-            // Not a marker. The sink whose key it has reports that.
-        }
     }
 
     /** The Kafka sink names a writer PREFIX-PIPELINE-TABLE, and numbers further INSERTs into one table. */
@@ -127,7 +87,7 @@ record DeliveredEpochs(Map<PlannedTable, List<DeliveredEpochs.Marker>> bySink, S
         return json.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    private static KafkaClients clients(String broker) {
+    static KafkaClients clients(String broker) {
         return KafkaClients.of(broker, "millrace-state-check");
     }
 }

@@ -55,6 +55,7 @@ final class StateCheck {
     private final PipelineRuntime runtime;
     private final Project project;
     private final Path root;
+    private final MarkerReader markerReader;
 
     /** By pipeline: why it must not start. */
     private final Map<String, Doubt> doubts = new ConcurrentHashMap<>();
@@ -70,6 +71,7 @@ final class StateCheck {
     StateCheck(PipelineRuntime runtime, Project project) {
         this.runtime = runtime;
         this.project = project;
+        this.markerReader = new MarkerReader(project.bootstrapServers());
         this.root = project.states().tableFolder().resolveSibling("pipelines");
     }
 
@@ -192,7 +194,7 @@ final class StateCheck {
         }
         unchecked.put(name, script);
         // The markers first: a pipeline that runs is then never behind them.
-        DeliveredEpochs delivered = DeliveredEpochs.read(project.bootstrapServers(), name, sinks(script));
+        DeliveredEpochs delivered = DeliveredEpochs.of(markerReader.of(name), name, sinks(script));
         try {
             KnownLineages known = project.states().knownLineages(name);
             Map<Path, LastEpoch> states = states(name);
