@@ -1,6 +1,5 @@
 package io.millrace.connect.kafka;
 
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
@@ -31,8 +31,13 @@ final class GroupOffsets implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupOffsets.class);
     private static final long INTERVAL_MILLIS = 500;
     private static final long CLOSE_MILLIS = 1_000;
+
+    /** The client outlives this pipeline, and must not deliver its positions long after a successor's. */
+    private static final int TIMEOUT_MILLIS = 5_000;
+
     private static final String TOPIC_ID = "topic-id=";
 
+    private final SharedAdmin shared;
     private final Admin admin;
     private final String groupId;
     private Map<TopicPartition, OffsetAndMetadata> waiting = new HashMap<>();
@@ -43,7 +48,8 @@ final class GroupOffsets implements AutoCloseable {
     private boolean closed;
 
     GroupOffsets(ClientProperties properties, String groupId) {
-        this.admin = properties.clients().admin();
+        this.shared = SharedAdmin.takeForLong(properties);
+        this.admin = shared.admin();
         this.groupId = groupId;
     }
 
@@ -94,7 +100,8 @@ final class GroupOffsets implements AutoCloseable {
         Map<TopicPartition, OffsetAndMetadata> sent = waiting;
         waiting = new HashMap<>();
         lastSentNanos = System.nanoTime();
-        underWay = admin.alterConsumerGroupOffsets(groupId, sent).all().whenComplete((done, failure) -> {
+        var options = new AlterConsumerGroupOffsetsOptions().timeoutMs(TIMEOUT_MILLIS);
+        underWay = admin.alterConsumerGroupOffsets(groupId, sent, options).all().whenComplete((done, failure) -> {
             if (failure != null) {
                 sendAgain(sent, failure);
             }
@@ -136,12 +143,15 @@ final class GroupOffsets implements AutoCloseable {
         await(before);
         KafkaFuture<Void> last;
         synchronized (this) {
+            if (closed) {
+                return;
+            }
             send();
             closed = true;
             last = underWay;
         }
         await(last);
-        admin.close(Duration.ofMillis(CLOSE_MILLIS / 2));
+        shared.release();
     }
 
     private static void await(@Nullable KafkaFuture<Void> future) {

@@ -18,6 +18,9 @@ final class SharedAdmin {
     /** By their settings; the lock for all counts. */
     private static final Map<Map<String, Object>, SharedAdmin> OFFERED = new HashMap<>();
 
+    /** The clients of {@link #takeForLong}, while they have users. Guarded by {@link #OFFERED}. */
+    private static final Map<Map<String, Object>, SharedAdmin> LASTING = new HashMap<>();
+
     private final Admin admin;
     /** The offer counts as one. */
     private int users = 2;
@@ -50,6 +53,19 @@ final class SharedAdmin {
         return made;
     }
 
+    /** For a user that keeps the client while its pipeline runs. Those share one, however far apart they start. */
+    static SharedAdmin takeForLong(ClientProperties properties) {
+        Map<String, Object> settings = properties.clients().named("millrace").adminSettings();
+        SharedAdmin offered = take(properties);
+        SharedAdmin lasting;
+        synchronized (OFFERED) {
+            lasting = LASTING.computeIfAbsent(settings, absent -> offered);
+            lasting.users++;
+        }
+        offered.release();
+        return lasting;
+    }
+
     Admin admin() {
         return admin;
     }
@@ -59,6 +75,7 @@ final class SharedAdmin {
             if (--users > 0) {
                 return;
             }
+            LASTING.values().remove(this);
         }
         admin.close(CLOSE);
     }
