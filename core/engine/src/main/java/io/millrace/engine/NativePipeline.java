@@ -8,6 +8,7 @@ import io.millrace.engine.graph.Graph;
 import io.millrace.engine.recovery.StateKeeper;
 import io.millrace.engine.run.ClockAhead;
 import io.millrace.engine.run.EpochLoop;
+import io.millrace.engine.run.Latency;
 import io.millrace.engine.run.PipelineCounters;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.Resumed;
@@ -193,6 +194,11 @@ public final class NativePipeline implements AutoCloseable {
     /** The epochs that this run has delivered. */
     public long epochsCommitted() {
         return loop.epochsCommitted();
+    }
+
+    /** Since the start; null if nothing was delivered. */
+    public @Nullable Latency latency() {
+        return loop.latency();
     }
 
     public PipelineCounters counters() {

@@ -56,9 +56,7 @@ final class SharedReading implements AutoCloseable {
     /** @param isUndisturbed false while the reader has something to attend to that only its own consumer can do */
     SharedTail.Role role(boolean isUndisturbed) {
         SharedTail current = tail;
-        if (!isUndisturbed
-                || !output.wantsRowPositions()
-                || !splits.values().stream().allMatch(PartitionSplit::canShare)) {
+        if (!isUndisturbed || !output.wantsRowPositions() || !canShare()) {
             if (current != null) {
                 current.resign(this);
             }
@@ -74,6 +72,15 @@ final class SharedReading implements AutoCloseable {
         Map<TopicPartition, Long> positions = new HashMap<>();
         splits.forEach((partition, split) -> positions.put(partition, split.position()));
         return current.roleOf(this, positions);
+    }
+
+    private boolean canShare() {
+        for (PartitionSplit split : splits.values()) {
+            if (!split.canShare()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Decodes what the leader's consumer has fetched of a partition, with the columns of all readers. */

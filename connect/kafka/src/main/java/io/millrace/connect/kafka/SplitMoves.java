@@ -26,9 +26,12 @@ final class SplitMoves {
 
     /** Returns whether a split had to go back, because its new leader has reused offsets. */
     boolean verifyNewLeaders(Fetcher own) throws InterruptedException {
-        List<PartitionSplit> unverified = splits.values().stream()
-                .filter(PartitionSplit::needsVerification)
-                .toList();
+        List<PartitionSplit> unverified = new ArrayList<>();
+        for (PartitionSplit split : splits.values()) {
+            if (split.needsVerification()) {
+                unverified.add(split);
+            }
+        }
         if (unverified.isEmpty()) {
             return false;
         }

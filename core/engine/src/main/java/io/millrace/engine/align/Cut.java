@@ -39,6 +39,8 @@ public final class Cut {
     /** Whether it is too large for one epoch. */
     boolean isPartial;
 
+    boolean isNewest;
+
     Cut(long tick) {
         this.tick = tick;
     }
@@ -52,6 +54,11 @@ public final class Cut {
     /** Called before that epoch is committed. */
     public void setEpoch(long number) {
         epoch = number;
+    }
+
+    /** Whether it takes all that the newest tick does, so that no further cut is possible until the pipeline is woken. */
+    public boolean isNewest() {
+        return isNewest;
     }
 
     /** The position up to which each of these splits is taken, neither less nor more. */

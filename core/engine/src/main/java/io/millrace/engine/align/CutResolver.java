@@ -41,6 +41,12 @@ final class CutResolver {
             }
         });
         this.upstream = new ArrayList<>(new TreeSet<>(writers.values()));
+        if (upstream.size() > 1) {
+            sortUpstream();
+        }
+    }
+
+    private void sortUpstream() {
         upstream.sort(Comparator.comparing(name -> {
             Point last = timeline.history(name).last();
             return last == null ? 0 : -last.frontier().size();
@@ -59,7 +65,12 @@ final class CutResolver {
 
     private boolean isOfTable(SplitState split) {
         int source = split.name().source();
-        return writers.containsKey(source) || member.databases().stream().anyMatch(input -> input.has(source));
+        for (DatabaseInput input : member.databases()) {
+            if (input.has(source)) {
+                return true;
+            }
+        }
+        return writers.containsKey(source);
     }
 
     /** Why the last tick that was tried has no cut, for people; null if no table is at fault. */

@@ -184,6 +184,10 @@ public final class Member {
         Cut cut = best(resolver, isDue, true);
         if (cut != null) {
             isImpatient = false;
+            cut.isNewest = now != null
+                    && databases.isEmpty()
+                    && now.upstream.equals(cut.upstream)
+                    && now.limits.equals(cut.limits);
             return cut;
         }
         waitingSinceMillis = Math.min(waitingSinceMillis, timeline.nowMillis());

@@ -20,6 +20,8 @@ import java.util.function.Predicate;
  */
 public final class Graph {
     private final List<GraphNode> nodes;
+    private final List<GraphNode.SourceNode> sources;
+    private final List<GraphNode.SinkNode> sinks;
     private final List<List<GraphEdge>> outputs = new ArrayList<>();
     private final int[] levels;
     private final List<String> keys = new ArrayList<>();
@@ -28,6 +30,8 @@ public final class Graph {
     public Graph(List<GraphNode> nodes, OnError onError) {
         this.onError = onError;
         this.nodes = List.copyOf(nodes);
+        this.sources = ofType(nodes, GraphNode.SourceNode.class);
+        this.sinks = ofType(nodes, GraphNode.SinkNode.class);
         this.levels = new int[nodes.size()];
         Map<String, Integer> seen = new TreeMap<>();
         for (GraphNode node : nodes) {
@@ -54,7 +58,7 @@ public final class Graph {
     }
 
     /** The same operators and edges before other sinks. */
-    public Graph withSinks(Function<GraphNode.SinkNode, Sink> sinks) {
+    public Graph withSinks(Function<GraphNode.SinkNode, Sink> sinkOf) {
         List<GraphNode> others = new ArrayList<>(nodes);
         for (GraphNode.SinkNode node : sinks()) {
             others.set(
@@ -64,7 +68,7 @@ public final class Graph {
                             node.planNodeId(),
                             node.name(),
                             node.table(),
-                            sinks.apply(node),
+                            sinkOf.apply(node),
                             node.inputs(),
                             node.rows()));
         }
@@ -145,16 +149,14 @@ public final class Graph {
     }
 
     public List<GraphNode.SourceNode> sources() {
-        return nodes.stream()
-                .filter(GraphNode.SourceNode.class::isInstance)
-                .map(GraphNode.SourceNode.class::cast)
-                .toList();
+        return sources;
     }
 
     public List<GraphNode.SinkNode> sinks() {
-        return nodes.stream()
-                .filter(GraphNode.SinkNode.class::isInstance)
-                .map(GraphNode.SinkNode.class::cast)
-                .toList();
+        return sinks;
+    }
+
+    private static <T> List<T> ofType(List<GraphNode> nodes, Class<T> type) {
+        return nodes.stream().filter(type::isInstance).map(type::cast).toList();
     }
 }

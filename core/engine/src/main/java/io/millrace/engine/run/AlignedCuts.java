@@ -38,7 +38,7 @@ final class AlignedCuts {
     private final InstantSource clock;
     private final Member member;
     private final DatabaseSources databases;
-    private final Map<GraphNode.SinkNode, String> tables = new HashMap<>();
+    private final Map<Integer, String> tables = new HashMap<>();
     private final Map<Integer, Long> watermarks = new HashMap<>();
 
     /** The cut whose input is being waited for. */
@@ -50,6 +50,9 @@ final class AlignedCuts {
 
     /** The last commit, while some of its tables are not visible yet. */
     private volatile @Nullable Commit incomplete;
+
+    /** The last commit; null before the first. */
+    private volatile @Nullable Commit published;
 
     /** What an epoch takes; {@code cut} is null unless the epoch completes one. */
     record Step(
@@ -71,7 +74,7 @@ final class AlignedCuts {
             String topic = alignment.servedTopics().get(node.table());
             if (topic != null) {
                 tracked.merge(topic, TableCalls.write(node.table(), node.sink()::trackEnds), Boolean::logicalAnd);
-                tables.put(node, topic);
+                tables.put(node.index(), topic);
             }
         }
         tables.values().removeIf(topic -> !tracked.getOrDefault(topic, false));
@@ -182,6 +185,26 @@ final class AlignedCuts {
         return () -> publish(new Commit(cut, epoch, times), false);
     }
 
+    /**
+     * Publishes the point of a step that takes nothing, without an epoch: upstream pipelines have advanced, but their tables have not changed.
+     * All epochs have to be delivered.
+     *
+     * @return false if the step needs an epoch
+     */
+    boolean publishIfUnchanged(Step step, long lastEpoch) {
+        Commit last = published;
+        Cut cut = step.cut();
+        boolean isUnchanged = step.taken().isEmpty()
+                && !step.taken().allFinished()
+                && step.watermarks().isEmpty();
+        if (!isUnchanged || cut == null || last == null || last.epoch() != lastEpoch || incomplete != null) {
+            return false;
+        }
+        onCommit(cut, lastEpoch, last.times()).run();
+        feeds.wakeReaders();
+        return true;
+    }
+
     /** Publishes the last point again if a new version's tables have become visible since. */
     void republish() {
         Commit last = incomplete;
@@ -196,7 +219,7 @@ final class AlignedCuts {
         Set<String> hidden = new HashSet<>();
         Map<String, Long> times = new HashMap<>();
         for (Dataflow.SinkTime time : commit.times()) {
-            String topic = tables.get(time.sink());
+            String topic = tables.get(time.sink().index());
             LogEnds own = topic == null ? null : time.sink().sink().endsAfter(commit.epoch());
             if (topic != null && own != null) {
                 ends.merge(topic, own, LogEnds::max);
@@ -207,6 +230,7 @@ final class AlignedCuts {
         }
         if (!isRepeated || (hidden.isEmpty() && incomplete == commit)) {
             incomplete = hidden.isEmpty() ? null : commit;
+            published = commit;
             ends.keySet().removeAll(hidden);
             member.committed(commit.cut(), ends, times);
             if (!hidden.isEmpty()) {

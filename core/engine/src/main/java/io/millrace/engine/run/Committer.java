@@ -496,7 +496,7 @@ final class Committer {
             int samples = Math.min(LATENCY_SAMPLES, batch.rows());
             for (int i = 0; i < samples; i++) {
                 long written = batch.firstMillis() + (samples == 1 ? 0 : span * i / (samples - 1));
-                latencies.record(now - written, Math.max(1, batch.rows() / samples));
+                latencies.record(now - written, Math.max(1, batch.rows() / samples), now);
             }
         }
     }

@@ -60,8 +60,7 @@ final class CutInput {
 
     Ahead ahead(int maxRows, Function<SplitName, @Nullable String> logIds) {
         List<Split> splits = splits();
-        int[] counts = EpochCut.batchesToTake(
-                splits.stream().map(split -> split.queue().rowsToTake()).toArray(int[][]::new), maxRows);
+        int[] counts = batchesToTake(splits, split -> split.queue().rowsToTake(), maxRows);
         List<SplitState> states = new ArrayList<>();
         for (int i = 0; i < counts.length; i++) {
             SplitName name = splits.get(i).name();
@@ -97,8 +96,10 @@ final class CutInput {
                 split.feed().wanted.put(split.name().split(), limit);
             }
         }
-        long wanted =
-                feeds.values().stream().mapToLong(feed -> feed.wanted.size()).sum();
+        long wanted = 0;
+        for (SourceFeed feed : feeds.values()) {
+            wanted += feed.wanted.size();
+        }
         boolean isReached = true;
         for (Map.Entry<Integer, SourceFeed> entry : feeds.entrySet()) {
             SourceFeed feed = entry.getValue();
@@ -133,11 +134,8 @@ final class CutInput {
     /** Everything up to the cut's limits, and an epoch's share of the splits that have none. */
     List<SourceFeeds.TakenBatch> takeAll(Cut cut, int maxRows) {
         List<Split> splits = splits();
-        int[] counts = EpochCut.batchesToTake(
-                splits.stream()
-                        .map(split -> isUnlimited(cut, split) ? split.queue().rowsToTake() : new int[0])
-                        .toArray(int[][]::new),
-                maxRows);
+        int[] counts = batchesToTake(
+                splits, split -> isUnlimited(cut, split) ? split.queue().rowsToTake() : new int[0], maxRows);
         for (int i = 0; i < counts.length; i++) {
             counts[i] += batchesWithin(cut, splits.get(i));
         }
@@ -147,10 +145,24 @@ final class CutInput {
     /** An epoch's share of what is there up to the cut's limits. */
     List<SourceFeeds.TakenBatch> takePart(Cut cut, int maxRows) {
         List<Split> splits = splits();
-        int[][] rows = splits.stream()
-                .map(split -> split.queue().rowsOf(batchesWithin(cut, split)))
-                .toArray(int[][]::new);
-        return take(splits, EpochCut.batchesToTake(rows, maxRows));
+        return take(splits, batchesToTake(splits, split -> split.queue().rowsOf(batchesWithin(cut, split)), maxRows));
+    }
+
+    private static int[] batchesToTake(List<Split> splits, Function<Split, int[]> rowsByBatch, int maxRows) {
+        int[][] rows = new int[splits.size()][];
+        for (int i = 0; i < rows.length; i++) {
+            rows[i] = rowsByBatch.apply(splits.get(i));
+        }
+        return EpochCut.batchesToTake(rows, maxRows);
+    }
+
+    boolean isEmpty() {
+        for (SourceFeed feed : feeds.values()) {
+            if (!feed.isDrained()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     List<Queue> queues() {

@@ -164,7 +164,7 @@ public final class EpochLoop implements AutoCloseable {
     public void start() {
         committer.start(name, pacing::chargeCpu);
         if (lasting != null) {
-            lasting.keeper().start();
+            lasting.startWriting(SnapshotSlots.OF_PROCESS);
         }
         readers.start(name);
     }
@@ -324,8 +324,10 @@ public final class EpochLoop implements AutoCloseable {
 
     private Phase runOrdinary() {
         loading.look(clock.steadyMillis());
-        AlignedCuts.Step step = cuts.next(isTimerDue(), catchUp.isInSight());
-        if (step != null) {
+        boolean isTimerDue = isTimerDue();
+        AlignedCuts.Step step = cuts.next(isTimerDue, catchUp.isInSight());
+        boolean mayOmit = !isTimerDue && !loading.isLoading() && !committer.isDelivering();
+        if (step != null && !(mayOmit && cuts.publishIfUnchanged(step, epoch))) {
             runEpoch(step, false);
             if (!step.taken().finishedSplits().isEmpty()) {
                 feeds.dropEnded();
@@ -430,7 +432,7 @@ public final class EpochLoop implements AutoCloseable {
         counters.ran(rows);
         pacing.ran(rows);
         if (lasting != null) {
-            lasting.took(record);
+            lasting.took(record, rows);
         }
         List<Dataflow.SinkTime> times = dataflow.sinkTimes();
         Runnable publish = cuts.onCommit(cut, epoch, times);
@@ -522,6 +524,10 @@ public final class EpochLoop implements AutoCloseable {
 
     public long epochsCommitted() {
         return committer.epochsCommitted();
+    }
+
+    public @Nullable Latency latency() {
+        return committer.latencies().total();
     }
 
     public PipelineCounters counters() {

@@ -47,6 +47,9 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     /** A standby has the state already, and waits while a last snapshot is written. */
     private static final long MAX_BYTES_BEFORE_STANDBY = 4L << 20;
 
+    /** A snapshot that saves the replay of so many rows does not wait for a slot. */
+    private static final long MANY_ROWS = 100_000;
+
     private final StateSettings settings;
     private final Graph graph;
     private final Dataflow dataflow;
@@ -69,6 +72,12 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     private long lastCapturedEpoch;
     private boolean isAdopted;
     private volatile boolean isSnapshotRequested;
+    private @Nullable SnapshotSlots slots;
+
+    /** Whether the next snapshot begins at {@link #nextSnapshotMillis} without asking for a slot. */
+    private boolean hasSlot;
+
+    private long rowsSinceSnapshot;
 
     private LastingState(
             StateSettings settings,
@@ -260,8 +269,18 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         return positions.has(split);
     }
 
+    /** Snapshots are written in the background from now on, in turns with those of other pipelines. */
+    void startWriting(SnapshotSlots shared) {
+        slots = shared;
+        keeper.start();
+    }
+
     /** An epoch has taken this. */
-    void took(EpochRecord epoch) {
+    void took(EpochRecord epoch, long rows) {
+        rowsSinceSnapshot += rows;
+        if (hasSlot && rowsSinceSnapshot >= MANY_ROWS) {
+            requestSnapshot();
+        }
         positions.took(epoch);
         // Until a snapshot has the source's notes, nothing says which log such a position belongs to, or what was
         // skipped.
@@ -357,9 +376,14 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         if (isSnapshotRequested && snapshot == null) {
             isSnapshotRequested = false;
             nextSnapshotMillis = nowMillis;
+            hasSlot = true;
+        }
+        if (slots != null && !hasSlot && rowsSinceSnapshot < MANY_ROWS && isSnapshotDue(nowMillis)) {
+            hasSlot = true;
+            nextSnapshotMillis = nowMillis + slots.reserve(settings.snapshotIntervalMillis());
         }
         long beganNanos = settings.nanoTime().getAsLong();
-        if (snapshot == null && nowMillis >= nextSnapshotMillis && hasNews()) {
+        if (isSnapshotDue(nowMillis)) {
             begin(dataflow.epoch() + 1);
             beganMillis = nowMillis;
         }
@@ -379,6 +403,10 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         }
     }
 
+    private boolean isSnapshotDue(long nowMillis) {
+        return snapshot == null && nowMillis >= nextSnapshotMillis && hasNews();
+    }
+
     /** Whether there is something for a snapshot that the one before has not. */
     private boolean hasNews() {
         return dataflow.epoch() > lastSnapshotEpoch && dataflow.isInStep();
@@ -395,6 +423,8 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         taken.first().forEach(begun::add);
         capture = taken;
         snapshot = begun;
+        hasSlot = false;
+        rowsSinceSnapshot = 0;
         lastSnapshotEpoch = dataflow.epoch();
         lastCapturedEpoch = dataflow.epoch();
     }

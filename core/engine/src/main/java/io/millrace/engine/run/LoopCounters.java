@@ -81,7 +81,6 @@ final class LoopCounters {
                 nodes,
                 splits,
                 lag,
-                committer.latencies().total(),
                 committer.latencies().recent());
     }
 }

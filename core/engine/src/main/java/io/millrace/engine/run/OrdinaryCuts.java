@@ -140,6 +140,12 @@ final class OrdinaryCuts {
         return cuts == null || cut == null ? () -> {} : cuts.onCommit(cut, epoch, times);
     }
 
+    /** See {@link AlignedCuts#publishIfUnchanged}. */
+    boolean publishIfUnchanged(AlignedCuts.Step step, long lastEpoch) {
+        AlignedCuts cuts = aligned;
+        return cuts != null && !hasInputEnded && cuts.publishIfUnchanged(step, lastEpoch);
+    }
+
     /** The sinks have finished, and may have made more rows visible. */
     void republish() {
         AlignedCuts cuts = aligned;

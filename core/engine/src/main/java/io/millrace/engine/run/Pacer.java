@@ -26,8 +26,8 @@ final class Pacer {
     /** Rounds of any cost take about one part in so many of a core. */
     private static final int LIMIT_DIVISOR = 6;
 
-    /** Well below the time after which a pipeline stops waiting for another. */
-    private static final long MAX_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /** Below the time after which a pipeline stops waiting for another. */
+    private static final long MAX_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
 
     /** Work for each row is not saved by waiting, so this much of it is free. */
     private static final long ROW_ALLOWANCE_NANOS = 500;

@@ -2,7 +2,7 @@ package io.millrace.engine.run;
 
 import java.util.List;
 import java.util.Map;
-import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a pipeline has done so far.
@@ -16,8 +16,7 @@ import org.HdrHistogram.Histogram;
  * @param nodes counters by node of the graph
  * @param splits counters by split of every source
  * @param lag events whose results are not delivered yet, by source (index in the graph) and split
- * @param latencyMillis from when an event was written to when what it led to was delivered, since the start
- * @param recentLatencyMillis the same, of about the last ten seconds
+ * @param recentLatency of about the last ten seconds; null if nothing was delivered then
  */
 public record PipelineCounters(
         long rowsIn,
@@ -29,5 +28,4 @@ public record PipelineCounters(
         List<NodeCounters> nodes,
         List<SplitCounters> splits,
         Map<Integer, Map<String, Long>> lag,
-        Histogram latencyMillis,
-        Histogram recentLatencyMillis) {}
+        @Nullable Latency recentLatency) {}

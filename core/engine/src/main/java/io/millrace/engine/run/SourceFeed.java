@@ -65,11 +65,19 @@ final class SourceFeed {
     }
 
     boolean isDrained() {
-        return queues.values().stream().allMatch(SplitQueue::isEmpty);
+        for (SplitQueue queue : queues.values()) {
+            if (!queue.isEmpty()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Those that have ended and of which epochs have taken everything. */
     List<String> drainedSplits() {
+        if (finished.isEmpty()) {
+            return List.of();
+        }
         return finished.stream()
                 .filter(split -> !queues.containsKey(split) || queues.get(split).isEmpty())
                 .sorted()
@@ -99,7 +107,12 @@ final class SourceFeed {
     }
 
     boolean isAnyShort() {
-        return wanted.keySet().stream().anyMatch(this::isShort);
+        for (String split : wanted.keySet()) {
+            if (isShort(split)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether a split cannot be read up to its wanted position unless epochs take some of it. */

@@ -369,8 +369,9 @@ final class SourceFeeds {
             if (isComplete) {
                 cutInput.wantNothing();
             }
-            hasChanged = true;
-            return new Toward(taken, isComplete, cutInput.ahead(0, logIds));
+            CutInput.Ahead after = cutInput.ahead(0, logIds);
+            hasChanged |= !isComplete || !cut.isNewest() || after.hasNews() || !cutInput.isEmpty();
+            return new Toward(taken, isComplete, after);
         } finally {
             lock.unlock();
         }

@@ -2,6 +2,7 @@ package io.millrace.engine.run;
 
 import io.millrace.dataflow.SourceBatch;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +127,9 @@ final class SplitQueue {
      * @param isExact false if positions without events behind the limit may be taken with it
      */
     int cutAt(long limit, boolean isExact) {
+        if (end() <= limit && !goesBack()) {
+            return batches.size();
+        }
         List<Queued> all = List.copyOf(batches);
         for (int i = 0; i < all.size(); i++) {
             SourceBatch batch = all.get(i).batch();
@@ -167,10 +171,12 @@ final class SplitQueue {
 
     /** The rows of each of the first so many batches. */
     int[] rowsOf(int count) {
-        return batches.stream()
-                .limit(count)
-                .mapToInt(queued -> queued.batch().rowCount())
-                .toArray();
+        int[] counts = new int[Math.min(count, batches.size())];
+        Iterator<Queued> each = batches.iterator();
+        for (int i = 0; i < counts.length; i++) {
+            counts[i] = each.next().batch().rowCount();
+        }
+        return counts;
     }
 
     /** Rows by batch, of what the next epoch may take. */

@@ -1,6 +1,7 @@
 package io.millrace.engine.run;
 
 import io.millrace.engine.epoch.SplitName;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -13,19 +14,23 @@ final class UndeliveredRows {
 
     /** @return to be run when the epoch has arrived; epochs arrive in order */
     Runnable add(List<SourceFeeds.TakenBatch> batches) {
-        epochs.add(batches.stream()
-                .map(each -> new Taken(
-                        each.source(), each.batch().split(), each.batch().rowCount()))
-                .toList());
+        List<Taken> taken = new ArrayList<>(batches.size());
+        for (SourceFeeds.TakenBatch each : batches) {
+            taken.add(
+                    new Taken(each.source(), each.batch().split(), each.batch().rowCount()));
+        }
+        epochs.add(taken);
         return epochs::remove;
     }
 
     long of(SplitName split) {
-        return epochs.stream()
-                .flatMap(List::stream)
-                .filter(taken ->
-                        taken.source() == split.source() && taken.split().equals(split.split()))
-                .mapToLong(Taken::rows)
-                .sum();
+        return epochs.isEmpty()
+                ? 0
+                : epochs.stream()
+                        .flatMap(List::stream)
+                        .filter(taken -> taken.source() == split.source()
+                                && taken.split().equals(split.split()))
+                        .mapToLong(Taken::rows)
+                        .sum();
     }
 }

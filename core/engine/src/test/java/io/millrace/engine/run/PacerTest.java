@@ -72,7 +72,7 @@ class PacerTest {
 
         assertThat(large.cores()).isLessThan(0.2);
         assertThat(large.longestWaitNanos()).isBetween(200 * MILLI, 300 * MILLI);
-        assertThat(huge.longestWaitNanos()).isLessThanOrEqualTo(500 * MILLI);
+        assertThat(huge.longestWaitNanos()).isLessThanOrEqualTo(750 * MILLI);
     }
 
     @Test

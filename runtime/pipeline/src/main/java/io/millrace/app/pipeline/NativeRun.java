@@ -8,6 +8,7 @@ import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.recovery.StateKeeper;
 import io.millrace.engine.run.ClockAhead;
+import io.millrace.engine.run.Latency;
 import io.millrace.engine.run.NodeCounters;
 import io.millrace.engine.run.PipelineCounters;
 import io.millrace.engine.run.PipelineSettings;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /** A pipeline on the native engine. */
@@ -91,8 +91,7 @@ final class NativeRun implements RunningPipeline {
     @Override
     public RunSummary summary() {
         PipelineCounters counters = pipeline.counters();
-        Histogram latency = counters.latencyMillis();
-        boolean measured = latency.getTotalCount() > 0;
+        Latency latency = pipeline.latency();
         long lateRows =
                 counters.nodes().stream().mapToLong(NodeCounters::lateRows).sum();
         return new RunSummary(
@@ -104,8 +103,8 @@ final class NativeRun implements RunningPipeline {
                 (endedMillis == 0 ? System.currentTimeMillis() : endedMillis) - startedMillis,
                 (endedMillis == 0 ? ProcessCpu.millis() : endedCpuMillis) - startedCpuMillis,
                 counters.epochs(),
-                measured ? (double) latency.getValueAtPercentile(50) : null,
-                measured ? (double) latency.getValueAtPercentile(99) : null);
+                latency == null ? null : (double) latency.p50Millis(),
+                latency == null ? null : (double) latency.p99Millis());
     }
 
     @Override
@@ -118,8 +117,7 @@ final class NativeRun implements RunningPipeline {
                 alerts += node.rowsIn();
             }
         }
-        Histogram recent = counters.recentLatencyMillis();
-        boolean measured = recent.getTotalCount() > 0;
+        Latency recent = counters.recentLatency();
         Long stalledSinceMillis = stalledSinceMillis();
         PipelineStatus status = new PipelineStatus(
                         name,
@@ -130,8 +128,8 @@ final class NativeRun implements RunningPipeline {
                         view.nodes(counters.nodes()),
                         view.edges(counters.nodes()),
                         splits(counters),
-                        measured ? (double) recent.getValueAtPercentile(50) : null,
-                        measured ? (double) recent.getValueAtPercentile(99) : null,
+                        recent == null ? null : (double) recent.p50Millis(),
+                        recent == null ? null : (double) recent.p99Millis(),
                         counters.epochs(),
                         counters.deadLetters(),
                         alerts)

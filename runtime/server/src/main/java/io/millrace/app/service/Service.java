@@ -280,7 +280,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                     .expiry()
                     .look(
                             name -> factory.isRemoved(name) && !elsewhere.has(name),
-                            statuses(),
+                            this::statuses,
                             System.currentTimeMillis(),
                             System.nanoTime()));
         }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Deletes the state of a removed pipeline when it has been kept for long enough. Used by the thread that follows the SQL files, except for
@@ -48,12 +49,13 @@ final class StateExpiry {
     }
 
     /** @param statuses of the project's pipelines */
-    void look(Predicate<String> isRemoved, List<PipelineStatus> statuses, long nowMillis, long nowNanos) {
+    void look(Predicate<String> isRemoved, Supplier<List<PipelineStatus>> statuses, long nowMillis, long nowNanos) {
         List<String> stored = states.pipelines();
         marked.keySet().retainAll(stored);
         kept.keySet().retainAll(stored);
         stored.forEach(name -> mark(name, isRemoved.test(name), nowMillis));
-        boolean isSettled = statuses.stream().allMatch(StateExpiry::isSettled);
+        boolean isSettled = kept.values().stream().anyMatch(removal -> expiresMillis(removal) <= nowMillis)
+                && statuses.get().stream().allMatch(StateExpiry::isSettled);
         List<String> due = kept.entrySet().stream()
                 .filter(each -> isSettled && expiresMillis(each.getValue()) <= nowMillis)
                 .map(Map.Entry::getKey)

@@ -100,6 +100,6 @@ class StateExpiryTest {
     private void pass(Duration time) {
         wallMillis += time.toMillis();
         nanos += time.toNanos();
-        expiry.look(name -> isRemoved, others, wallMillis, nanos);
+        expiry.look(name -> isRemoved, () -> others, wallMillis, nanos);
     }
 }
