@@ -22,6 +22,8 @@ final class KilledAtStep {
             "transaction begun",
             "transaction filled",
             "transaction committed",
+            "commit appended",
+            "commits exported",
             "arrival recorded",
             "part written",
             "snapshot written",
