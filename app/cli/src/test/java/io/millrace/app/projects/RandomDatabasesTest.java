@@ -247,6 +247,7 @@ class RandomDatabasesTest {
                 batch -> batch.database.readers() == 1,
                 batch -> batch.fail(batch.database.readers() + " slots or binary log clients"));
         each(batch -> batch.checkDeadLetters(server));
+        assertThat(ExportCheck.difference(server, "")).isNull();
         each(DatabaseBatch::removePipeline);
         await(
                 batch -> server.get("/api/pipelines").findValuesAsText("name").stream()

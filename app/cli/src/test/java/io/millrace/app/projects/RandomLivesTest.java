@@ -149,6 +149,7 @@ class RandomLivesTest {
                 }
                 settle(life);
             }
+            act(() -> assertThat(ExportCheck.difference(server, "l" + life.seed() + "_")).isNull());
         } catch (AssertionError | MillraceException e) {
             report(life, e);
         } finally {

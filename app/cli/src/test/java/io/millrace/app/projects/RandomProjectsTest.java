@@ -126,6 +126,7 @@ class RandomProjectsTest {
                 runRound(round, random, round == killedIn);
             }
             checkCommittedStates();
+            check(each -> ExportCheck.difference(server, "p" + each.project().seed() + "_"));
             if (!isKilled) {
                 for (Case each : cases) {
                     for (String path : each.project().files().keySet()) {

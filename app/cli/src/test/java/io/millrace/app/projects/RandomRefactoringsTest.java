@@ -143,6 +143,7 @@ class RandomRefactoringsTest {
                     this, KINDS, new TextSources(prefix, random, KINDS, inboxes, duck, databaseUrl), random);
             try {
                 life.live(STEPS);
+                assertThat(ExportCheck.difference(server, prefix)).isNull();
             } catch (AssertionError e) {
                 failed.add(seed);
                 System.out.println("FAILED seed " + seed + ": " + e.getMessage() + "\n" + life + "The server said:\n"
