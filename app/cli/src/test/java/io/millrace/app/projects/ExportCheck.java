@@ -2,18 +2,19 @@ package io.millrace.app.projects;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.kafka.CompactedTopic;
-import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.serve.log.ExactJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** Compares served tables, which take their rows in memory, with what a consumer gets by folding their topics. */
@@ -38,10 +39,16 @@ final class ExportCheck {
         for (JsonNode table : server.get("/api/tables").path("tables")) {
             String name = table.path("name").asText();
             JsonNode answer = name.startsWith(prefix) ? server.get("/api/tables/" + name + "?limit=" + MAX_ROWS) : null;
-            if (answer == null || answer.path("total").asLong() > MAX_ROWS || answer.path("state").asText().equals("pending")) {
+            if (answer == null
+                    || answer.path("total").asLong() > MAX_ROWS
+                    || answer.path("state").asText().equals("pending")) {
                 continue;
             }
-            List<String> served = answer.path("rows").valueStream().map(JsonNode::toString).sorted().toList();
+            List<String> served = answer.path("rows")
+                    .valueStream()
+                    .map(JsonNode::toString)
+                    .sorted()
+                    .toList();
             List<String> exported = fold(server, table.path("topic").asText());
             if (!served.equals(exported)) {
                 return "table " + name + " has " + served + ", and its topic " + exported;
@@ -52,19 +59,21 @@ final class ExportCheck {
 
     private static List<String> fold(Server server, String topic) {
         Map<Object, String> rows = new HashMap<>();
-        try (CompactedTopic log = CompactedTopic.committed(KafkaClients.of(server.broker(), "oracle"), topic)) {
-            log.readToEnd(new CompactedTopic.Listener() {
-                @Override
-                public void accept(ConsumerRecord<byte[], byte[]> event) {
-                    Object key = event.key() == null ? event.partition() + " " + event.offset() : ByteBuffer.wrap(event.key());
+        try (Consumer<byte[], byte[]> consumer = server.consumer()) {
+            List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
+                    .map(partition -> new TopicPartition(topic, partition.partition()))
+                    .toList();
+            consumer.assign(partitions);
+            consumer.seekToBeginning(partitions);
+            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+            while (partitions.stream().anyMatch(partition -> consumer.position(partition) < ends.get(partition))) {
+                for (ConsumerRecord<byte[], byte[]> event : consumer.poll(Duration.ofMillis(20))) {
+                    Object key = event.key() == null
+                            ? event.partition() + " " + event.offset()
+                            : ByteBuffer.wrap(event.key());
                     rows.compute(key, (same, before) -> event.value() == null ? null : visible(event.value()));
                 }
-
-                @Override
-                public void reset() {
-                    rows.clear();
-                }
-            });
+            }
         }
         return rows.values().stream().sorted().toList();
     }

@@ -149,7 +149,8 @@ class RandomLivesTest {
                 }
                 settle(life);
             }
-            act(() -> assertThat(ExportCheck.difference(server, "l" + life.seed() + "_")).isNull());
+            act(() -> assertThat(ExportCheck.difference(server, "l" + life.seed() + "_"))
+                    .isNull());
         } catch (AssertionError | MillraceException e) {
             report(life, e);
         } finally {

@@ -108,6 +108,10 @@ final class Coalescing {
         return new EpochHeader(last.writer(), last.epoch(), last.timeMillis(), counts);
     }
 
+    long keptRows() {
+        return keptRows.values().stream().mapToLong(Long::longValue).sum();
+    }
+
     Chunk.Selection selection(Chunk chunk) {
         return new Chunk.Selection(kept.get(chunk), header, chunk.equals(lastChunks.get(chunk.topic())));
     }

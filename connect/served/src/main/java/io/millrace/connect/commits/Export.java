@@ -23,6 +23,12 @@ final class Export {
 
     private static final int MARKERS_PER_BATCH = 256;
 
+    /** About what it takes to export a row. A longer interval saves that only for rows that are coalesced. */
+    private static final long ROW_NANOS = 1_000;
+
+    /** About what the broker later spends on compacting a row. */
+    private static final long CLEANER_ROW_NANOS = 2_000;
+
     private final LocalLog log;
     private final Map<ByteBuffer, LogWriter.Marker> markers = new LinkedHashMap<>();
     private final Set<ReservedTopic> unsynced = new HashSet<>();
@@ -35,7 +41,7 @@ final class Export {
      * Makes commits visible to consumers, in each partition at one moment.
      *
      * @param commits oldest first; of one writer, unless {@code needsEveryChange} always holds
-     * @return how many rows were exported without looking for replaced ones
+     * @return a correction to the CPU time of this call, which leaves the cost that a longer interval would save
      */
     long write(List<Commit> commits, Predicate<String> needsEveryChange) throws IOException {
         Set<ReservedTopic> topics = new HashSet<>();
@@ -45,13 +51,14 @@ final class Export {
         unsynced.addAll(topics);
         boolean coalesces =
                 isWorthCoalescing(commits) && topics.stream().noneMatch(topic -> needsEveryChange.test(topic.name()));
-        long wholeRows = 0;
+        long correctionNanos = 0;
         for (int first = 0; first < commits.size(); ) {
             int end = coalesces ? endOfRun(commits, first) : first + 1;
             List<Commit> run = commits.subList(first, end);
             Coalescing coalescing = run.size() == 1 ? null : new Coalescing(run);
+            correctionNanos +=
+                    coalescing == null ? -run.get(0).rows() * ROW_NANOS : coalescing.keptRows() * CLEANER_ROW_NANOS;
             for (Commit commit : run) {
-                wholeRows += coalescing == null ? commit.rows() : 0;
                 for (Chunk chunk : commit.chunks()) {
                     if (topics.contains(chunk.topic())) {
                         Chunk.Selection selection = coalescing == null
@@ -68,7 +75,7 @@ final class Export {
         }
         commits.forEach(
                 commit -> commit.markers().forEach(marker -> markers.put(ByteBuffer.wrap(marker.key()), marker)));
-        return wholeRows;
+        return correctionNanos;
     }
 
     private static boolean isWorthCoalescing(List<Commit> commits) {

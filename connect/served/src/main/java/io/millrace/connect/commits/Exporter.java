@@ -23,9 +23,6 @@ final class Exporter {
     private static final Logger LOG = LoggerFactory.getLogger(Exporter.class);
     private static final long RETRY_MILLIS = 500;
 
-    /** About what it takes to export a row. A longer interval does not save that, unless rows are coalesced. */
-    private static final long ROW_NANOS = 1_000;
-
     /** How many times as large as its columns the JSON of a row is taken to be, at most. */
     private static final int JSON_FACTOR = 16;
 
@@ -82,8 +79,8 @@ final class Exporter {
             log.awaitWritable();
             CommitQueue.Round present = round == null ? begin(queue.take()) : round;
             long cpuNanos = threads.getCurrentThreadCpuTime();
-            long wholeRows = carryOut(present);
-            queue.finish(present, Math.max(0, threads.getCurrentThreadCpuTime() - cpuNanos - wholeRows * ROW_NANOS));
+            long correctionNanos = carryOut(present);
+            queue.finish(present, Math.max(0, threads.getCurrentThreadCpuTime() - cpuNanos + correctionNanos));
             round = null;
             if (problem != null) {
                 LOG.info("Served tables are exported to their topics again.");
@@ -109,7 +106,7 @@ final class Exporter {
         return next;
     }
 
-    /** Returns how many rows were exported without coalescing. */
+    /** Returns the sum of what {@link Export#write} does. */
     private long carryOut(CommitQueue.Round present) throws IOException {
         DiskSpace space = log.diskSpace();
         if (!writers.isEmpty() && space.isCritical() && queue.pendingBytes() * JSON_FACTOR > space.freeBytes()) {
@@ -118,11 +115,11 @@ final class Exporter {
         if (present.retired().isEmpty() && (present.due().syncs() || log.syncsEveryWrite())) {
             present.newest().sync();
         }
-        long wholeRows = 0;
+        long correctionNanos = 0;
         for (; !writers.isEmpty(); writers.remove()) {
             LogWriter writer = writers.element().getKey();
             List<Commit> commits = writers.element().getValue();
-            wholeRows += export.write(commits, writer.exportsEveryChange() ? topic -> true : needsEveryChange);
+            correctionNanos += export.write(commits, writer.exportsEveryChange() ? topic -> true : needsEveryChange);
             writer.exported(commits);
             Steps.done("commits exported");
         }
@@ -136,7 +133,7 @@ final class Exporter {
         for (; !retired.isEmpty(); retired.remove()) {
             retired.element().delete();
         }
-        return wholeRows;
+        return correctionNanos;
     }
 
     /** What was not exported stays for the next start. */
