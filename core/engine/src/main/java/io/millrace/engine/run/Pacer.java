@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
  * Makes the CPU time of a process follow its load. An epoch has a fixed cost, so under a steady trickle of events, fewer and larger epochs
  * do the same work for less.
  *
- * <p>Input is taken in <em>rounds</em>, in each of which every source has one turn. The next round starts at once while the epochs stay
+ * <p>Input is taken in <em>rounds</em>, in each of which every pipeline has one turn. The next round starts at once while the epochs stay
  * within a budget of CPU time, and otherwise after a wait that grows with what the last round has cost. Pacing only decides when input is
  * taken, which the epoch's record fixes, so results do not depend on it. Thread-safe.
  */
@@ -32,6 +32,9 @@ final class Pacer {
     /** Work for each row is not saved by waiting, so this much of it is free. */
     private static final long ROW_ALLOWANCE_NANOS = 500;
 
+    /** More than most rows cost. Only the time beyond this is certainly fixed, and makes a round longer than usual. */
+    private static final long MAX_ROW_NANOS = 4_000;
+
     /** What one pipeline costs beyond this in a round is not the fixed cost of an epoch either, and must not delay the others. */
     private static final long MAX_CHARGE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
@@ -39,6 +42,7 @@ final class Pacer {
     private long round;
     private long roundStartNanos;
     private long roundCostNanos;
+    private long roundFixedNanos;
     private long creditNanos = MAX_CREDIT_NANOS;
     private long creditedAtNanos;
 
@@ -63,21 +67,22 @@ final class Pacer {
         return now;
     }
 
-    /** The time from the start of this round that keeps its cost within the limit. */
-    private long shortestRoundNanos() {
-        return Math.min(MAX_ROUND_NANOS, roundCostNanos * LIMIT_DIVISOR);
+    /** How long a round has to last to keep this cost within the limit. */
+    private static long withinLimitNanos(long costNanos) {
+        return Math.min(MAX_ROUND_NANOS, costNanos * LIMIT_DIVISOR);
     }
 
     private long untilNextRoundNanos(long now) {
         long untilRepaid = -creditNanos * BUDGET_DIVISOR;
-        return Math.min(untilRepaid, roundStartNanos + Math.max(USUAL_ROUND_NANOS, shortestRoundNanos()) - now);
+        return Math.min(
+                untilRepaid, roundStartNanos + Math.max(USUAL_ROUND_NANOS, withinLimitNanos(roundFixedNanos)) - now);
     }
 
     /** What the epochs of one pipeline cost. */
     final class Account {
         private long chargedRound = -1;
-        private long netNanos;
-        private long chargedNanos;
+        private long usedNanos;
+        private long usedRows;
 
         /** Reports the CPU time and the input rows since the last call. */
         void charge(long cpuNanos, long rows) {
@@ -85,19 +90,26 @@ final class Pacer {
                 long unused = accrue();
                 if (chargedRound != round) {
                     chargedRound = round;
-                    netNanos = 0;
-                    chargedNanos = 0;
+                    usedNanos = 0;
+                    usedRows = 0;
                 }
-                netNanos += cpuNanos - rows * ROW_ALLOWANCE_NANOS;
-                long change = Math.max(0, Math.min(MAX_CHARGE_NANOS, netNanos)) - chargedNanos;
-                chargedNanos += change;
+                long costBefore = netNanos(ROW_ALLOWANCE_NANOS);
+                long fixedBefore = netNanos(MAX_ROW_NANOS);
+                usedNanos += cpuNanos;
+                usedRows += rows;
+                long change = netNanos(ROW_ALLOWANCE_NANOS) - costBefore;
                 roundCostNanos += change;
                 creditNanos -= change;
+                roundFixedNanos += netNanos(MAX_ROW_NANOS) - fixedBefore;
             }
+        }
+
+        private long netNanos(long rowNanos) {
+            return Math.max(0, Math.min(MAX_CHARGE_NANOS, usedNanos - usedRows * rowNanos));
         }
     }
 
-    /** Where the input of one reader or pipeline waits for its turn. */
+    /** Where the input of one pipeline waits for its turn. */
     final class Gate {
         private long turnRound = -1;
         private long turnNanos;
@@ -108,7 +120,7 @@ final class Pacer {
             synchronized (Pacer.this) {
                 long now = accrue();
                 if (turnRound == round) {
-                    boolean isAfterPause = !isWaiting && now - turnNanos >= shortestRoundNanos();
+                    boolean isAfterPause = !isWaiting && now - turnNanos >= withinLimitNanos(roundCostNanos);
                     long waitNanos = isAfterPause ? 0 : untilNextRoundNanos(now);
                     if (waitNanos > 0) {
                         isWaiting = true;
@@ -117,6 +129,7 @@ final class Pacer {
                     round++;
                     roundStartNanos = now;
                     roundCostNanos = 0;
+                    roundFixedNanos = 0;
                     creditNanos = Math.max(0, creditNanos);
                 }
                 turnRound = round;

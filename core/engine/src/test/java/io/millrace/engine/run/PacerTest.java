@@ -70,14 +70,24 @@ class PacerTest {
         Outcome large = steadily(10 * MILLI, 200, 250 * MICRO, 1);
         Outcome huge = steadily(10 * MILLI, 1_000, 250 * MICRO, 1);
 
-        assertThat(large.cores()).isLessThan(0.2);
-        assertThat(large.longestWaitNanos()).isBetween(200 * MILLI, 300 * MILLI);
+        assertThat(large.cores()).isLessThan(0.3);
+        assertThat(large.longestWaitNanos()).isBetween(150 * MILLI, 300 * MILLI);
         assertThat(huge.longestWaitNanos()).isLessThanOrEqualTo(750 * MILLI);
     }
 
     @Test
     void workForEachRowCausesNoWait() {
         assertThat(steadily(MILLI, 1, 900 * MICRO, 2_000).longestWaitNanos()).isZero();
+    }
+
+    @Test
+    void aRoundThatIsExpensiveForItsRowsIsNotProlonged() {
+        assertThat(gate.waitNanos()).isZero();
+        for (int view = 0; view < 12; view++) {
+            pacer.account().charge(300 * MICRO + 500 * 3 * MICRO, 500);
+        }
+
+        assertThat(gate.waitNanos()).isEqualTo(35 * MILLI);
     }
 
     @Test
