@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,6 +31,9 @@ final class PipelineLayout {
 
     /** For each statement that runs, in dependency order: the statements whose results it reads. */
     private final Map<SqlStatement, List<SqlStatement>> inputs = new LinkedHashMap<>();
+
+    /** Each statement is compared with all others. */
+    private final IdentityHashMap<SqlStatement, Set<String>> written = new IdentityHashMap<>();
 
     /** The statements that share a pipeline; one list for all of them. */
     private final Map<SqlStatement, List<SqlStatement>> groupOf = new HashMap<>();
@@ -198,10 +202,10 @@ final class PipelineLayout {
                 .findFirst();
     }
 
-    private static Set<String> written(SqlStatement statement) {
-        return StatementNames.written(statement).stream()
+    private Set<String> written(SqlStatement statement) {
+        return written.computeIfAbsent(statement, unknown -> StatementNames.written(statement).stream()
                 .map(table -> table.name().text())
-                .collect(Collectors.toSet());
+                .collect(Collectors.toUnmodifiableSet()));
     }
 
     private static boolean hasName(SqlStatement statement) {

@@ -426,13 +426,16 @@ public final class Service implements PipelineControl, AutoCloseable {
 
     /** Every pipeline, by name. Never waits for one. */
     public List<PipelineStatus> statuses() {
-        return Stream.concat(
-                        supervisors.values().stream()
-                                .filter(Supervisor::isPipeline)
-                                .map(Supervisor::status),
-                        elsewhere.statuses().stream())
+        return unsortedStatuses()
                 .sorted(Comparator.comparing(PipelineStatus::name))
                 .toList();
+    }
+
+    /** Lazy, since a status takes the counters of all nodes. */
+    private Stream<PipelineStatus> unsortedStatuses() {
+        return Stream.concat(
+                supervisors.values().stream().filter(Supervisor::isPipeline).map(Supervisor::status),
+                elsewhere.statuses().stream());
     }
 
     /** Waits until it is known of every pipeline whether it starts, at most the time given. */
@@ -440,7 +443,7 @@ public final class Service implements PipelineControl, AutoCloseable {
         long deadline = System.nanoTime() + limit.toNanos();
         while (System.nanoTime() < deadline
                 && !isClosed
-                && statuses().stream().anyMatch(status -> status.state() == PipelineStatus.State.STARTING)) {
+                && unsortedStatuses().anyMatch(status -> status.state() == PipelineStatus.State.STARTING)) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
