@@ -125,8 +125,9 @@ final class CommitFile {
     }
 
     void append(byte[] frames, int length) throws IOException {
+        long end = size + length;
         writing.write(frames, 0, length);
-        size += length;
+        size = end;
     }
 
     /** Takes back a commit that could not be written whole. */
