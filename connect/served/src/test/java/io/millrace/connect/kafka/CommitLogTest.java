@@ -457,11 +457,10 @@ class CommitLogTest {
         try (Stream<Path> files = Files.list(from)) {
             for (Path file : files.toList()) {
                 String fileName = file.getFileName().toString();
-                if (!BrokerFiles.isNeeded(fileName, Files.isDirectory(file))) {
-                    continue;
-                } else if (Files.isDirectory(file)) {
+                boolean isNeeded = BrokerFiles.isNeeded(fileName, Files.isDirectory(file));
+                if (isNeeded && Files.isDirectory(file)) {
                     copyNeeded(file, Files.createDirectory(to.resolve(fileName)));
-                } else {
+                } else if (isNeeded) {
                     Files.copy(file, to.resolve(fileName));
                 }
             }
