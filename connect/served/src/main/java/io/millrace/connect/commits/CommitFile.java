@@ -221,7 +221,7 @@ final class CommitFile {
     /** Deletes the file for good, and gives up the log's reference. */
     void delete() throws IOException {
         Files.deleteIfExists(path);
-        AtomicFile.sync(path.getParent());
+        AtomicFile.sync(path.resolveSibling("."));
         release();
     }
 }
