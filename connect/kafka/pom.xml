@@ -53,7 +53,7 @@
 
   <build>
     <plugins>
-      <!-- KafkaFixture, for the tests of connect/served. -->
+      <!-- KafkaFixture and what it uses, for the tests of connect/served. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
@@ -64,6 +64,7 @@
             <configuration>
               <includes>
                 <include>**/KafkaFixture*</include>
+                <include>**/Polls*</include>
               </includes>
             </configuration>
           </execution>
