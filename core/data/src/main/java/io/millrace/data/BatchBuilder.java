@@ -118,6 +118,16 @@ public final class BatchBuilder {
         return before != null && before.hashes() == hashes ? before : new Batch.KeyHashes(from.keyColumns(), hashes);
     }
 
+    /** Whether {@link #appendAll} copies no string, neither of the rows that are here nor of these, but only where they lie. */
+    public boolean shares(Batch from) {
+        for (int i = 0; i < columns.length; i++) {
+            if (!columns[i].shares(from.column(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Appends a row given as Flink's {@link RowData}, with its kind. */
     public void append(RowData row) {
         append(row, row.getRowKind().toByteValue());

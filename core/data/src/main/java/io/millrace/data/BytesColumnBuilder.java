@@ -137,6 +137,11 @@ public final class BytesColumnBuilder extends ColumnBuilder {
         }
     }
 
+    @Override
+    boolean shares(Column from) {
+        return size == 0 || (starts != null && bytes == ((BytesColumn) from).bytes());
+    }
+
     /** Others are to follow that do not lie in the same array. */
     private void own() {
         if (starts != null) {

@@ -74,6 +74,11 @@ public abstract sealed class ColumnBuilder
     /** Copies values behind those that are there; room is made, flags are set, and the caller counts the rows. */
     abstract void copyValues(Column from, int[] rows, int start, int end);
 
+    /** Whether no value is copied from where it lies, neither of those that are here nor of these, when they are appended. */
+    boolean shares(Column from) {
+        return true;
+    }
+
     /** Appends a value given as Flink's internal data structure. */
     public abstract void appendInternal(@Nullable Object value);
 

@@ -90,6 +90,18 @@ public final class RowColumnBuilder extends ColumnBuilder {
     }
 
     @Override
+    boolean shares(Column from) {
+        if (from instanceof RowColumn column) {
+            for (int i = 0; i < fields.length; i++) {
+                if (!fields[i].shares(column.field(i))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    @Override
     public Column build() {
         Column[] built = new Column[fields.length];
         for (int i = 0; i < fields.length; i++) {
