@@ -49,7 +49,18 @@ final class Session {
     /** Where a thread's output goes: the server's threads inherit its log, and a command's threads the command's result. */
     private static final InheritableThreadLocal<OutputStream> OUTPUT = new InheritableThreadLocal<>();
 
+    /** The scheduler's threads serve all commands, but each of its jobs keeps the context class loader of the thread that added it. */
+    private static final class OutputLoader extends ClassLoader {
+        private final OutputStream output;
+
+        OutputLoader(OutputStream output) {
+            super(Session.class.getClassLoader());
+            this.output = output;
+        }
+    }
+
     private final PrintStream log = System.err;
+    private volatile OutputStream lastCommand = System.err;
     private volatile FolderClaim.@Nullable Place place;
     private @Nullable Thread server;
 
@@ -75,7 +86,7 @@ final class Session {
 
                     @Override
                     public void write(byte[] bytes, int offset, int length) throws IOException {
-                        Objects.requireNonNullElse(OUTPUT.get(), log).write(bytes, offset, length);
+                        output().write(bytes, offset, length);
                     }
                 },
                 true,
@@ -83,6 +94,17 @@ final class Session {
         System.setOut(routed);
         System.setErr(routed);
         pinDefaultBroker();
+    }
+
+    private OutputStream output() {
+        Thread thread = Thread.currentThread();
+        if (thread.getContextClassLoader() instanceof OutputLoader loader) {
+            return loader.output;
+        }
+        // A command with jars in lib/ has set its own loader.
+        return thread.getName().startsWith("millrace-epochs")
+                ? lastCommand
+                : Objects.requireNonNullElse(OUTPUT.get(), log);
     }
 
     boolean hasServer() {
@@ -131,13 +153,19 @@ final class Session {
 
     Result millrace(String... arguments) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        OUTPUT.set(printed);
+        routeTo(printed);
+        lastCommand = printed;
         try {
             int exitCode = Main.run(arguments);
             return new Result(exitCode, printed.toString(UTF_8));
         } finally {
-            OUTPUT.set(log);
+            routeTo(log);
         }
+    }
+
+    private static void routeTo(OutputStream output) {
+        OUTPUT.set(output);
+        Thread.currentThread().setContextClassLoader(new OutputLoader(output));
     }
 
     /** Stops the server, and starts it with these arguments of {@code millrace}. */
@@ -157,7 +185,7 @@ final class Session {
             }
         };
         server = new Thread(() -> {
-            OUTPUT.set(printed);
+            routeTo(printed);
             Main.run(Stream.concat(arguments.stream(), SERVER_OPTIONS.stream()).toArray(String[]::new));
         });
         server.start();
