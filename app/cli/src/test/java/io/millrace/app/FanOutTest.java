@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** One epoch in which a join makes several times as many bytes of rows as the heap has. */
 @Tag("slow")
+@Tag("extended")
 class FanOutTest {
     @TempDir
     private Path folder;
@@ -31,7 +32,6 @@ class FanOutTest {
 
     /** The state of the inner aggregate exceeds the heap too. */
     @Test
-    @Tag("extended")
     void nineMillionGroupsOfOneEpochAreCountedWithinASmallHeap() throws Exception {
         String result = run(3_000, 3_000, """
                 SELECT COUNT(*) AS n, SUM(pairs) AS pairs

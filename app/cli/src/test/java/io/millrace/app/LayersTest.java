@@ -346,7 +346,9 @@ class LayersTest {
     }
 
     private static List<String> counts(RunningFolder up, String table) throws Exception {
-        return up.get("/api/tables/" + table + "?wait=true").path("rows").findValuesAsText("n");
+        JsonNode answer = up.get("/api/tables/" + table + "?wait=true");
+        assertThat(answer.has("rows")).as(answer::toString).isTrue();
+        return answer.path("rows").findValuesAsText("n");
     }
 
     private interface Work {
