@@ -126,7 +126,7 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
         if (replica == null || log == null || !replica.isLeader() || isClosed) {
             return null;
         }
-        LogAppender appender = new PartitionAppender(replica, log, broker.metadataCache());
+        LogAppender appender = new PartitionAppender(replica, log, broker.metadataCache(), () -> isClosed);
         return appender.isDeleted() ? null : appender;
     }
 

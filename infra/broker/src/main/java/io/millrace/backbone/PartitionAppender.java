@@ -3,6 +3,7 @@ package io.millrace.backbone;
 import io.millrace.kafka.LogAppender;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 import kafka.cluster.Partition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.TimestampType;
@@ -26,8 +27,10 @@ final class PartitionAppender implements LogAppender {
     private final UnifiedLog log;
     private final MetadataCache metadata;
     private final Uuid topicId;
+    private final BooleanSupplier isStopping;
 
-    PartitionAppender(Partition replica, UnifiedLog log, MetadataCache metadata) {
+    PartitionAppender(Partition replica, UnifiedLog log, MetadataCache metadata, BooleanSupplier isStopping) {
+        this.isStopping = isStopping;
         this.replica = replica;
         this.log = log;
         this.metadata = metadata;
@@ -96,6 +99,10 @@ final class PartitionAppender implements LogAppender {
     }
 
     private void append(ByteBuffer batches, long lastOffset, int epoch) throws IOException {
+        // Kafka takes a write to a file that it has closed for a failure of the disk.
+        if (isStopping.getAsBoolean() || isDeleted()) {
+            throw new IOException("the broker no longer serves " + log.topicPartition());
+        }
         log.appendAsFollower(MemoryRecords.readableRecords(batches), epoch);
         // Kafka leaves out the batches that it distrusts, without an exception.
         if (log.logEndOffset() <= lastOffset) {

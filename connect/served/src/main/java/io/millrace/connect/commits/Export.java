@@ -21,7 +21,7 @@ final class Export {
     /** With fewer rows, leaving some out saves little, and consumers get every value. */
     private static final int MIN_COALESCED_ROWS = 4_096;
 
-    private static final int MARKERS_PER_BATCH = 256;
+    private static final int MARKERS_PER_BATCH = 64;
 
     /** About what it takes to export a row. A longer interval saves that only for rows that are coalesced. */
     private static final long ROW_NANOS = 1_000;

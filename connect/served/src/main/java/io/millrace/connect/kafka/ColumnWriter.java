@@ -10,6 +10,7 @@ import io.millrace.dataflow.StagedOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.apache.flink.core.memory.DataInputDeserializer;
@@ -36,14 +37,25 @@ final class ColumnWriter implements SinkWriter {
 
     private final TableLayout layout;
     private final SinkWriter events;
+    private final BooleanSupplier mayUseLog;
     private final IntSupplier maxBatchBytes;
     private final Refusals refusals;
     private final boolean isNested;
     private final long fixedBytes;
     private @Nullable StagedRows staged;
+    private boolean hasEvents;
 
-    /** @param events encodes rows as a Kafka sink does */
-    ColumnWriter(TableLayout layout, SinkWriter events, IntSupplier maxBatchBytes, Refusals refusals) {
+    /**
+     * @param events encodes rows as a Kafka sink does
+     * @param mayUseLog false if the next epoch is certain to go to Kafka's producer; it is then encoded here, on a worker
+     */
+    ColumnWriter(
+            TableLayout layout,
+            SinkWriter events,
+            BooleanSupplier mayUseLog,
+            IntSupplier maxBatchBytes,
+            Refusals refusals) {
+        this.mayUseLog = mayUseLog;
         this.layout = layout;
         this.events = events;
         this.maxBatchBytes = maxBatchBytes;
@@ -57,7 +69,12 @@ final class ColumnWriter implements SinkWriter {
 
     @Override
     public void write(Batch batch) {
-        if (batch.size() > 1 && (batch.size() > Limits.BATCH_ROWS || batch.sizeBytes() > 2L * Limits.BATCH_BYTES)) {
+        if (staged == null && (hasEvents || !mayUseLog.getAsBoolean())) {
+            hasEvents = true;
+            events.write(batch);
+            return;
+        } else if (batch.size() > 1
+                && (batch.size() > Limits.BATCH_ROWS || batch.sizeBytes() > 2L * Limits.BATCH_BYTES)) {
             write(slice(batch, 0, batch.size() / 2));
             write(slice(batch, batch.size() / 2, batch.size()));
             return;
@@ -143,8 +160,9 @@ final class ColumnWriter implements SinkWriter {
 
     @Override
     public @Nullable StagedOutput stage() {
-        StagedRows rows = staged;
+        StagedOutput rows = hasEvents ? events.stage() : staged;
         staged = null;
+        hasEvents = false;
         return rows;
     }
 

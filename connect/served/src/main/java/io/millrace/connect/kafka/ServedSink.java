@@ -86,6 +86,7 @@ final class ServedSink implements Sink, KafkaSink.Neighbor {
     @Override
     public OptionalLong resume(Lineage newLineage) throws InterruptedException {
         lineage = newLineage;
+        shown.expectResume();
         OptionalLong last = version.isAside(newLineage.id()) ? resumeAside() : shown.resume(newLineage);
         lastEpoch = last.orElse(0);
         return last;

@@ -44,6 +44,7 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     // Run state.
     private volatile PipelineCommits commits = new PipelineCommits();
     private volatile @Nullable Logged logged;
+    private volatile boolean hasLineage;
     private volatile boolean tracksEnds;
 
     /** Ascending; the last one stays. Guarded by itself. */
@@ -114,8 +115,14 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
         kafka.open();
     }
 
+    /** Says, before the first epoch, that it will {@link #resume}. A pipeline without state never does, and uses Kafka's producer. */
+    void expectResume() {
+        hasLineage = true;
+    }
+
     @Override
     public OptionalLong resume(Lineage lineage) throws InterruptedException {
+        expectResume();
         OptionalLong last = route == null ? OptionalLong.empty() : commits.resume(this, lineage);
         return last.isPresent() ? last : kafka.resume(lineage);
     }
@@ -207,9 +214,14 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
 
     @Override
     public SinkWriter createWriter() {
-        return route == null || commits.usesTransactions()
+        return route == null
                 ? kafka.createWriter()
-                : new ColumnWriter(route.layout(), kafka.createWriter(), this::maxBatchBytes, refusals);
+                : new ColumnWriter(
+                        route.layout(),
+                        kafka.createWriter(),
+                        () -> hasLineage && !commits.usesTransactions(),
+                        this::maxBatchBytes,
+                        refusals);
     }
 
     private int maxBatchBytes() {

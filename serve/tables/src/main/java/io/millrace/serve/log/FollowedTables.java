@@ -270,7 +270,7 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
         try {
             affected.forEach(sink -> sink.table.memory().makeRoom());
             return !isClosed && epochs.applyIfNext(commit);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError e) {
             if (!isClosed) {
                 LOG.warn("A commit could not be applied in memory; its tables are reloaded from their topics.", e);
                 affected.forEach(sink -> sink.table.reload());
