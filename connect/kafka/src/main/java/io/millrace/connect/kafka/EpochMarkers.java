@@ -95,7 +95,7 @@ final class EpochMarkers {
     }
 
     /**
-     * The newest marker, when whoever has written it cannot write any more.
+     * The newest marker, read after its writer has been fenced.
      *
      * @param needsFencing whether the transactional id of a marker has yet to be fenced
      */

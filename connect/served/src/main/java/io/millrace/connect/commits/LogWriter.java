@@ -83,7 +83,7 @@ public final class LogWriter implements AutoCloseable {
         }
     }
 
-    /** Lets whoever starts to write with this id fence this writer, as if it were a producer of transactions. */
+    /** Lets a later writer with this id fence this one, as if it were a transactional producer. */
     public void claim(String transactionalId) {
         transactionalIds.add(transactionalId);
         log.register(transactionalId, this);
@@ -370,7 +370,7 @@ public final class LogWriter implements AutoCloseable {
         }
     }
 
-    /** Releases it without waiting: whoever needs its topics or markers next waits instead. */
+    /** Releases it without waiting: the next user of its topics or markers waits instead. */
     @Override
     public void close() {
         var unused = release().thenRun(() -> transactionalIds.forEach(each -> log.unregister(each, this)));

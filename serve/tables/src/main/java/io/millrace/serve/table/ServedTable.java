@@ -348,7 +348,7 @@ public final class ServedTable {
     /**
      * The table exactly as it is when all records below these offsets have been applied, and no others. Later records wait until
      * then. The future fails with a {@link MillraceException} if a later record was applied already, or if the table is removed.
-     * Cancel it to stop waiting. It may complete on the follower's thread, so dependent actions must not block or take locks.
+     * Cancel it to stop waiting. It may complete on the thread that applies changes, so dependent actions must not block or take locks.
      *
      * @param endOffsets by partition, at the end of a transaction; they may lie past control records. An absent partition counts as 0.
      */

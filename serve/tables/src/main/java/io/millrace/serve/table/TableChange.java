@@ -37,7 +37,7 @@ public record TableChange(
         }
     }
 
-    /** Told of every change, on the follower's thread and under the table's lock: it must not block. */
+    /** Told of every change, on the follower's or a pipeline's commit thread, under the table's lock: it must not block. */
     @FunctionalInterface
     public interface Listener {
         void changed(TableChange change);
