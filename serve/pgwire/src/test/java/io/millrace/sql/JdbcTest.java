@@ -352,6 +352,23 @@ class JdbcTest {
     }
 
     @Test
+    void aPreparedLookupUsesTheKeyOfATableThatIsCreatedLater() throws Exception {
+        try (Connection connection = Shop.connect("prepareThreshold=1");
+                PreparedStatement lookup = connection.prepareStatement("SELECT v FROM late WHERE id = ?")) {
+            lookup.setInt(1, 1);
+            for (int v = 0; v < 2; v++) {
+                assertThatThrownBy(lookup::executeQuery).hasMessageContaining("there is no served table");
+                ServedTable late = Shop.table(Shop.TABLES, "late", "id INT", "v INT");
+                Shop.put(late, "{\"id\":1,\"v\":" + v + "}");
+
+                assertThat(rows(lookup.executeQuery())).containsExactly(String.valueOf(v));
+                assertThat(late.rowsVisited()).isZero();
+                Shop.TABLES.remove("late");
+            }
+        }
+    }
+
+    @Test
     void aTableThatChangesItsColumns() throws Exception {
         Shop.put(Shop.table(Shop.TABLES, "moving", "id INT", "v INT"), "{\"id\":1,\"v\":2}");
         for (int i = 0; i < 7; i++) {

@@ -40,7 +40,8 @@ final class PreparedQuery implements Prepared {
     }
 
     private @Nullable KeyLookup lookup() {
-        if (lookup != null && lookup.isStale()) {
+        // Its table may have been created since the last call.
+        if (lookup == null || lookup.isStale()) {
             lookup = KeyLookup.of(tokens, session.tables());
         }
         // The transaction may read an earlier table of that name, with other columns.
