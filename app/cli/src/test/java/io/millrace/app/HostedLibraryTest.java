@@ -118,6 +118,9 @@ class HostedLibraryTest {
     @Test
     void aFormatByEventServesKafkaNatively() throws Exception {
         try (EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort())) {
+            send(broker, "{\"before\":null,\"after\":{\"id\":9,\"country\":\"Norge\"},\"op\":\"c\"}");
+            send(broker, "{\"op\":\"t\"}");
+            send(broker, "{\"before\":null,\"after\":{\"id\":1,\"country\":\"Norge\"},\"op\":\"r\"}");
             send(broker, "{\"before\":null,\"after\":{\"id\":1,\"country\":\"Norge\"},\"op\":\"c\"}");
             send(broker, "{\"before\":null,\"after\":{\"id\":2,\"country\":\"Norge\"},\"op\":\"c\"}");
             send(broker, "{\"before\":{\"id\":2,\"country\":\"Norge\"},\"after\":null,\"op\":\"d\"}");

@@ -10,6 +10,7 @@ import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
+import io.millrace.planner.RepeatedEvents;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlSession;
@@ -293,16 +294,27 @@ class MaintainedTablePlansTest {
     }
 
     @Test
-    void aChangelogWithAKeyIsToldHowToTolerateRepeats() {
-        String line = "CREATE TABLE accounts (id INT PRIMARY KEY NOT ENFORCED, cents INT) WITH ("
+    void aChangelogWithAKeyIsNormalizedOrHasAWarning() {
+        String option = "millrace.changelog.normalize";
+        String table = "CREATE TABLE accounts (id INT PRIMARY KEY NOT ENFORCED, cents INT) WITH ("
                 + TestProjectFolder.KAFKA.replace("${BROKER}", "localhost:1").replace("'json'", "'debezium-json'")
-                + "); CREATE MATERIALIZED VIEW t" + WITH + "AS SELECT SUM(cents) AS cents FROM accounts";
-        String remedy = "SET 'table.exec.source.cdc-events-duplicate' = 'true';";
+                + ");";
+        String sum = table + "CREATE MATERIALIZED VIEW t" + WITH + "AS SELECT SUM(cents) AS cents FROM accounts";
+        PlannedScript normalized = plan(sum);
+        PlannedScript plain = plan("SET '" + option + "' = 'false';" + sum);
+        PlannedScript byFlink = plan("SET 'table.exec.source.cdc-events-duplicate' = 'true';" + sum);
+        PlannedScript copy = plan(table + "CREATE TABLE seen WITH ('connector' = 'print') AS SELECT * FROM accounts");
 
-        assertThat(plan(line).warnings()).singleElement().satisfies(warning -> assertThat(warning.hint())
-                .contains(remedy));
-        assertThat(plan(remedy + line).warnings()).isEmpty();
-        assertThat(plan(remedy + line).planJson()).contains("changelog-normalize");
+        assertThat(normalized.configuration()).containsEntry(option, "true");
+        assertThat(plain.configuration()).containsEntry(option, "false");
+        assertThat(List.of(byFlink, copy))
+                .noneMatch(script -> script.configuration().containsKey(option));
+        assertThat(List.of(normalized, plain, byFlink))
+                .allMatch(script -> script.warnings().isEmpty());
+        assertThat(copy.warnings()).singleElement().matches(warning -> warning.hint()
+                .contains(option));
+        assertThat(RepeatedEvents.onFlink(normalized)).isPresent();
+        assertThat(RepeatedEvents.onFlink(byFlink)).isEmpty();
     }
 
     @Test

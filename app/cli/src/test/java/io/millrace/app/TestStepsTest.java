@@ -225,6 +225,29 @@ class TestStepsTest {
     }
 
     @Test
+    void aChangelogWithAKeyToleratesRepeats() throws IOException {
+        project.with("bank.sql", """
+                CREATE TABLE accounts (id INT PRIMARY KEY NOT ENFORCED, cents INT NOT NULL, ts TIMESTAMP(3), WATERMARK FOR ts AS ts)
+                WITH (%s);
+                CREATE MATERIALIZED VIEW total AS SELECT COUNT(*) AS n, SUM(cents) AS cents FROM accounts WHERE id > 0 AND cents > 0;
+                """.formatted(TestProjectFolder.KAFKA.replace("'json'", "'debezium-json'")));
+        assertPasses(
+                """
+                TEST 'a second snapshot, a repeated update, a delete with only the key, a truncate';
+                INSERT INTO accounts EVENTS '{"op": "r", "after": <1, 100>}', '{"op": "r", "after": <2, 20>}';
+                INSERT INTO accounts EVENTS '{"op": "r", "after": <1, 100>}', '{"op": "r", "after": <2, 20>}';
+                EXPECT total VALUES (2, 120);
+                INSERT INTO accounts EVENTS '{"op": "u", "before": <1, 100>, "after": <1, 300>}';
+                INSERT INTO accounts EVENTS '{"op": "u", "before": <1, 100>, "after": <1, 300>}';
+                EXPECT total VALUES (2, 320);
+                INSERT INTO accounts EVENTS '{"op": "d", "before": {"id": 2}}', '{"op": "d", "before": {"id": 2}}';
+                EXPECT total VALUES (1, 300);
+                INSERT INTO accounts EVENTS '{"op": "c", "after": <3, 3>}', '{"op": "t"}', '{"op": "c", "after": <4, 4>}';
+                EXPECT total VALUES (1, 4);
+                """.replaceAll("<(\\d+), (\\d+)>", "{\"id\": $1, \"cents\": $2, \"ts\": \"2025-01-01 00:00:00\"}"));
+    }
+
+    @Test
     void aFileThatIsNamedByItsPathIsReplacedToo() throws IOException {
         project.with("prices.csv", "item,price\nmug,3\n")
                 .with("prices.sql", "CREATE TABLE copy AS SELECT * FROM '${DATA}/prices.csv';");

@@ -15,6 +15,9 @@ public final class Batch {
     public static final byte UPDATE_AFTER = 2;
     public static final byte DELETE = 3;
 
+    /** Not a row: all earlier rows of the table are deleted. Only between a source that was asked for it and the operator that has these rows. */
+    public static final byte TRUNCATE = 4;
+
     private final Column[] columns;
     private final byte @Nullable [] rowKinds;
     private final int size;
@@ -81,6 +84,17 @@ public final class Batch {
 
     public byte rowKind(int row) {
         return rowKinds == null ? INSERT : rowKinds[row];
+    }
+
+    /** The first row from {@code from} on whose kind is {@link #TRUNCATE}; -1 if there is none. */
+    public int nextTruncation(int from) {
+        byte[] kinds = rowKinds;
+        for (int row = from; kinds != null && row < size; row++) {
+            if (kinds[row] == TRUNCATE) {
+                return row;
+            }
+        }
+        return -1;
     }
 
     /** Whether a kind adds a row (+I, +U) rather than takes one away (-U, -D). */

@@ -151,6 +151,17 @@ final class ResidentKeys {
         });
     }
 
+    /** Forgets all keys, in memory and on disk. */
+    void clear() {
+        Spillable old = operator;
+        operator = withProgress(progress());
+        uses = new KeyUses();
+        old.close();
+        if (cold.isUsed()) {
+            cold.deleteRange(KeyRecords.FIRST_KEY, KeyRecords.END_OF_KEYS);
+        }
+    }
+
     byte[] progress() {
         RecordWriter progress = new RecordWriter();
         operator.writeProgress(progress);

@@ -134,6 +134,9 @@ public interface Source extends AutoCloseable {
      */
     default void markAsVersions() {}
 
+    /** Says, before {@link #createReaders}, that its batches may have rows of kind {@link io.millrace.data.Batch#TRUNCATE}. */
+    default void allowTruncations() {}
+
     /** Whether it has been {@linkplain #markAsVersions marked}, and its watermark may follow the clock of its {@link #transactionLog}. */
     default boolean holdsVersions() {
         return false;

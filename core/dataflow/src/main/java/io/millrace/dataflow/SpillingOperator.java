@@ -138,6 +138,18 @@ final class SpillingOperator implements Operator {
         }
     }
 
+    /** Emits the result, in an order that does not depend on which keys are in memory, and forgets all keys. For an operator without timers. */
+    void takeResult(Output output) {
+        if (!cold.canSpill()) {
+            operator().emitResult(output);
+        } else if (stateRows() > 0) {
+            try (KeyChunks keys = new KeyChunks(operator(), cold, 1)) {
+                keys.read(0, entries -> emitResult(entries, output));
+            }
+        }
+        resident.clear();
+    }
+
     private void emitResult(List<Entry> keys, Output output) {
         try (Spillable some = resident.withProgress(resident.progress())) {
             KeyRecords.read(some, keys);

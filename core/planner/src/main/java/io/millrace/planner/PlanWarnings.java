@@ -25,13 +25,11 @@ import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.spec.AggregateCall;
-import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.JoinSpec;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -39,7 +37,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.flink.table.api.config.ExecutionConfigOptions;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
@@ -72,37 +69,11 @@ final class PlanWarnings {
                 if (isMaintained) {
                     addClockUses(node, written.getObjectName(), text, warnings);
                 }
-                repeatedEvents(node, text).ifPresent(warnings::add);
+                RepeatedEvents.warning(plan, node, settings, text).ifPresent(warnings::add);
                 unboundedState(node, text).ifPresent(warnings::add);
             }
         }
         return warnings;
-    }
-
-    /** Flink removes repeats only on request, since that keeps every row in the state. */
-    private Optional<SqlWarning> repeatedEvents(PlanNode node, QueryText text) {
-        String option = ExecutionConfigOptions.TABLE_EXEC_SOURCE_CDC_EVENTS_DUPLICATE.key();
-        CatalogTable.Definition table =
-                node instanceof TableSourceScan scan ? scan.source().table().definition() : null;
-        if (table == null || table.primaryKey().isEmpty() || settings.containsKey(option)) {
-            return Optional.empty();
-        }
-        String format =
-                table.options().getOrDefault("value.format", table.options().getOrDefault("format", ""));
-        if (!format.matches("(debezium|canal|maxwell|ogg)-.*")) {
-            return Optional.empty();
-        }
-        ObjectIdentifier name = ((TableSourceScan) node).source().table().identifier();
-        return Optional.ofNullable(name)
-                .map(ObjectIdentifier::getObjectName)
-                .map(
-                        source -> new SqlWarning(
-                                SqlWarning.Kind.REPEATED_EVENTS,
-                                text.find(Set.of(source.toUpperCase(Locale.ROOT)), List.of()),
-                                "Table '" + source
-                                        + "' has a key, but an event that is repeated, as in a second snapshot, counts twice",
-                                "Write SET '" + option
-                                        + "' = 'true'; before the query to keep one row for each key, or 'false' if no event is ever repeated."));
     }
 
     private void addClockUses(PlanNode node, String table, QueryText text, List<SqlWarning> warnings) {

@@ -10,6 +10,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A script as one plan, ready to run on either engine.
@@ -61,6 +62,12 @@ public record PlannedScript(
 
     PlannedScript with(List<SqlWarning> newWarnings) {
         return new PlannedScript(planJson, configuration, tables, inserts, jars, functions, files, sql, newWarnings);
+    }
+
+    /** The warnings if this SQL runs with a plan that an earlier release has made of it. */
+    public List<SqlWarning> warningsWith(PlannedScript stored) {
+        return Stream.concat(warnings.stream(), RepeatedEvents.warning(this, stored).stream())
+                .toList();
     }
 
     /**

@@ -3,6 +3,7 @@ package io.millrace.planner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.WorkFolder;
 import io.millrace.data.Secrets;
+import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -350,16 +351,15 @@ final class PlanningEnvironment {
         for (SqlStatement statement : statements) {
             places.add(new PlannedScript.Insert(statement.position(), target(statement)));
         }
-        return planned(
-                        json,
-                        places,
-                        statements.stream().map(SqlStatement::file).distinct().toList())
-                .with(warnings(statements, json));
+        PlannedScript planned = planned(
+                json,
+                places,
+                statements.stream().map(SqlStatement::file).distinct().toList());
+        return planned.with(warnings(statements, json, planned.configuration()));
     }
 
-    private List<SqlWarning> warnings(List<SqlStatement> statements, String planJson) {
-        Optional<PlanWarnings> ofPlan =
-                analysis.asRun(planJson).map(plan -> new PlanWarnings(plan, analysis, configuration()));
+    private List<SqlWarning> warnings(List<SqlStatement> statements, String planJson, Map<String, String> options) {
+        Optional<PlanWarnings> ofPlan = analysis.asRun(planJson).map(plan -> new PlanWarnings(plan, analysis, options));
         Set<SqlStatement> checked = new HashSet<>();
         Map<String, SqlWarning> warnings = new LinkedHashMap<>();
         for (SqlStatement statement : statements) {
@@ -400,15 +400,13 @@ final class PlanningEnvironment {
     PlannedScript planned(String compiled, List<PlannedScript.Insert> places, List<SqlFile> files) {
         String json = SecretNames.inPlan(compiled);
         List<PlannedTable> tables = new PlannedTables(served, json).list(declarations.keySet());
+        Map<String, String> options = new TreeMap<>(settings.effective());
+        boolean showsRows = places.isEmpty() || tables.stream().anyMatch(table -> table.isSink() && table.isServed());
+        if (!RepeatedEvents.isDecided(options) && RepeatedEvents.matterIn(compiled, showsRows, analysis)) {
+            options.put(KeyedChangelogs.OPTION.key(), "true");
+        }
         return new PlannedScript(
-                json,
-                new TreeMap<>(settings.effective()),
-                tables,
-                List.copyOf(places),
-                List.copyOf(jars),
-                functions.calledBy(json),
-                files,
-                "");
+                json, options, tables, List.copyOf(places), List.copyOf(jars), functions.calledBy(json), files, "");
     }
 
     SqlError translate(Throwable failure, SqlStatement statement) {

@@ -9,6 +9,7 @@ import io.millrace.plan.OnChange;
 import io.millrace.plan.OnError;
 import io.millrace.plan.OnOverflow;
 import io.millrace.plan.RewindOptions;
+import io.millrace.plan.changelog.KeyedChangelogs;
 import java.lang.reflect.Field;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -161,6 +162,7 @@ final class Settings {
         Map<String, ConfigOption<?>> options = new TreeMap<>();
         options.put(OnError.OPTION.key(), OnError.OPTION);
         options.put(OnOverflow.OPTION.key(), OnOverflow.OPTION);
+        options.put(KeyedChangelogs.OPTION.key(), KeyedChangelogs.OPTION);
         options.put(OnChange.OPTION.key(), OnChange.OPTION);
         options.put(RewindOptions.RETENTION.key(), RewindOptions.RETENTION);
         options.put(EventTimeOptions.MAX_AHEAD.key(), EventTimeOptions.MAX_AHEAD);

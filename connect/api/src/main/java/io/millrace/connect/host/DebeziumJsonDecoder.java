@@ -54,9 +54,7 @@ final class DebeziumJsonDecoder implements Decoder {
             throw new DecodeException(
                     "format '" + FORMAT + "': the event has no 'op', which Debezium change events have");
         } else if (operation.asText().equals("t")) {
-            throw new DecodeException(
-                    "format '" + FORMAT
-                            + "': the table was truncated, but the event does not name its rows, so they stay; use DELETE in the database");
+            throw DecodeException.ofTruncation();
         }
     }
 }

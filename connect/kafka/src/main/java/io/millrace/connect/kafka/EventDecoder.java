@@ -12,6 +12,7 @@ import io.millrace.dataflow.SourceRequest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.RowType;
@@ -37,6 +38,7 @@ final class EventDecoder {
     private final EventMetadata[] metadata;
 
     private boolean deletesUndecodableRows;
+    private BooleanSupplier appliesTruncations = () -> false;
 
     // The event that is being decoded, for the callbacks.
     private Events events = Events.NONE;
@@ -156,7 +158,13 @@ final class EventDecoder {
             into.truncate(rowsBefore);
             throw e.reason;
         } catch (DecodeException e) {
-            if (deletesUndecodableRows) {
+            if (e.isTruncation() && appliesTruncations.getAsBoolean()) {
+                appendNulls(columns.ofKey(), into);
+                appendNulls(columns.notInKey(), into);
+                appendMetadata(into);
+                into.endRow(Batch.TRUNCATE);
+                return;
+            } else if (deletesUndecodableRows) {
                 appendDeletion(into);
             }
             throw e;
@@ -189,6 +197,12 @@ final class EventDecoder {
     /** This decoder, which from now on appends the deletion of a key whose new row it cannot decode. */
     EventDecoder deletingUndecodableRows() {
         deletesUndecodableRows = true;
+        return this;
+    }
+
+    /** This decoder, which from now on appends a row of kind {@link Batch#TRUNCATE} for a truncation if the condition holds. */
+    EventDecoder applyingTruncations(BooleanSupplier condition) {
+        appliesTruncations = condition;
         return this;
     }
 

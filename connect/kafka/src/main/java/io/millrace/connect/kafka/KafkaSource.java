@@ -46,6 +46,7 @@ final class KafkaSource implements DecodingSource {
     private Function<SourceRequest, Supplier<EventDecoder>> decodersFor;
     private final boolean isInsertOnly;
     private final boolean isUpsert;
+    private boolean allowsTruncations;
 
     // Run state.
     private final Map<String, Uuid> topicIds = new ConcurrentHashMap<>();
@@ -164,6 +165,15 @@ final class KafkaSource implements DecodingSource {
     /** Says, before it is read, that an update that cannot be decoded deletes its row, besides being a dead letter. */
     void deleteUndecodableRows() {
         decodersFor = decodersFor.andThen(plain -> () -> plain.get().deletingUndecodableRows());
+        decoders = decodersFor.apply(request);
+    }
+
+    /** A truncation is in one partition, and has no order with the events of others. */
+    @Override
+    public void allowTruncations() {
+        allowsTruncations = true;
+        decodersFor =
+                decodersFor.andThen(plain -> () -> plain.get().applyingTruncations(() -> splitsByName.size() <= 1));
         decoders = decodersFor.apply(request);
     }
 
@@ -400,6 +410,7 @@ final class KafkaSource implements DecodingSource {
                 request.neededFields(),
                 // A retraction has to match its row in every column, regardless of which reader decoded them.
                 isInsertOnly ? List.of() : request.needed(),
+                allowsTruncations,
                 partitions,
                 Map.copyOf(topicIds));
     }

@@ -14,6 +14,7 @@ import io.millrace.backbone.TopicSpec;
 import io.millrace.connect.host.HostedFormats;
 import io.millrace.connect.kafka.KafkaFixture.Run;
 import io.millrace.dataflow.DeadLetter;
+import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.TableDefinition;
@@ -70,6 +71,22 @@ class KafkaSourceEventsTest extends KafkaSourceCase {
             assertThat(run.deadLetters()).hasSize(1);
             assertThat(run.deadLetters().get(0).offset()).isEqualTo(1);
             assertThat(run.deadLetters().get(0).reason()).startsWith("format 'debezium-json': ");
+        }
+    }
+
+    @Test
+    void aTruncationIsADeadLetterInATopicWithSeveralPartitions() throws Exception {
+        String topic = newTopic(2);
+        sendValues(broker, topic, "{\"op\":\"t\"}");
+        SourceRequest request = all(events(topic, "scan.bounded.mode", "latest-offset", "format", "debezium-json"));
+        Source source = KafkaConnector.ofEvents(new HostedFormats(getClass().getClassLoader()))
+                .createSource(request);
+        source.allowTruncations();
+        try (Run run = new Run(source, request.producedType(), Map.of())) {
+            run.awaitEnd();
+            assertThat(run.rows()).isEmpty();
+            assertThat(run.deadLetters()).singleElement().matches(letter -> letter.reason()
+                    .contains("one partition"));
         }
     }
 

@@ -17,6 +17,7 @@ import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.Union;
 import io.millrace.plan.Values;
+import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.spec.Columns;
 import io.millrace.plan.spec.Distribution;
@@ -215,6 +216,9 @@ public final class GraphCompiler implements AutoCloseable {
             Source source = connectors.createSource(planned.request());
             if (VersionedScans.holdsVersions(plan, scan)) {
                 source.markAsVersions();
+            }
+            if (KeyedChangelogs.isNormalized(plan, scan)) {
+                source.allowTruncations();
             }
             try {
                 return new Prepared(source, table.behindScan(scan, planned, source.holdsVersions()), null);

@@ -3,6 +3,7 @@ package io.millrace.engine.graph;
 import io.millrace.data.NotNativeException;
 import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.OperatorFactory;
+import io.millrace.dataflow.TruncationOperator;
 import io.millrace.engine.factory.HostedOperators;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.operators.CalcOperator;
@@ -91,6 +92,7 @@ import io.millrace.plan.WindowDeduplicate;
 import io.millrace.plan.WindowJoin;
 import io.millrace.plan.WindowRank;
 import io.millrace.plan.WindowTableFunction;
+import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.changelog.WideAverages;
 import io.millrace.plan.expression.Expression;
@@ -248,8 +250,9 @@ final class OperatorTable {
         } else if (node instanceof DropUpdateBefore) {
             return DropUpdateBeforeOperator.factory();
         } else if (node instanceof ChangelogNormalize normalize) {
-            return ChangelogNormalizeOperator.factory(
+            OperatorFactory factory = ChangelogNormalizeOperator.factory(
                     normalize, input(normalize, 0), expressions, versionFeeds.timeColumn(node));
+            return KeyedChangelogs.isAdded(node) ? TruncationOperator.applying(factory) : factory;
         } else if (node instanceof GroupAggregate aggregate) {
             return GroupAggregateOperator.factory(aggregate, input(aggregate, 0), expressions, totalWaitMillis());
         } else if (node instanceof LocalGroupAggregate aggregate) {
@@ -338,8 +341,10 @@ final class OperatorTable {
         }
         for (Ability ability : scan.source().abilities()) {
             if (ability instanceof Ability.WatermarkPushDown pushed) {
+                OperatorFactory assigner = following(scan, pushed.watermark(), watermarkAssigner(scan, pushed));
                 operators.add(NamedFactory.of(
-                        "WatermarkAssigner", following(scan, pushed.watermark(), watermarkAssigner(scan, pushed))));
+                        "WatermarkAssigner",
+                        KeyedChangelogs.isNormalized(plan, scan) ? TruncationOperator.passing(assigner) : assigner));
             }
         }
         return operators;
@@ -365,7 +370,8 @@ final class OperatorTable {
                 .findFirst()
                 .orElse("rowtime");
         Set<RowKind> kinds = connectors.sourceRowKinds(Tables.definition(table));
-        boolean isUpsert = kinds.contains(RowKind.UPDATE_AFTER) && !kinds.contains(RowKind.UPDATE_BEFORE);
+        boolean isUpsert = (kinds.contains(RowKind.UPDATE_AFTER) && !kinds.contains(RowKind.UPDATE_BEFORE))
+                || KeyedChangelogs.isNormalized(plan, scan);
         return WatermarkAssignerOperator.factory(
                 pushed,
                 timeColumn,

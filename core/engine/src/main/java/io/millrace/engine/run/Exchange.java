@@ -71,6 +71,10 @@ final class Exchange {
         return false;
     }
 
+    boolean hasTruncationFor(int shard) {
+        return Arrays.stream(senders).anyMatch(sender -> sender.outbox().hasTruncationFor(shard));
+    }
+
     long rowsFor(int shard) {
         long rows = 0;
         for (Sender sender : senders) {

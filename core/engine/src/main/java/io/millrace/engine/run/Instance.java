@@ -284,13 +284,14 @@ final class Instance implements OperatorContext, Output {
      * An operator that folds the changes of an epoch cannot evict a key that the epoch has touched. So it gets the keys of a large epoch in
      * rounds, each like an epoch of its own.
      *
-     * @return false, with nothing done, unless all its rows come by key
+     * @return false, with nothing done, unless all its rows come by key, and none concerns all keys
      */
     private boolean takeRowsInRounds() {
         List<KeyRounds.Input> inputs = new ArrayList<>();
         for (Incoming sender : incoming) {
             if (!(sender instanceof Incoming.FromExchange from
-                    && from.exchange().edge().routing() instanceof Routing.ByKey keys)) {
+                    && from.exchange().edge().routing() instanceof Routing.ByKey keys
+                    && !from.exchange().hasTruncationFor(from.shard()))) {
                 return false;
             }
             inputs.add(new KeyRounds.Input(

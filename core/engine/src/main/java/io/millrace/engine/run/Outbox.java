@@ -5,6 +5,7 @@ import io.millrace.data.Hashing;
 import io.millrace.engine.graph.Routing;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * The sending half of an exchange: what one instance of the sender has for each shard of the receiver in this epoch. Filled
@@ -22,6 +23,8 @@ final class Outbox {
     /** Whether a parcel may have rows that are not in its queue. */
     private boolean isCollecting;
 
+    private boolean hasTruncation;
+
     private int[] hashes = {};
     private int[] shardOfRow = {};
     private int[] rows = {};
@@ -37,16 +40,41 @@ final class Outbox {
     }
 
     void add(Batch batch) {
+        hasTruncation &= isCollecting;
         isCollecting = true;
         if (routing instanceof Routing.ByKey byKey) {
-            addByKey(batch, byKey.keys());
-        } else if (routing instanceof Routing.Broadcast) {
-            for (int shard = 0; shard < byShard.length; shard++) {
-                byShard[shard].add(batch, queues[shard]);
+            int from = 0;
+            for (int row = batch.nextTruncation(0); row >= 0; row = batch.nextTruncation(from)) {
+                addByKey(batch, from, row, byKey.keys());
+                addToAll(batch.gather(new int[] {row}, 1));
+                hasTruncation = true;
+                from = row + 1;
             }
+            addByKey(batch, from, batch.size(), byKey.keys());
+        } else if (routing instanceof Routing.Broadcast) {
+            addToAll(batch);
         } else {
             byShard[0].add(batch, queues[0]);
         }
+    }
+
+    private void addToAll(Batch batch) {
+        for (int shard = 0; shard < byShard.length; shard++) {
+            byShard[shard].add(batch, queues[shard]);
+        }
+    }
+
+    private void addByKey(Batch batch, int from, int to, int[] keys) {
+        if (to - from == batch.size()) {
+            addByKey(batch, keys);
+        } else if (to > from) {
+            addByKey(batch.gather(IntStream.range(from, to).toArray(), to - from), keys);
+        }
+    }
+
+    /** Whether what waits for a shard includes a row of kind {@link Batch#TRUNCATE}, which goes to every shard. */
+    boolean hasTruncationFor(int shard) {
+        return hasTruncation && hasRowsFor(shard);
     }
 
     /** The sender has no more rows in this epoch. Must precede all that receivers ask. */

@@ -63,7 +63,9 @@ public final class SoundPlan {
             Function<TableSourceScan, Set<RowKind>> sources,
             Predicate<Sink> takesUpdates,
             Map<String, String> settings) {
-        return new SoundPlan(new PlanEditor(soundRows(plan), sources, settings), takesUpdates);
+        Plan sound = soundRows(plan);
+        sound = KeyedChangelogs.isOn(settings) ? KeyedChangelogs.normalized(sound) : sound;
+        return new SoundPlan(new PlanEditor(sound, sources, settings), takesUpdates);
     }
 
     /** Whether a plan has the grand total of a {@code ROLLUP}, whose aggregates are NULL over no rows whatever their types say. */

@@ -4,6 +4,7 @@ import io.millrace.app.flink.KafkaDelivery;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
+import io.millrace.planner.RepeatedEvents;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ final class Guarantees {
             weaker.add("events can be counted twice after a failure, because '"
                     + CheckpointingOptions.CHECKPOINTING_CONSISTENCY_MODE.key() + "' is AT_LEAST_ONCE");
         }
+        RepeatedEvents.onFlink(script).ifPresent(weaker::add);
         for (PlannedTable sink : script.sinks()) {
             boolean isInKafka = sink.isServed() || !traits.namedTopics(sink).isEmpty();
             if (traits.repeatsRowsOnlyOnFlink(sink)) {

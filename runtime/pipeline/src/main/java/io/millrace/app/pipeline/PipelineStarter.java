@@ -25,6 +25,7 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
+import io.millrace.planner.RepeatedEvents;
 import io.millrace.planner.SqlWarning;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -251,6 +252,7 @@ public final class PipelineStarter {
 
     private RunningPipeline flink(
             String name, PlannedScript script, int workers, String reason, DeadLetters deadLetters) {
+        RepeatedEvents.onFlink(script).ifPresent(clause -> terminal.say(name + ": on Flink, " + clause + "."));
         return new MiniClusterRun(name, script, workers, userClasses, reason, alertTables(script), deadLetters);
     }
 

@@ -77,7 +77,7 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
                 script.functions(),
                 other.files(),
                 other.sql(),
-                other.warnings());
+                other.warningsWith(script));
     }
 
     /** A table whose key or columns this release would choose differently stays as this plan writes it. */

@@ -92,6 +92,8 @@ final class InputTable {
         /** For each produced column, the column of the table. */
         private final List<Integer> columns = new ArrayList<>();
 
+        private boolean allowsTruncations;
+
         private Scan(SourceRequest request) {
             this.request = request;
             request.paths().forEach(path -> columns.add(schema.indexOf(path.get(0))));
@@ -107,6 +109,15 @@ final class InputTable {
 
         SourceRequest request() {
             return request;
+        }
+
+        @Override
+        public void allowTruncations() {
+            allowsTruncations = true;
+        }
+
+        boolean allowsTruncations() {
+            return allowsTruncations;
         }
 
         /** Appends a change in the form that the real source gives it. */

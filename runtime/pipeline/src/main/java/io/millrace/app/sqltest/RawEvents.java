@@ -34,7 +34,7 @@ final class RawEvents {
                 throw refused(insert, "it is a lookup table");
             }
             for (InputTable.Scan scan : reader.scans()) {
-                List<SourceBatch> batches = decode(insert, scan.request(), raw);
+                List<SourceBatch> batches = decode(insert, scan, raw);
                 for (int i = 0; i < batches.size(); i++) {
                     if (i == events.size()) {
                         events.add(new Action.Event(List.of(), new ArrayList<>()));
@@ -46,13 +46,17 @@ final class RawEvents {
         return events;
     }
 
-    private List<SourceBatch> decode(Step.InsertEvents insert, SourceRequest request, List<DecodingSource.Event> raw) {
+    private List<SourceBatch> decode(Step.InsertEvents insert, InputTable.Scan scan, List<DecodingSource.Event> raw) {
+        SourceRequest request = scan.request();
         // Such as avro-confluent.url. A format that has an address would send requests to it.
         if (request.table().options().keySet().stream().anyMatch(option -> option.endsWith(".url"))) {
             throw refused(insert, "its format needs a schema registry");
         }
         List<SourceBatch> batches;
         try (Source source = connectors.createSource(request)) {
+            if (scan.allowsTruncations()) {
+                source.allowTruncations();
+            }
             batches = source instanceof DecodingSource decoding ? decoding.decode(raw) : null;
         } catch (MillraceException | NotNativeException e) {
             throw insert.place().error("These events cannot be decoded: " + e.getMessage(), null);

@@ -12,6 +12,7 @@ import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlFile;
+import io.millrace.planner.SqlPosition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +44,27 @@ class PipelineStatesTest {
 
         assertThat(states.hasOther("votes", now)).isFalse();
         assertThat(states.withStoredPlan("votes", now).planJson()).isEqualTo("plan of then at localhost:9093");
+    }
+
+    @Test
+    void aChangelogThatWasNotNormalizedKeepsItsStateAndHasAWarning() {
+        open("localhost:9092", script("plan", SQL));
+        PlannedScript now = new PlannedScript(
+                "plan",
+                Map.of("millrace.changelog.normalize", "true"),
+                List.of(COPIES),
+                List.of(new PlannedScript.Insert(new SqlPosition("votes.sql", 0, 1, 1, 6), "c.d.copies")),
+                List.of(),
+                Map.of(),
+                List.of(),
+                SQL);
+        PipelineStates states = new PipelineStates(folder, "localhost:9092");
+        PlannedScript running = states.choose("votes", now).wanted();
+
+        assertThat(states.hasOther("votes", now)).isFalse();
+        assertThat(running.configuration()).isEmpty();
+        assertThat(running.warnings()).singleElement().matches(warning -> warning.hint()
+                .contains("SET 'millrace.changelog.normalize' = 'true'"));
     }
 
     @Test

@@ -95,7 +95,7 @@ final class DebeziumAvroDecoder implements Decoder {
             append(envelope, into, rowEnd);
         } catch (DecodeException e) {
             into.truncate(rows);
-            throw schemas.wrong(e);
+            throw e.isTruncation() ? e : schemas.wrong(e);
         }
     }
 
@@ -119,7 +119,8 @@ final class DebeziumAvroDecoder implements Decoder {
                 row(envelope.after, starts[Envelope.AFTER], Batch.UPDATE_AFTER, into, rowEnd);
             }
             case "d" -> row(envelope.before, starts[Envelope.BEFORE], Batch.DELETE, into, rowEnd);
-            default -> throw new DecodeException("'op' is none of c, r, u and d: '" + operation + "'");
+            case "t" -> throw DecodeException.ofTruncation();
+            default -> throw new DecodeException("'op' is none of c, r, u, d and t: '" + operation + "'");
         }
     }
 

@@ -262,6 +262,9 @@ class AvroConfluentFormatTest {
         assertThatThrownBy(() -> decode(decoder, event(changes, record(changes, null, changed, source, "u", 7L))))
                 .isInstanceOf(DecodeException.class)
                 .hasMessageContaining("REPLICA IDENTITY FULL");
+        assertThatThrownBy(() -> decode(decoder, event(changes, record(changes, null, null, source, "t", 8L))))
+                .isInstanceOfSatisfying(
+                        DecodeException.class, e -> assertThat(e.isTruncation()).isTrue());
     }
 
     @Test
