@@ -98,6 +98,23 @@ class SharedMechanismsTest {
                 .containsOnly("KafkaClients");
     }
 
+    /** These classes of Kafka change between its releases. */
+    @Test
+    void onlyTheBrokerUsesKafkasLogAndServer() {
+        String internal = "(kafka|org\\.apache\\.kafka\\.(storage|metadata|raft|common\\.record\\.internal))\\..*";
+        assertThat(classes(type -> type.getDirectDependenciesFromSelf().stream()
+                        .anyMatch(used -> used.getTargetClass().getName().matches(internal))))
+                .containsOnly(
+                        "BrokerLog", // reads the log
+                        "PartitionAppender", // writes it
+                        // These configure, start and stop the broker.
+                        "BrokerSettings",
+                        "DeletedLogs",
+                        "EmbeddedBroker",
+                        "Faults",
+                        "RoleAuthorizer");
+    }
+
     @Test
     void internalTopicsAndHeadersAreNamedOnce() throws IOException {
         String names = "epochs?|feeds?|versions?|tables|alerts|dead-letters|audit|served|connect";
@@ -134,10 +151,14 @@ class SharedMechanismsTest {
 
     /** The top-level classes with such a call or method reference. */
     private static List<String> callers(Predicate<JavaAccess<?>> isWanted) {
+        return classes(type -> type.getCodeUnits().stream()
+                .flatMap(SharedMechanismsTest::calls)
+                .anyMatch(isWanted));
+    }
+
+    private static List<String> classes(Predicate<JavaClass> isWanted) {
         return Product.CLASSES.stream()
-                .filter(type -> type.getCodeUnits().stream()
-                        .flatMap(SharedMechanismsTest::calls)
-                        .anyMatch(isWanted))
+                .filter(isWanted)
                 .map(JavaClass::getName)
                 .map(name -> name.substring(name.lastIndexOf('.') + 1).replaceFirst("\\$.*", ""))
                 .distinct()

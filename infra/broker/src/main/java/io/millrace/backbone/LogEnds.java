@@ -1,5 +1,6 @@
 package io.millrace.backbone;
 
+import io.millrace.kafka.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -18,14 +19,7 @@ import org.slf4j.LoggerFactory;
  * How far the log of each partition goes, read from its files. After a crash Kafka cuts a log at the first damaged event
  * and starts; comparing the ends before and after tells what is gone.
  *
- * <p>Only the heads of batches are read. Those of Kafka's format 2, big-endian:
- *
- * <pre>
- * offset 0   first offset, 8 bytes
- *        8   bytes behind this field, 4
- *       16   format, 1
- *       23   last offset minus first offset, 4
- * </pre>
+ * <p>Only the heads of {@linkplain RecordBatches batches} are read, up to their last offset.
  */
 final class LogEnds {
     private static final Logger LOG = LoggerFactory.getLogger(LogEnds.class);
@@ -34,14 +28,11 @@ final class LogEnds {
     private static final String STOPPED_IN_ORDER = ".kafka_cleanshutdown";
 
     private static final String LOG_SUFFIX = ".log";
-    private static final int HEAD_BYTES = 27;
+    private static final int HEAD_BYTES = RecordBatches.LAST_OFFSET_DELTA + Integer.BYTES;
     private static final int BLOCK_BYTES = 64 << 10;
-    private static final int LENGTH_AT = 8;
-    private static final int FORMAT_AT = 16;
-    private static final int LAST_OFFSET_AT = 23;
 
     /** Bytes up to and with the length of a batch. */
-    private static final int BEFORE_LENGTH_COUNTS = 12;
+    private static final int BEFORE_LENGTH_COUNTS = RecordBatches.LENGTH + Integer.BYTES;
 
     private final Path kafkaFolder;
     private final Map<String, End> before;
@@ -146,15 +137,15 @@ final class LogEnds {
                     block.flip();
                 }
                 int head = (int) (position - blockAt);
-                int length = block.getInt(head + LENGTH_AT);
-                boolean isBatch = block.get(head + FORMAT_AT) == 2
+                int length = block.getInt(head + RecordBatches.LENGTH);
+                boolean isBatch = block.get(head + RecordBatches.MAGIC) == RecordBatches.VERSION
                         && length >= HEAD_BYTES - BEFORE_LENGTH_COUNTS
                         && block.getLong(head) >= offset
-                        && block.getInt(head + LAST_OFFSET_AT) >= 0;
+                        && block.getInt(head + RecordBatches.LAST_OFFSET_DELTA) >= 0;
                 if (!isBatch) {
                     break;
                 }
-                offset = block.getLong(head) + block.getInt(head + LAST_OFFSET_AT) + 1;
+                offset = block.getLong(head) + block.getInt(head + RecordBatches.LAST_OFFSET_DELTA) + 1;
                 position += BEFORE_LENGTH_COUNTS + (long) length;
             }
             return new End(offset, segment, Math.min(position, size), Math.max(0, size - position));

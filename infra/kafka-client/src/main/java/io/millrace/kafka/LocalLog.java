@@ -4,11 +4,15 @@ import io.millrace.base.DiskSpace;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -29,6 +33,32 @@ public abstract class LocalLog {
     /** The log of the broker that a client with this {@code bootstrap.servers} would reach, if that is in this process and shares it. */
     public static Optional<LocalLog> at(String bootstrapServers) {
         return Optional.ofNullable(BY_ADDRESS.get(bootstrapServers.strip()));
+    }
+
+    /**
+     * The start or end of each partition of the log {@link #at} an address.
+     *
+     * @param retries is asked while a partition is not served, and may wait; on false, the partition is left out
+     */
+    public static Map<TopicPartition, Long> offsets(
+            String address,
+            IsolationLevel isolation,
+            Collection<TopicPartition> partitions,
+            ToLongFunction<Partition> offset,
+            Predicate<TopicPartition> retries) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        for (TopicPartition name : partitions) {
+            do {
+                try (Partition partition = at(address)
+                        .map(log -> log.open(name, isolation, () -> {}))
+                        .orElse(null)) {
+                    if (partition != null) {
+                        offsets.put(name, offset.applyAsLong(partition));
+                    }
+                }
+            } while (!offsets.containsKey(name) && retries.test(name));
+        }
+        return offsets;
     }
 
     /** Lets {@link #at} find this log under a port of the loopback address. */

@@ -1,35 +1,23 @@
 package io.millrace.kafka;
 
 import io.millrace.base.Backoff;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.Utils;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a topic from the {@link LocalLog}. A start makes several short reads for each table, and a consumer costs many times as much to
@@ -81,25 +69,10 @@ final class LocalReads implements TopicReads {
     private Map<TopicPartition, Long> offsets(
             Collection<TopicPartition> partitions, ToLongFunction<LocalLog.Partition> offset) {
         long startNanos = System.nanoTime();
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (TopicPartition name : partitions) {
-            while (!offsets.containsKey(name)) {
-                try (LocalLog.Partition partition = open(name)) {
-                    if (partition == null) {
-                        awaitRetry(startNanos, name);
-                    } else {
-                        offsets.put(name, offset.applyAsLong(partition));
-                    }
-                }
-            }
-        }
-        return offsets;
-    }
-
-    private LocalLog.@Nullable Partition open(TopicPartition name) {
-        return LocalLog.at(address)
-                .map(log -> log.open(name, isolation, () -> {}))
-                .orElse(null);
+        return LocalLog.offsets(address, isolation, partitions, offset, missing -> {
+            awaitRetry(startNanos, missing);
+            return true;
+        });
     }
 
     private void awaitRetry(long startNanos, Object missing) {
@@ -132,17 +105,16 @@ final class LocalReads implements TopicReads {
     public Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> poll() {
         Map<TopicPartition, List<ConsumerRecord<byte[], byte[]>>> read = new LinkedHashMap<>();
         Map<TopicPartition, Long> after = new HashMap<>(positions);
-        positions.forEach((name, position) -> {
-            try (LocalLog.Partition partition = open(name)) {
-                if (partition != null && partition.endOffset() != position) {
-                    List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
-                    after.put(name, decode(name, partition.read(position, READ_BYTES), position, records));
-                    read.put(name, records);
-                }
-            } catch (CorruptRecordException | InvalidRecordException e) {
-                throw new KafkaException(name + " is damaged after offset " + position, e); // which is not retriable
-            }
-        });
+        LocalLog.at(address)
+                .ifPresent(log -> positions.forEach((name, position) -> {
+                    try (LocalLog.Partition partition = log.open(name, isolation, () -> {})) {
+                        if (partition != null && partition.endOffset() != position) {
+                            Records records = new Records(name, new ArrayList<>());
+                            after.put(name, records.decode(log, partition.read(position, READ_BYTES), position));
+                            read.put(name, records.list());
+                        }
+                    }
+                }));
         if (after.equals(positions)) {
             pause();
         } else {
@@ -152,51 +124,50 @@ final class LocalReads implements TopicReads {
         return read;
     }
 
-    /** Adds the records from an offset on, without those of aborted transactions, and returns the offset after the last batch. */
-    private static long decode(
-            TopicPartition name, LocalLog.Slice slice, long from, List<ConsumerRecord<byte[], byte[]>> records) {
-        Queue<LocalLog.AbortedTransaction> aborted = new ArrayDeque<>(slice.aborted());
-        Set<Long> aborting = new HashSet<>();
-        long next = from;
-        for (RecordBatch batch : MemoryRecords.readableRecords(
-                        slice.batches().slice(0, slice.batches().limit()))
-                .batches()) {
-            batch.ensureValid();
-            while (!aborted.isEmpty() && aborted.element().firstOffset() <= batch.lastOffset()) {
-                aborting.add(aborted.remove().producerId());
-            }
-            if (batch.isControlBatch()) {
-                aborting.remove(batch.producerId()); // a producer has one transaction open at a time
-            } else if (!batch.isTransactional() || !aborting.contains(batch.producerId())) {
-                addRecords(name, batch, from, records);
-            }
-            next = Math.max(next, batch.nextOffset());
-        }
-        return next;
-    }
-
-    private static void addRecords(
-            TopicPartition name, RecordBatch batch, long from, List<ConsumerRecord<byte[], byte[]>> records) {
-        for (var record : batch) {
-            if (record.offset() >= from) {
-                records.add(new ConsumerRecord<>(
-                        name.topic(),
-                        name.partition(),
-                        record.offset(),
-                        record.timestamp(),
-                        batch.timestampType(),
-                        record.keySize(),
-                        record.valueSize(),
-                        bytes(record.key()),
-                        bytes(record.value()),
-                        new RecordHeaders(record.headers()),
-                        Optional.of(batch.partitionLeaderEpoch())));
+    private record Records(TopicPartition name, List<ConsumerRecord<byte[], byte[]>> list)
+            implements RecordBatches.Collector {
+        /** Returns where the next read starts. */
+        long decode(LocalLog log, LocalLog.Slice slice, long from) {
+            try {
+                return RecordBatches.read(log, name, slice, from, this).nextOffset();
+            } catch (KafkaException e) {
+                throw new KafkaException(name + " is damaged after offset " + from, e);
             }
         }
-    }
 
-    private static byte @Nullable [] bytes(@Nullable ByteBuffer buffer) {
-        return buffer == null ? null : Utils.toArray(buffer);
+        @Override
+        public void add(
+                RecordBatches.Batch batch,
+                long offset,
+                long timestamp,
+                byte[] array,
+                int keyStart,
+                int keySize,
+                int valueStart,
+                int valueSize) {
+            list.add(new ConsumerRecord<>(
+                    name.topic(),
+                    name.partition(),
+                    offset,
+                    timestamp,
+                    batch.timestampType(),
+                    keySize,
+                    valueSize,
+                    RecordBatches.copy(array, keyStart, keySize),
+                    RecordBatches.copy(array, valueStart, valueSize),
+                    RecordBatches.headers(array, valueStart + Math.max(0, valueSize)),
+                    Optional.of(batch.leaderEpoch())));
+        }
+
+        @Override
+        public int size() {
+            return list.size();
+        }
+
+        @Override
+        public void truncate(int kept) {
+            list.subList(kept, list.size()).clear();
+        }
     }
 
     @Override

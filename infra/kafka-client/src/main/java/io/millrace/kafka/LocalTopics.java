@@ -23,14 +23,16 @@ import org.apache.kafka.common.internals.Topic;
  */
 public final class LocalTopics {
     private final LocalLog log;
+    private final String address;
 
-    private LocalTopics(LocalLog log) {
+    private LocalTopics(LocalLog log, String address) {
+        this.address = address;
         this.log = log;
     }
 
     /** Empty if these clients have to ask over a connection; see {@link KafkaClients#localLog}. */
     public static Optional<LocalTopics> of(KafkaClients clients) {
-        return clients.localLog().map(LocalTopics::new);
+        return clients.localLog().map(log -> new LocalTopics(log, clients.bootstrapServers()));
     }
 
     /** The names of all topics in order, including Kafka's internal ones. */
@@ -70,15 +72,8 @@ public final class LocalTopics {
      */
     public Optional<Map<TopicPartition, Long>> offsets(
             Collection<TopicPartition> partitions, ToLongFunction<LocalLog.Partition> offset) {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (TopicPartition name : partitions) {
-            try (LocalLog.Partition partition = log.open(name, IsolationLevel.READ_UNCOMMITTED, () -> {})) {
-                if (partition == null) {
-                    return Optional.empty();
-                }
-                offsets.put(name, offset.applyAsLong(partition));
-            }
-        }
-        return Optional.of(offsets);
+        return Optional.of(LocalLog.offsets(
+                        address, IsolationLevel.READ_UNCOMMITTED, partitions, offset, missing -> false))
+                .filter(found -> found.keySet().containsAll(partitions));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.kafka.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Events {
     /** The size of a key or value that is null. */
-    static final int ABSENT = -1;
+    static final int ABSENT = RecordBatches.ABSENT;
 
     static final int NO_LEADER_EPOCH = -1;
     static final Events NONE = new Builder(new TopicPartition("", 0), 0).build();
@@ -107,15 +108,11 @@ final class Events {
     }
 
     byte @Nullable [] copyOfKey(int event) {
-        return copy(keyArray(event), keyStart(event), keySize(event));
+        return RecordBatches.copy(keyArray(event), keyStart(event), keySize(event));
     }
 
     byte @Nullable [] copyOfValue(int event) {
-        return copy(valueArray(event), valueStart(event), valueSize(event));
-    }
-
-    private static byte @Nullable [] copy(byte[] array, int start, int length) {
-        return length == ABSENT ? null : Arrays.copyOfRange(array, start, start + length);
+        return RecordBatches.copy(valueArray(event), valueStart(event), valueSize(event));
     }
 
     /** Unless a consumer has parsed them, each call does. */
@@ -152,7 +149,7 @@ final class Events {
     }
 
     /** Collects events; it must not be used after {@link #build}. */
-    static final class Builder {
+    static final class Builder implements RecordBatches.Collector {
         private final TopicPartition partition;
         private long[] offsets;
         private long[] timestamps;
@@ -175,13 +172,29 @@ final class Events {
             this.headers = new Headers[capacity];
         }
 
-        int size() {
+        @Override
+        public int size() {
             return size;
         }
 
-        /** Drops the events after the first {@code kept}. */
-        void truncate(int kept) {
+        @Override
+        public void truncate(int kept) {
             size = kept;
+        }
+
+        @Override
+        public void add(
+                RecordBatches.Batch batch,
+                long offset,
+                long timestamp,
+                byte[] array,
+                int keyStart,
+                int keySize,
+                int valueStart,
+                int valueSize) {
+            add(offset, timestamp, batch.timestampType(), batch.leaderEpoch());
+            setKey(array, keyStart, keySize);
+            setValue(array, valueStart, valueSize);
         }
 
         /** Adds an event, for which {@link #setKey} and {@link #setValue} must follow. */

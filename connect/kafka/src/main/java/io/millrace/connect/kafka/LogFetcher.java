@@ -2,6 +2,7 @@ package io.millrace.connect.kafka;
 
 import io.millrace.dataflow.PolledReader;
 import io.millrace.kafka.LocalLog;
+import io.millrace.kafka.RecordBatches;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -46,6 +47,8 @@ final class LogFetcher implements Fetcher {
     private boolean hasAdvanced;
 
     private record Opened(LocalLog log, LocalLog.Partition partition) {}
+
+    private record Fetched(Events events, long nextOffset) {}
 
     private final class Assigned {
         private final TopicPartition name;
@@ -197,7 +200,7 @@ final class LogFetcher implements Fetcher {
         while (true) {
             int unused = changes.drainPermits();
             await(0);
-            Map<TopicPartition, RecordBatches.Result> read = read();
+            Map<TopicPartition, Fetched> read = read();
             long leftNanos = deadline - System.nanoTime();
             if (!read.isEmpty() || leftNanos <= 0) {
                 return advance(read);
@@ -207,8 +210,8 @@ final class LogFetcher implements Fetcher {
     }
 
     /** Moves no position, so that nothing is lost if a later partition fails. */
-    private Map<TopicPartition, RecordBatches.Result> read() {
-        Map<TopicPartition, RecordBatches.Result> read = new LinkedHashMap<>();
+    private Map<TopicPartition, Fetched> read() {
+        Map<TopicPartition, Fetched> read = new LinkedHashMap<>();
         long bytes = 0;
         for (Assigned each : assigned.values()) {
             Opened opened = each.current();
@@ -220,16 +223,18 @@ final class LogFetcher implements Fetcher {
                 continue;
             }
             LocalLog.Slice slice = opened.partition().read(each.position, READ_BYTES);
-            RecordBatches.Result result = RecordBatches.read(opened.log(), each.name, slice, each.position);
+            Events.Builder events =
+                    new Events.Builder(each.name, slice.batches().limit() / 128);
+            RecordBatches.Result result = RecordBatches.read(opened.log(), each.name, slice, each.position, events);
             if (result.nextOffset() > each.position) {
-                read.put(each.name, result);
+                read.put(each.name, new Fetched(events.build(), result.nextOffset()));
                 bytes += result.bytes();
             }
         }
         return read;
     }
 
-    private Map<TopicPartition, Events> advance(Map<TopicPartition, RecordBatches.Result> read) {
+    private Map<TopicPartition, Events> advance(Map<TopicPartition, Fetched> read) {
         hasAdvanced = !read.isEmpty();
         Map<TopicPartition, Events> events = new HashMap<>();
         read.forEach((name, result) -> {
@@ -282,21 +287,13 @@ final class LogFetcher implements Fetcher {
     private Map<TopicPartition, Long> offsets(
             Collection<TopicPartition> partitions, Duration timeout, ToLongFunction<LocalLog.Partition> offset) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (TopicPartition name : partitions) {
-            Opened opened = open(name, () -> {});
-            while (opened == null) {
-                if (System.nanoTime() - deadline >= 0) {
-                    throw new TimeoutException("the embedded broker does not serve " + name);
-                }
-                await(RETRY_NANOS);
-                opened = open(name, () -> {});
+        return LocalLog.offsets(address, isolation, partitions, offset, missing -> {
+            if (System.nanoTime() - deadline >= 0) {
+                throw new TimeoutException("the embedded broker does not serve " + missing);
             }
-            try (LocalLog.Partition partition = opened.partition()) {
-                offsets.put(name, offset.applyAsLong(partition));
-            }
-        }
-        return offsets;
+            await(RETRY_NANOS);
+            return true;
+        });
     }
 
     @Override

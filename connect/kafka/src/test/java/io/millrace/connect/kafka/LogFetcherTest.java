@@ -15,6 +15,7 @@ import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LocalTopics;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.TopicAdmin;
+import io.millrace.kafka.TopicScanner;
 import io.millrace.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -152,7 +153,35 @@ class LogFetcherTest {
                             .isEqualTo(read(remote, partition, from));
                 }
             }
+            KafkaClients own = clients.with("isolation.level", isolation);
+            assertThat(own.localLog()).isPresent();
+            try (TopicScanner local = TopicScanner.open(own, partition.topic(), Await.LIMIT);
+                    TopicScanner remote =
+                            new TopicScanner(own.consumer(ConsumerProfile.SCAN), partition.topic(), Await.LIMIT)) {
+                assertThat(scan(local)).isNotEmpty().isEqualTo(scan(remote));
+            }
         }
+    }
+
+    /** All that is known of each record. */
+    private static List<List<Object>> scan(TopicScanner scanner) {
+        List<TopicPartition> partitions = scanner.partitions();
+        List<List<Object>> described = new ArrayList<>();
+        scanner.scan(
+                scanner.beginningOffsets(partitions),
+                scanner.endOffsets(partitions),
+                Await.LIMIT,
+                record -> described.add(List.of(
+                        record.offset(),
+                        record.timestamp(),
+                        record.timestampType(),
+                        record.leaderEpoch(),
+                        record.serializedKeySize(),
+                        record.serializedValueSize(),
+                        Arrays.hashCode(record.key()),
+                        Arrays.hashCode(record.value()),
+                        List.of(record.headers().toArray()))));
+        return described;
     }
 
     /** Interleaves a producer for each codec; some write in transactions, which they commit or abort. Returns the end offset. */

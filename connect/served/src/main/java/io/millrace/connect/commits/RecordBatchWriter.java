@@ -2,24 +2,15 @@ package io.millrace.connect.commits;
 
 import io.millrace.connect.format.ByteSink;
 import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.RecordBatches;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Builds the record batches of one partition, uncompressed and outside any transaction. The format is that of Kafka's documentation, "Record
- * Batch", version 2. For one thread.
- */
+/** Builds the {@linkplain RecordBatches record batches} of one partition, uncompressed and outside any transaction. For one thread. */
 final class RecordBatchWriter {
-    // Positions in the header of a batch.
-    private static final int LENGTH = 8;
-    private static final int LEADER_EPOCH = 12;
-    private static final int CRC = 17;
-    private static final int ATTRIBUTES = 21;
-
-    private static final byte[] EMPTY_HEADER = new byte[61];
-    private static final byte VERSION = 2;
+    private static final byte[] EMPTY_HEADER = new byte[RecordBatches.HEADER_BYTES];
     private static final int NO_PRODUCER = -1;
     private static final byte[] EPOCH_HEADER_NAME = InternalTopics.EPOCH_HEADER.getBytes(StandardCharsets.US_ASCII);
 
@@ -124,18 +115,18 @@ final class RecordBatchWriter {
         ByteBuffer batch =
                 ByteBuffer.wrap(out.bytes(), start, out.size() - start).slice();
         batch.putLong(firstOffset)
-                .putInt(batch.limit() - LEADER_EPOCH)
+                .putInt(batch.limit() - RecordBatches.LEADER_EPOCH)
                 .putInt(leaderEpoch)
-                .put(VERSION);
-        batch.position(ATTRIBUTES).putShort((short) 0).putInt((int) (lastOffset - firstOffset));
+                .put(RecordBatches.VERSION);
+        batch.position(RecordBatches.ATTRIBUTES).putShort((short) 0).putInt((int) (lastOffset - firstOffset));
         batch.putLong(timestampMillis).putLong(timestampMillis);
         batch.putLong(NO_PRODUCER)
                 .putShort((short) NO_PRODUCER)
                 .putInt(NO_PRODUCER)
                 .putInt(records);
         crc.reset();
-        crc.update(batch.position(ATTRIBUTES));
-        batch.putInt(CRC, (int) crc.getValue());
+        crc.update(batch.position(RecordBatches.ATTRIBUTES));
+        batch.putInt(RecordBatches.CRC, (int) crc.getValue());
         records = 0;
     }
 
@@ -161,7 +152,9 @@ final class RecordBatchWriter {
 
     /** Adds a distance to all offsets of these batches. Their checksums do not cover the offsets. */
     static void shift(ByteBuffer batches, long distance) {
-        for (int at = 0; at < batches.limit(); at += LEADER_EPOCH + batches.getInt(at + LENGTH)) {
+        for (int at = 0;
+                at < batches.limit();
+                at += RecordBatches.LEADER_EPOCH + batches.getInt(at + RecordBatches.LENGTH)) {
             batches.putLong(at, batches.getLong(at) + distance);
         }
     }

@@ -1,6 +1,5 @@
-package io.millrace.connect.kafka;
+package io.millrace.kafka;
 
-import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LocalLog.AbortedTransaction;
 import java.io.EOFException;
 import java.io.IOException;
@@ -17,24 +16,28 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the events in a slice of a log, in place. The format is that of Kafka's documentation, "Record Batch", version 2. Control batches and
  * aborted transactions are left out, as a consumer does.
  */
-final class RecordBatches {
+public final class RecordBatches {
+    /** The size of a key or value that is null. */
+    public static final int ABSENT = -1;
+
     // Positions in the header of a batch.
-    private static final int LENGTH = 8;
-    private static final int LEADER_EPOCH = 12;
-    private static final int MAGIC = 16;
-    private static final int CRC = 17;
-    private static final int ATTRIBUTES = 21;
-    private static final int LAST_OFFSET_DELTA = 23;
+    public static final int LENGTH = 8;
+    public static final int LEADER_EPOCH = 12;
+    public static final int MAGIC = 16;
+    public static final int CRC = 17;
+    public static final int ATTRIBUTES = 21;
+    public static final int LAST_OFFSET_DELTA = 23;
     private static final int BASE_TIMESTAMP = 27;
     private static final int MAX_TIMESTAMP = 35;
     private static final int PRODUCER_ID = 43;
     private static final int RECORD_COUNT = 57;
-    private static final int HEADER_BYTES = 61;
+    public static final int HEADER_BYTES = 61;
 
     // Bits of the attributes.
     private static final int CODEC = 0x07;
@@ -42,7 +45,7 @@ final class RecordBatches {
     private static final int TRANSACTIONAL = 0x10;
     private static final int CONTROL = 0x20;
 
-    private static final int VERSION = 2;
+    public static final byte VERSION = 2;
 
     /** A small batch can expand to any size. Reading stops within a batch once this much is decompressed. */
     private static final int MAX_DECOMPRESSED_BYTES = 16 << 20;
@@ -53,7 +56,7 @@ final class RecordBatches {
     private final TopicPartition partition;
     private final ByteBuffer slice;
     private final List<AbortedTransaction> aborted;
-    private final Events.Builder events;
+    private final Collector events;
     private final CRC32C crc = new CRC32C();
     private final Cursor cursor = new Cursor();
 
@@ -73,26 +76,47 @@ final class RecordBatches {
      * @param nextOffset where the next read starts
      * @param bytes about how much memory the keys and values take
      */
-    record Result(Events events, long nextOffset, long bytes) {}
+    public record Result(long nextOffset, long bytes) {}
 
-    private record Batch(long baseOffset, long timestamp, TimestampType timestampType, int leaderEpoch, int records) {}
+    public record Batch(long baseOffset, long timestamp, TimestampType timestampType, int leaderEpoch, int records) {}
 
-    private RecordBatches(LocalLog log, TopicPartition partition, LocalLog.Slice slice, long fromOffset) {
+    /** Takes the events that are found. */
+    public interface Collector {
+        /** @param array has the key and the value, and the {@linkplain #headers headers} right after the value. It does not change */
+        void add(
+                Batch batch,
+                long offset,
+                long timestamp,
+                byte[] array,
+                int keyStart,
+                int keySize,
+                int valueStart,
+                int valueSize);
+
+        int size();
+
+        /** Drops the events after the first {@code kept}. */
+        void truncate(int kept);
+    }
+
+    private RecordBatches(
+            LocalLog log, TopicPartition partition, LocalLog.Slice slice, long fromOffset, Collector events) {
         this.log = log;
         this.partition = partition;
         this.slice = slice.batches();
         this.aborted = slice.aborted();
         this.nextOffset = fromOffset;
-        this.events = new Events.Builder(partition, this.slice.limit() / 128);
+        this.events = events;
     }
 
     /**
-     * The events from an offset on, up to the end of the last complete batch or to the first damaged one.
+     * Collects the events from an offset on, up to the end of the last complete batch or to the first damaged one.
      *
      * @throws KafkaException if the first batch is damaged
      */
-    static Result read(LocalLog log, TopicPartition partition, LocalLog.Slice slice, long fromOffset) {
-        return new RecordBatches(log, partition, slice, fromOffset).read();
+    public static Result read(
+            LocalLog log, TopicPartition partition, LocalLog.Slice slice, long fromOffset, Collector events) {
+        return new RecordBatches(log, partition, slice, fromOffset, events).read();
     }
 
     private Result read() {
@@ -117,7 +141,7 @@ final class RecordBatches {
                 break;
             }
         }
-        return new Result(events.build(), nextOffset, slice.limit() + decompressedBytes);
+        return new Result(nextOffset, slice.limit() + decompressedBytes);
     }
 
     private boolean isComplete(int start) {
@@ -214,23 +238,18 @@ final class RecordBatches {
         if (offset < nextOffset) {
             return false;
         }
-        boolean hasOwnTime = batch.timestampType() == TimestampType.CREATE_TIME;
-        events.add(
-                offset,
-                batch.timestamp() + (hasOwnTime ? timestampDelta : 0),
-                batch.timestampType(),
-                batch.leaderEpoch());
+        long timestamp = batch.timestamp() + (batch.timestampType() == TimestampType.CREATE_TIME ? timestampDelta : 0);
         int keySize = cursor.size();
-        events.setKey(cursor.array, cursor.position, keySize);
+        int keyStart = cursor.position;
         cursor.position += Math.max(0, keySize);
         int valueSize = cursor.size();
-        events.setValue(cursor.array, cursor.position, valueSize);
+        events.add(batch, offset, timestamp, cursor.array, keyStart, keySize, cursor.position, valueSize);
         nextOffset = offset + 1;
         return true;
     }
 
     /** Parses the headers of a record, which start at a position. */
-    static Headers headers(byte[] array, int position) {
+    public static Headers headers(byte[] array, int position) {
         Cursor cursor = new Cursor();
         cursor.moveTo(array, position);
         Headers headers = new RecordHeaders();
@@ -239,12 +258,15 @@ final class RecordBatches {
             String key = new String(array, cursor.position, keySize, StandardCharsets.UTF_8);
             cursor.position += keySize;
             int size = cursor.size();
-            headers.add(
-                    key,
-                    size == Events.ABSENT ? null : Arrays.copyOfRange(array, cursor.position, cursor.position + size));
+            headers.add(key, copy(array, cursor.position, size));
             cursor.position += Math.max(0, size);
         }
         return headers;
+    }
+
+    /** Null if the size is {@link #ABSENT}. */
+    public static byte @Nullable [] copy(byte[] array, int start, int size) {
+        return size == ABSENT ? null : Arrays.copyOfRange(array, start, start + size);
     }
 
     private static int varint(InputStream in) throws IOException {
@@ -273,7 +295,7 @@ final class RecordBatches {
         }
 
         int size() {
-            return Math.max(Events.ABSENT, varint());
+            return Math.max(ABSENT, varint());
         }
 
         int varint() {
