@@ -56,22 +56,18 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
 
     private final BrokerServer broker;
     private final Path folder;
-    private final OverlayGate gate;
-    private volatile Space space;
+    private final RequestGate gate;
     private final Set<OpenPartition> listening = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    private record Space(DiskSpace free, long atNanos) {}
-
-    private BrokerLog(BrokerServer broker, Path folder, OverlayGate gate) {
+    private BrokerLog(BrokerServer broker, Path folder, RequestGate gate) {
         this.broker = broker;
         this.folder = folder;
         this.gate = gate;
-        this.space = new Space(DiskSpace.of(folder), System.nanoTime());
     }
 
     /** Makes the log of a running broker available until it is closed. */
-    static BrokerLog share(BrokerServer broker, int port, Path folder, OverlayGate gate) {
+    static BrokerLog share(BrokerServer broker, int port, Path folder, RequestGate gate) {
         BrokerLog log = new BrokerLog(broker, folder, gate);
         log.register(port);
         return log;
@@ -137,12 +133,7 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
 
     @Override
     public DiskSpace diskSpace() {
-        Space last = space;
-        if (System.nanoTime() - last.atNanos() >= DiskGuard.LOOK_NANOS) {
-            last = new Space(DiskSpace.of(folder), System.nanoTime());
-            space = last;
-        }
-        return last.free();
+        return gate.diskSpace();
     }
 
     @Override
@@ -152,7 +143,7 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
 
     @Override
     public void awaitWritable() {
-        WritePause.await(folder);
+        gate.awaitWritable();
     }
 
     private kafka.cluster.@Nullable Partition replica(TopicPartition name) {

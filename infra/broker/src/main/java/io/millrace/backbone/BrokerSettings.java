@@ -62,11 +62,6 @@ final class BrokerSettings {
         return settings;
     }
 
-    /** The log directory in the settings that Kafka gives a plug-in. */
-    static Path kafkaFolder(Map<String, ?> settings) {
-        return Path.of(String.valueOf(settings.get("log.dirs")));
-    }
-
     private static void identity(Map<String, String> settings, Listeners listeners, Path kafkaFolder) {
         settings.put("process.roles", "broker,controller");
         settings.put("node.id", Integer.toString(NODE_ID));

@@ -4,14 +4,11 @@ import io.millrace.base.DiskSpace;
 import io.millrace.kafka.InternalTopics;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.server.authorizer.Action;
-import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class DiskGuard {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskGuard.class);
-    static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final List<String> RESULTS = List.of(InternalTopics.SERVED_PREFIX, InternalTopics.VERSION_PREFIX);
     private static final List<String> NEVER_REFUSED = List.of(
@@ -44,23 +41,23 @@ final class DiskGuard {
     private volatile long lookedNanos;
     private boolean isReported;
 
-    /** @param settings the broker's */
-    DiskGuard(Map<String, ?> settings) {
-        this.folder = BrokerSettings.kafkaFolder(settings);
+    DiskGuard(Path folder) {
+        this.folder = folder;
         this.space = DiskSpace.of(folder);
         this.lookedNanos = System.nanoTime() - LOOK_NANOS;
     }
 
-    /** Waits for the end of a {@link WritePause}, and throws if the request writes to a topic for which there is no room. */
-    void check(AuthorizableRequestContext request, List<Action> actions) {
-        WritePause.await(folder, request);
-        if (request.requestType() != ApiKeys.PRODUCE.id) {
-            return;
-        }
+    /** As of a moment ago. */
+    DiskSpace space() {
         if (System.nanoTime() - lookedNanos >= LOOK_NANOS) {
             look();
         }
-        DiskSpace now = space;
+        return space;
+    }
+
+    /** Throws if these actions of a produce request write to a topic for which there is no room. */
+    void check(List<Action> actions) {
+        DiskSpace now = space();
         if (now.isLow()) {
             for (Action action : actions) {
                 if (action.resourcePattern().resourceType() == ResourceType.TOPIC) {

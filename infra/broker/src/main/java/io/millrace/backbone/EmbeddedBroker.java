@@ -71,7 +71,7 @@ public final class EmbeddedBroker implements AutoCloseable {
 
     private @Nullable ControllerServer controller;
     private @Nullable BrokerServer broker;
-    private @Nullable OverlayGate gate;
+    private @Nullable RequestGate gate;
     private @Nullable BrokerLog sharedLog;
     private List<String> losses = List.of();
     private boolean closed;
@@ -120,7 +120,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         Tuple2<MetaPropertiesEnsemble, BootstrapMetadata> stored =
                 KafkaRaftServer.initializeLogDirs(config, LOG, "Embedded broker: ");
         LogEnds ends = LogEnds.beforeStart(directory.kafkaFolder());
-        gate = OverlayGate.open(directory.kafkaFolder());
+        gate = RequestGate.open(directory.kafkaFolder());
         faults.watch();
         SharedServer sharedServer = new SharedServer(
                 config,

@@ -1,6 +1,5 @@
 package io.millrace.backbone;
 
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -23,16 +22,14 @@ import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 import org.jspecify.annotations.Nullable;
 
-/** For a broker without logins: behaves as if there were no authorizer, except for the {@link DiskGuard} and the {@link OverlayGate}. Kafka creates it by its name. */
+/** For a broker without logins: behaves as if there were no authorizer, except for the {@link RequestGate}. Kafka creates it by its name. */
 public final class OpenAuthorizer implements Authorizer {
 
-    private @Nullable DiskGuard disk;
-    private @Nullable Path folder;
+    private @Nullable RequestGate gate;
 
     @Override
     public void configure(Map<String, ?> settings) {
-        disk = new DiskGuard(settings);
-        folder = BrokerSettings.kafkaFolder(settings);
+        gate = RequestGate.of(settings);
     }
 
     @Override
@@ -44,8 +41,7 @@ public final class OpenAuthorizer implements Authorizer {
 
     @Override
     public List<AuthorizationResult> authorize(AuthorizableRequestContext request, List<Action> actions) {
-        Objects.requireNonNull(disk).check(request, actions);
-        OverlayGate.pass(Objects.requireNonNull(folder), request, actions);
+        Objects.requireNonNull(gate).pass(request, actions, actions);
         return Collections.nCopies(actions.size(), AuthorizationResult.ALLOWED);
     }
 

@@ -10,7 +10,6 @@ import io.millrace.access.Role;
 import io.millrace.access.TopicRules;
 import io.millrace.access.User;
 import io.millrace.access.Users;
-import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -42,14 +41,12 @@ public final class RoleAuthorizer extends StandardAuthorizer {
             EnumSet.of(AclOperation.CREATE, AclOperation.DELETE, AclOperation.ALTER, AclOperation.ALTER_CONFIGS);
 
     private @Nullable Users users;
-    private @Nullable DiskGuard disk;
-    private @Nullable Path folder;
+    private @Nullable RequestGate gate;
 
     @Override
     public void configure(Map<String, ?> settings) {
         users = OutsideSettings.access(settings).usersOfBroker();
-        disk = new DiskGuard(settings);
-        folder = BrokerSettings.kafkaFolder(settings);
+        gate = RequestGate.of(settings);
         super.configure(settings);
     }
 
@@ -62,14 +59,14 @@ public final class RoleAuthorizer extends StandardAuthorizer {
                         : authorize(request, role, action))
                 .toList();
         if (results.contains(ALLOWED)) {
-            Objects.requireNonNull(disk).check(request, actions);
-            OverlayGate.pass(
-                    Objects.requireNonNull(folder),
-                    request,
-                    IntStream.range(0, actions.size())
-                            .filter(i -> results.get(i) == ALLOWED)
-                            .mapToObj(actions::get)
-                            .toList());
+            Objects.requireNonNull(gate)
+                    .pass(
+                            request,
+                            actions,
+                            IntStream.range(0, actions.size())
+                                    .filter(i -> results.get(i) == ALLOWED)
+                                    .mapToObj(actions::get)
+                                    .toList());
         }
         return results;
     }

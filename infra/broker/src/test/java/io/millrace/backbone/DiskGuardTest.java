@@ -59,6 +59,7 @@ class DiskGuardTest {
             }
 
             assertThat(refusal).isInstanceOf(PolicyViolationException.class).hasMessageContaining("is nearly full");
+            assertThat(broker.shareLog().diskSpace().isLow()).isTrue();
             assertThat(send(producer, InternalTopics.TABLES)).isNull();
             try (KafkaConsumer<String, String> consumer = Clients.consumer(broker.bootstrapServers(), "billing")) {
                 consumer.assign(List.of(new TopicPartition("orders", 0)));

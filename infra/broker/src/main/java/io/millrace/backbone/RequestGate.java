@@ -1,5 +1,6 @@
 package io.millrace.backbone;
 
+import io.millrace.base.DiskSpace;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LogOverlay;
 import java.io.IOException;
@@ -8,6 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -16,26 +19,64 @@ import org.apache.kafka.server.authorizer.Action;
 import org.apache.kafka.server.authorizer.AuthorizableRequestContext;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a broker's {@link LogOverlay} of requests. The authorizer calls it, as the only plug-in that Kafka asks before it handles them. */
-final class OverlayGate implements AutoCloseable {
+/**
+ * What happens before a broker handles a request: it waits for the end of a {@link WritePause}, passes the {@link DiskGuard}, and is announced
+ * to the {@link LogOverlay}. The authorizer calls it, as the only plug-in that Kafka asks at that time. Thread-safe.
+ */
+final class RequestGate implements AutoCloseable {
+    private static final Set<ApiKeys> WRITES = Set.of(
+            ApiKeys.PRODUCE,
+            ApiKeys.OFFSET_COMMIT,
+            ApiKeys.TXN_OFFSET_COMMIT,
+            ApiKeys.INIT_PRODUCER_ID,
+            ApiKeys.END_TXN);
+
     /** By Kafka's log directory. Kafka creates the authorizer by its name, so it cannot be given a reference. */
-    private static final Map<Path, OverlayGate> OPEN = new ConcurrentHashMap<>();
+    private static final Map<Path, RequestGate> OPEN = new ConcurrentHashMap<>();
 
     private final Path kafkaFolder;
     private final boolean needsOverlay;
+    private final DiskGuard disk;
     private volatile @Nullable LogOverlay overlay;
+    private volatile @Nullable WritePause pause;
 
-    private OverlayGate(Path kafkaFolder, boolean needsOverlay) {
+    private RequestGate(Path kafkaFolder, boolean needsOverlay) {
         this.kafkaFolder = kafkaFolder;
         this.needsOverlay = needsOverlay;
+        this.disk = new DiskGuard(kafkaFolder);
     }
 
     /** Call it before the broker starts. */
-    static OverlayGate open(Path kafkaFolder) throws IOException {
+    static RequestGate open(Path kafkaFolder) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(kafkaFolder, LocalLog.OVERLAY_FILE_PREFIX + "*")) {
-            OverlayGate gate = new OverlayGate(kafkaFolder, files.iterator().hasNext());
+            RequestGate gate = new RequestGate(kafkaFolder, files.iterator().hasNext());
             OPEN.put(kafkaFolder, gate);
             return gate;
+        }
+    }
+
+    /** Empty if no broker of this process uses the directory. */
+    static Optional<RequestGate> at(Path kafkaFolder) {
+        return Optional.ofNullable(OPEN.get(kafkaFolder));
+    }
+
+    /** The gate of the broker that gives a plug-in these settings. */
+    static RequestGate of(Map<String, ?> settings) {
+        return at(Path.of(String.valueOf(settings.get("log.dirs")))).orElseThrow();
+    }
+
+    DiskSpace diskSpace() {
+        return disk.space();
+    }
+
+    void pause(WritePause newPause) {
+        pause = newPause;
+    }
+
+    void awaitWritable() {
+        WritePause last = pause;
+        if (last != null) {
+            last.await();
         }
     }
 
@@ -43,22 +84,24 @@ final class OverlayGate implements AutoCloseable {
         overlay = newOverlay;
     }
 
-    /** @param allowed the actions of the request that the client may do */
-    static void pass(Path kafkaFolder, AuthorizableRequestContext request, List<Action> allowed) {
-        OverlayGate gate = OPEN.get(kafkaFolder);
-        if (gate == null) {
-            return;
-        }
+    /** @param allowed those of the request's actions that the client may do */
+    void pass(AuthorizableRequestContext request, List<Action> actions, List<Action> allowed) {
         ApiKeys api = ApiKeys.forId(request.requestType());
+        if (WRITES.contains(api)) {
+            awaitWritable();
+        }
+        if (api == ApiKeys.PRODUCE) {
+            disk.check(actions);
+        }
         for (Action action : allowed) {
             ResourceType type = action.resourcePattern().resourceType();
             if (type == (api == ApiKeys.INIT_PRODUCER_ID ? ResourceType.TRANSACTIONAL_ID : ResourceType.TOPIC)) {
-                gate.pass(api, action.resourcePattern().name(), String.valueOf(request.clientId()));
+                announce(api, action.resourcePattern().name(), String.valueOf(request.clientId()));
             }
         }
     }
 
-    private void pass(ApiKeys api, String name, String clientId) {
+    private void announce(ApiKeys api, String name, String clientId) {
         LogOverlay attached = overlay;
         if (attached == null) {
             if (needsOverlay
