@@ -66,7 +66,10 @@ final class BenchLatencyCommand implements Callable<Integer> {
     private boolean isSynced;
 
     @Mixin
-    private BenchOptions options = new BenchOptions();
+    private BenchEngineOption compared = new BenchEngineOption();
+
+    @Mixin
+    private BenchProcessOptions options = new BenchProcessOptions();
 
     @Override
     public Integer call() throws Exception {
@@ -80,7 +83,7 @@ final class BenchLatencyCommand implements Callable<Integer> {
         Terminal terminal = new Terminal();
         LatencySettings settings = new LatencySettings(
                 query,
-                options.engines(BenchEngine.NATIVE, BenchEngine.FLINK),
+                compared.engines(BenchEngine.NATIVE, BenchEngine.FLINK),
                 rate,
                 warmUpSeconds,
                 seconds,

@@ -90,7 +90,10 @@ final class BenchNexmarkCommand implements Callable<Integer> {
     private long timeoutSeconds;
 
     @Mixin
-    private BenchOptions options = new BenchOptions();
+    private BenchEngineOption compared = new BenchEngineOption();
+
+    @Mixin
+    private BenchProcessOptions options = new BenchProcessOptions();
 
     @Override
     public Integer call() throws Exception {
@@ -111,7 +114,7 @@ final class BenchNexmarkCommand implements Callable<Integer> {
                     case MEMORY -> List.of(EventInput.MEMORY);
                     case BOTH -> List.of(EventInput.KAFKA, EventInput.MEMORY);
                 },
-                options.engines(BenchEngine.values()),
+                compared.engines(BenchEngine.values()),
                 isExactlyOnce,
                 events,
                 seconds,

@@ -82,7 +82,10 @@ final class BenchSpillCommand implements Callable<Integer> {
     private @Nullable String restart;
 
     @Mixin
-    private BenchOptions options = new BenchOptions();
+    private BenchEngineOption compared = new BenchEngineOption();
+
+    @Mixin
+    private BenchProcessOptions options = new BenchProcessOptions();
 
     @Override
     public Integer call() throws Exception {
@@ -92,7 +95,7 @@ final class BenchSpillCommand implements Callable<Integer> {
         if (budgetBytes < 1 << 20 || multiples.stream().anyMatch(multiple -> multiple < 1)) {
             throw new MillraceException(ErrorCode.USAGE, "--budget must be at least 1m, and --times at least 1");
         }
-        List<BenchEngine> engines = options.engines(BenchEngine.NATIVE, BenchEngine.FLINK);
+        List<BenchEngine> engines = compared.engines(BenchEngine.NATIVE, BenchEngine.FLINK);
         boolean needsFlink = restart == null && engines.stream().anyMatch(BenchEngine::isFlink);
         SpillSettings settings = new SpillSettings(
                 budgetBytes,
