@@ -8,6 +8,7 @@ import io.millrace.base.Threads;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
+import io.millrace.kafka.TopicScanner;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,10 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -74,20 +72,19 @@ final class NumberedEvents implements AutoCloseable {
 
     /** The numbers in a topic, sorted. */
     static List<Long> read(String broker, String topic) throws IOException {
+        List<byte[]> values = new ArrayList<>();
+        try (TopicScanner scanner = new TopicScanner(
+                KafkaClients.of(broker, "reader").consumer(ConsumerProfile.SCAN), topic, Duration.ofMinutes(1))) {
+            List<TopicPartition> partitions = scanner.partitions();
+            scanner.scan(
+                    scanner.beginningOffsets(partitions),
+                    scanner.endOffsets(partitions),
+                    null,
+                    event -> values.add(event.value()));
+        }
         List<Long> numbers = new ArrayList<>();
-        try (Consumer<byte[], byte[]> consumer =
-                KafkaClients.of(broker, "reader").consumer(ConsumerProfile.SCAN)) {
-            List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
-                    .map(partition -> new TopicPartition(topic, partition.partition()))
-                    .toList();
-            consumer.assign(partitions);
-            consumer.seekToBeginning(partitions);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-            while (partitions.stream().anyMatch(partition -> consumer.position(partition) < ends.get(partition))) {
-                for (ConsumerRecord<byte[], byte[]> event : consumer.poll(Duration.ofMillis(50))) {
-                    numbers.add(Json.mapper().readTree(event.value()).path("n").asLong());
-                }
-            }
+        for (byte[] value : values) {
+            numbers.add(Json.mapper().readTree(value).path("n").asLong());
         }
         Collections.sort(numbers);
         return numbers;

@@ -3,6 +3,7 @@ package io.millrace.app.projects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.kafka.TopicScanner;
 import io.millrace.serve.log.ExactJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,8 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.consumer.Consumer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -59,21 +58,14 @@ final class ExportCheck {
 
     private static List<String> fold(Server server, String topic) {
         Map<Object, String> rows = new HashMap<>();
-        try (Consumer<byte[], byte[]> consumer = server.consumer()) {
-            List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
-                    .map(partition -> new TopicPartition(topic, partition.partition()))
-                    .toList();
-            consumer.assign(partitions);
-            consumer.seekToBeginning(partitions);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
-            while (partitions.stream().anyMatch(partition -> consumer.position(partition) < ends.get(partition))) {
-                for (ConsumerRecord<byte[], byte[]> event : consumer.poll(Duration.ofMillis(20))) {
-                    Object key = event.key() == null
-                            ? event.partition() + " " + event.offset()
-                            : ByteBuffer.wrap(event.key());
-                    rows.compute(key, (same, before) -> event.value() == null ? null : visible(event.value()));
-                }
-            }
+        try (TopicScanner scanner = new TopicScanner(server.consumer(), topic, Duration.ofMinutes(1))) {
+            List<TopicPartition> partitions = scanner.partitions();
+            scanner.scan(scanner.beginningOffsets(partitions), scanner.endOffsets(partitions), null, event -> {
+                Object key =
+                        event.key() == null ? event.partition() + " " + event.offset() : ByteBuffer.wrap(event.key());
+                rows.compute(key, (same, before) -> event.value() == null ? null : visible(event.value()));
+                return true;
+            });
         }
         return rows.values().stream().sorted().toList();
     }
