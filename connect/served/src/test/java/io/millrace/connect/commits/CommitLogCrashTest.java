@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.flink.table.data.GenericRowData;
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Two pipelines commit random epochs to a keyed and an append-only table each, while the export runs. The process is killed, or the power
- * fails, between any two writes of the export. After the recovery, each pipeline's topics must be exactly as of the epoch in its marker.
+ * fails, between any two writes or syncs of the export. After the recovery, each pipeline's topics must be exactly as of the epoch in its marker.
  * {@code -Dcommits.seeds=N -Dcommits.from=M} runs more.
  */
 class CommitLogCrashTest {
@@ -53,6 +54,9 @@ class CommitLogCrashTest {
     private final List<Pipeline> pipelines = new ArrayList<>();
     private final List<Image> images = new ArrayList<>();
 
+    /** They know how much of them the disk has. */
+    private final Map<Path, CommitFile> commitFiles = new ConcurrentHashMap<>();
+
     /** @param acknowledged by pipeline, the last epoch that was committed before the crash */
     private record Image(MemoryLog log, List<Integer> acknowledged, boolean lostPower) {}
 
@@ -67,6 +71,9 @@ class CommitLogCrashTest {
 
         /** What a reader has got from the keyed table's first partition before the export. */
         final List<Row> read = new ArrayList<>();
+
+        /** Where the commits end in that partition. */
+        final List<Long> ends = new ArrayList<>();
 
         volatile int acknowledged;
         LogWriter writer;
@@ -114,6 +121,13 @@ class CommitLogCrashTest {
             acknowledged = epoch;
         }
 
+        void noteEnd(MemoryLog log) {
+            try (LocalLog.Partition partition =
+                    log.open(new TopicPartition(name + "-keyed", 0), IsolationLevel.READ_COMMITTED, () -> {})) {
+                ends.add(partition.endOffset());
+            }
+        }
+
         void readPending(MemoryLog log) {
             long from = log.appender(new TopicPartition(name + "-keyed", 0)).endOffset();
             try (LocalLog.Partition partition =
@@ -152,6 +166,11 @@ class CommitLogCrashTest {
                     takeImage(memory, log, exportsOnRequest || crashes.nextBoolean() ? null : crashes);
                 }
             };
+            memory.beforeSync = () -> {
+                if (!exportsOnRequest && crashes.nextInt(4) == 0) {
+                    takeImage(memory, log, crashes);
+                }
+            };
             for (Pipeline pipeline : pipelines) {
                 pipeline.start(log);
             }
@@ -168,10 +187,12 @@ class CommitLogCrashTest {
         }
     }
 
-    private static void step(
-            Pipeline pipeline, MemoryLog memory, CommitLog log, Random random, boolean exportsOnRequest)
+    private void step(Pipeline pipeline, MemoryLog memory, CommitLog log, Random random, boolean exportsOnRequest)
             throws Exception {
+        CommitFile newest = log.queue().newestFile();
+        commitFiles.put(newest.path(), newest);
         pipeline.commit(random);
+        pipeline.noteEnd(memory);
         switch (random.nextInt(12)) {
             case 0 -> log.beforeOffsets(InternalTopics.EPOCHS);
             case 1 -> log.beforeOffsets(exportsOnRequest ? pipeline.name + "-keyed" : InternalTopics.EPOCHS);
@@ -202,10 +223,12 @@ class CommitLogCrashTest {
         List<Integer> acknowledged = acknowledged();
         Path folder = Files.createDirectory(temporary.resolve("image-" + images.size()));
         CommitFile newest = log.queue().newestFile();
+        commitFiles.put(newest.path(), newest);
         for (Path file : files(memory.folder())) {
-            int synced = (int) newest.syncedSize();
+            CommitFile known = commitFiles.get(file);
+            int synced = known == null ? 0 : (int) known.syncedSize();
             byte[] bytes = Files.readAllBytes(file);
-            if (power != null && file.equals(newest.path())) {
+            if (power != null && known != null) {
                 int kept = synced + power.nextInt(bytes.length - synced + 1);
                 bytes = Arrays.copyOf(Arrays.copyOf(bytes, kept), power.nextBoolean() ? kept : bytes.length);
             }
@@ -214,7 +237,11 @@ class CommitLogCrashTest {
         images.add(new Image(memory.crashed(folder, power), acknowledged, power != null));
     }
 
+    /** For a log that was closed, and so has deleted its files. */
     private void check(Image image, long seed) {
+        assertThat(image.log().unsyncedTopics())
+                .as("seed %d: topics that are not synced", seed)
+                .isEmpty();
         Map<String, Integer> markers = new HashMap<>();
         image.log().rows(InternalTopics.EPOCHS, 0).forEach(row -> markers.put(row.key(), Integer.valueOf(row.value())));
         for (int i = 0; i < PIPELINES; i++) {
@@ -249,6 +276,9 @@ class CommitLogCrashTest {
                             .filter(row -> row.offset() < end && !row.equals(stored.get(row.offset()))))
                     .as(what + ": rows that a reader had, and a replay would not find")
                     .isEmpty();
+            assertThat(pipeline.ends)
+                    .as(what + ": ends of commits whose last row is missing")
+                    .noneMatch(after -> after > 0 && after <= end && !stored.containsKey(after - 1));
         }
     }
 

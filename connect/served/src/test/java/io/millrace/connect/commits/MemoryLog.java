@@ -5,6 +5,7 @@ import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LogAppender;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -30,6 +31,9 @@ final class MemoryLog extends LocalLog {
 
     /** Called before each change of a partition, and may fail it. */
     volatile Step beforeChange = () -> {};
+
+    /** Called before a partition is synced. */
+    volatile Step beforeSync = () -> {};
 
     @FunctionalInterface
     interface Step {
@@ -63,15 +67,28 @@ final class MemoryLog extends LocalLog {
                 MemoryPartition from = partitions.get(i);
                 int size = from.batches.size();
                 int kept = power == null ? size : from.synced + power.nextInt(size - from.synced + 1);
-                copy.topics.get(topic).get(i).batches.addAll(from.batches.subList(0, kept));
+                MemoryPartition to = copy.topics.get(topic).get(i);
+                to.batches.addAll(from.batches.subList(0, kept));
+                to.synced = power == null ? from.synced : kept;
+                to.published = kept;
             }
         });
         return copy;
     }
 
+    /** What a consumer gets. */
     List<Row> rows(String topic, int partition) {
-        return topics.get(topic).get(partition).batches.stream()
+        MemoryPartition stored = topics.get(topic).get(partition);
+        return stored.batches.stream()
+                .limit(stored.published)
                 .flatMap(List::stream)
+                .toList();
+    }
+
+    /** The topics that would lose rows in a power failure. */
+    List<String> unsyncedTopics() {
+        return topics.keySet().stream()
+                .filter(topic -> topics.get(topic).stream().anyMatch(each -> each.synced < each.batches.size()))
                 .toList();
     }
 
@@ -96,6 +113,7 @@ final class MemoryLog extends LocalLog {
         private final Uuid topicId;
         private final List<List<Row>> batches = new CopyOnWriteArrayList<>();
         private volatile int synced;
+        private volatile int published;
 
         MemoryPartition(Uuid topicId) {
             this.topicId = topicId;
@@ -152,6 +170,7 @@ final class MemoryLog extends LocalLog {
         @Override
         public void publish() throws IOException {
             beforeChange.run();
+            published = batches.size();
         }
 
         @Override
@@ -160,10 +179,16 @@ final class MemoryLog extends LocalLog {
             batches.add(parse(bytes).get(0).stream()
                     .map(row -> new Row(end + row.offset(), row.timestamp(), row.key(), row.value()))
                     .toList());
+            published = batches.size();
         }
 
         @Override
         public void sync() {
+            try {
+                beforeSync.run();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
             synced = batches.size();
         }
 
