@@ -156,12 +156,11 @@ class DeployTest {
             assertThat(alerts).containsExactly("{\"port\":\"Brest\",\"level\":7}");
             assertThat(run("read", "millrace.dead-letters", "--json", "--broker", brokers))
                     .contains("\"topic\":\"tides\"", "\"offset\":\"0\"", "\"pipeline\":\"tides\"");
-            try (Stream<Path> kept = Files.walk(folder)) {
-                Path jar = kept.filter(path -> path.toString().endsWith(".jar"))
-                        .findFirst()
-                        .orElseThrow();
-                assertThat(JobJar.planOf(jar)).contains("${file:").doesNotContain("secret-path");
-            }
+            Path jar = LiveFiles.under(folder).stream()
+                    .filter(path -> path.toString().endsWith(".jar"))
+                    .findFirst()
+                    .orElseThrow();
+            assertThat(JobJar.planOf(jar)).contains("${file:").doesNotContain("secret-path");
             run("reset", "tides", "-C", folder.toString());
             Await.until("the alert comes again", () -> alerts.size() == 2);
 

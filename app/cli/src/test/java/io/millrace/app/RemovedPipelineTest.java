@@ -89,10 +89,9 @@ class RemovedPipelineTest {
         Files.delete(folder.resolve("broken.sql"));
         RunningFolder.until("all have expired", () -> !command("history").contains("kept until"));
         assertThat(command("history", "shop")).contains("Its state has expired.", "No points are kept.");
-        try (Stream<Path> files = Files.walk(folder.resolve(".millrace/broker/pipelines"))) {
-            assertThat(files.map(file -> file.getFileName().toString()))
-                    .noneMatch(name -> name.startsWith("snapshot-") || name.startsWith("epochs-"));
-        }
+        assertThat(LiveFiles.under(folder.resolve(".millrace/broker/pipelines")))
+                .map(file -> file.getFileName().toString())
+                .noneMatch(name -> name.startsWith("snapshot-") || name.startsWith("epochs-"));
     }
 
     private void write(String name, String sql) throws Exception {

@@ -545,12 +545,10 @@ class SecureTest {
             }
         });
         for (Path place : List.of(folder, CommandRun.cache())) {
-            try (Stream<Path> files = Files.walk(place)) {
-                for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    assertThat(new String(Files.readAllBytes(file), ISO_8859_1).contains(secret))
-                            .as(file.toString())
-                            .isFalse();
-                }
+            for (Path file : LiveFiles.under(place)) {
+                assertThat(new String(LiveFiles.read(file), ISO_8859_1).contains(secret))
+                        .as(file.toString())
+                        .isFalse();
             }
         }
     }
