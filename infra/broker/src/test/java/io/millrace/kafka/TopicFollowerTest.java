@@ -1,5 +1,7 @@
 package io.millrace.kafka;
 
+import java.util.function.LongSupplier;
+import java.util.concurrent.atomic.AtomicLong;
 import static io.millrace.kafka.BrokerFixture.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -110,6 +112,29 @@ class TopicFollowerTest {
     }
 
     @Test
+    void skipsWhatASinkHasAlreadyAndGivesItTheRest() throws Exception {
+        String topic = broker.newTopic();
+        String other = follow(broker.newTopic());
+        AtomicLong ahead = new AtomicLong(3);
+        follow(topic, ahead::get);
+        broker.write(topic, "a=1");
+        follower.current(List.of(topic)).get();
+        broker.write(topic, "b=1");
+        broker.write(other, "x=1");
+        assertThat(calls.take()).isEqualTo("x=1");
+
+        broker.write(topic, "c=1", "d=1");
+        follower.current(List.of(topic)).get();
+        assertThat(calls).containsExactly("d=1");
+
+        calls.clear();
+        ahead.set(6);
+        broker.write(topic, "e=1");
+        broker.write(topic, "f=1", "g=1");
+        assertThat(calls.take()).as("without a request").isEqualTo("g=1");
+    }
+
+    @Test
     void closingFailsThoseWhoWait() throws Exception {
         CompletableFuture<Void> never = follower.reached(new TopicPartition(follow(broker.newTopic()), 0), 1);
         follower.close();
@@ -117,7 +142,16 @@ class TopicFollowerTest {
     }
 
     private String follow(String topic) {
+        return follow(topic, () -> 0);
+    }
+
+    private String follow(String topic, LongSupplier unneededBefore) {
         follower.follow(topic, new TopicFollower.RecordSink() {
+            @Override
+            public long unneededBefore(int partition) {
+                return unneededBefore.getAsLong();
+            }
+
             @Override
             public void accept(ConsumerRecord<byte[], byte[]> record) {
                 calls.add(text(record.key()) + "=" + text(record.value()));

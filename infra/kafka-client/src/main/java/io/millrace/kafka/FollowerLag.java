@@ -48,6 +48,7 @@ final class FollowerLag {
             return;
         }
         unread.keySet().retainAll(consumer.assignment());
+        unread.keySet().removeAll(consumer.paused()); // their records are not needed
         Map<String, Long> since = new HashMap<>();
         unread.forEach((partition, ends) -> {
             long records = consumer.currentLag(partition).orElse(0);

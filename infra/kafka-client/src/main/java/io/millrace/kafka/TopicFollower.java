@@ -64,7 +64,10 @@ public final class TopicFollower implements AutoCloseable {
             return Map.of();
         }
 
-        /** The offset before which it has a partition's records from elsewhere. It may still be given some of them. */
+        /**
+         * The offset before which it has a partition's records from elsewhere. It may still be given some of them. While this offset grows, the
+         * partition may be {@linkplain PausedPartitions paused}; {@link #current} ends that.
+         */
         default long unneededBefore(int partition) {
             return 0;
         }
@@ -243,8 +246,10 @@ public final class TopicFollower implements AutoCloseable {
                     partitions.clear();
                     nextRefreshNanos = System.nanoTime();
                     nextBeginningsNanos = System.nanoTime();
+                    PausedPartitions paused =
+                            new PausedPartitions(opened, positions, this::unneededBefore, System::nanoTime);
                     while (!closed) {
-                        step(opened);
+                        step(opened, paused);
                         failures = 0;
                     }
                 } finally {
@@ -277,11 +282,12 @@ public final class TopicFollower implements AutoCloseable {
     }
 
     /** One round: topics that are due, waiters that asked, one poll. */
-    private void step(Consumer<byte[], byte[]> from) {
+    private void step(Consumer<byte[], byte[]> from, PausedPartitions paused) {
         try {
             forgetUnfollowed(from);
             findPartitions(from);
-            takeWaiters(from);
+            paused.review();
+            takeWaiters(from, paused);
             checkMetadata(from);
             completeWaiters(from); // those that are satisfied already need not wait for a poll
             if (System.nanoTime() - nextBeginningsNanos >= 0) {
@@ -291,7 +297,7 @@ public final class TopicFollower implements AutoCloseable {
             if (from.assignment().isEmpty()) {
                 pause(50);
             } else {
-                deliver(from);
+                deliver(from, paused);
             }
             lag.update(from);
             outage.observe(connected(from) ? null : "no connection to the broker at " + address);
@@ -313,25 +319,18 @@ public final class TopicFollower implements AutoCloseable {
         return connectionCount == null || !Double.valueOf(0).equals(connectionCount.metricValue());
     }
 
-    private void deliver(Consumer<byte[], byte[]> from) {
+    private void deliver(Consumer<byte[], byte[]> from, PausedPartitions paused) {
         ConsumerRecords<byte[], byte[]> records = poll(from);
         checkMetadata(from);
         for (TopicPartition partition : records.partitions()) {
-            RecordSink sink = sinks.get(partition.topic());
-            long unneeded = sink == null || unfollowed.contains(partition.topic())
-                    ? 0
-                    : sink.unneededBefore(partition.partition());
-            deliver(partition, records.records(partition), unneeded);
-            long next = positions.getOrDefault(partition, 0L);
-            // Not beyond the end that the broker has reported: that offset would be out of range.
-            long skipTo = unneeded <= next
-                    ? next
-                    : Math.min(unneeded, next + from.currentLag(partition).orElse(0));
-            if (skipTo > next) {
-                from.seek(partition, skipTo);
-                positions.put(partition, skipTo);
-            }
+            deliver(partition, records.records(partition), unneededBefore(partition));
+            paused.afterFetch(partition, waiting.stream().anyMatch(waiter -> waiter.missing().containsKey(partition)));
         }
+    }
+
+    private long unneededBefore(TopicPartition partition) {
+        RecordSink sink = sinks.get(partition.topic());
+        return sink == null || unfollowed.contains(partition.topic()) ? 0 : sink.unneededBefore(partition.partition());
     }
 
     private void deliver(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records, long unneeded) {
@@ -474,7 +473,7 @@ public final class TopicFollower implements AutoCloseable {
     }
 
     /** All at once: each request waits until the broker has answered the last poll, and more may be asked meanwhile. */
-    private void takeWaiters(Consumer<byte[], byte[]> from) {
+    private void takeWaiters(Consumer<byte[], byte[]> from, PausedPartitions paused) {
         List<Waiter> now = new ArrayList<>(asked);
         if (now.isEmpty()) {
             return;
@@ -487,13 +486,14 @@ public final class TopicFollower implements AutoCloseable {
                     if (!partitions.containsKey(topic) && findPartitions(from, topic)) {
                         assign(from);
                     }
-                    if (!waiter.ends().isDone()) {
-                        all.addAll(partitions.getOrDefault(topic, List.of()));
-                    }
+                    partitions.getOrDefault(topic, List.of()).stream()
+                            .filter(partition -> !waiter.ends().isDone() || paused.contains(partition))
+                            .forEach(all::add);
                 }
             }
         }
         Map<TopicPartition, Long> ends = from.endOffsets(all);
+        paused.resume(ends);
         findDropped(from, all);
         for (Waiter waiter : now) {
             asked.poll();

@@ -19,6 +19,9 @@ public interface CommitSubscriber {
     /** Called after {@link #apply} returned false; completes when the pipeline's next commit is to be offered. */
     CompletableFuture<Void> catchUp(Epoch epoch);
 
+    /** The log has stopped writing a topic, so its table may have to read rows from it. */
+    void released(String topic);
+
     /** The rows that the table of a topic was given are at other offsets there. */
     void reload(String topic);
 

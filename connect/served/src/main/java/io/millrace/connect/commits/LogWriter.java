@@ -322,6 +322,10 @@ public final class LogWriter implements AutoCloseable {
                 reportDisplaced(topic.name());
             }
             log.unreserve(topic, this);
+            CommitSubscriber tables = log.subscriber();
+            if (tables != null) {
+                tables.released(topic.name());
+            }
         }
         released.complete(null);
     }

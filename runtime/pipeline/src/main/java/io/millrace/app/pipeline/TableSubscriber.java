@@ -1,5 +1,6 @@
 package io.millrace.app.pipeline;
 
+import java.util.List;
 import io.millrace.connect.commits.CommitLog;
 import io.millrace.connect.commits.CommitSubscriber;
 import io.millrace.connect.commits.RowEncoder;
@@ -35,6 +36,11 @@ final class TableSubscriber implements CommitSubscriber {
     @Override
     public CompletableFuture<Void> catchUp(Epoch epoch) {
         return tables.catchUp(commit(epoch));
+    }
+
+    @Override
+    public void released(String topic) {
+        var unused = tables.current(List.of(topic));
     }
 
     @Override
