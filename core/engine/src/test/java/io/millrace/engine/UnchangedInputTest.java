@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A view over a table whose writer runs epochs that do not change it. */
+/** When a view over a table runs no epoch. */
 class UnchangedInputTest {
     private static final LogEnds EMPTY = new LogEnds("log", Map.of());
 
@@ -59,14 +61,7 @@ class UnchangedInputTest {
 
     @Test
     void itReachesTheWritersPointsWithoutEpochsUnlessTimeAdvances() throws Exception {
-        timeline.declare("writer", Set.of("upstream"), Set.of());
-        timeline.declare("view", Set.of("downstream"), Set.of("upstream"));
-        Map<String, String> topics = Map.of("words", "upstream", "counts", "downstream");
-        PipelineSettings settings = PipelineSettings.of(1, letters -> {})
-                .withAlignment(new Alignment(timeline, "view", topics, Map.of(), "", (topic, schema) -> true));
-        MemorySource source = new MemorySource(TestGraphs.WORDS, "a");
-        Table table = new Table(new MemorySink(TestGraphs.COUNTS));
-        try (NativePipeline view = NativePipeline.start("view", TestGraphs.wordCount(source, table), settings)) {
+        try (NativePipeline view = startView()) {
             advance(view, 1_000);
             long epochs = view.epochsCommitted();
 
@@ -80,10 +75,47 @@ class UnchangedInputTest {
         }
     }
 
-    private void advance(NativePipeline view, long watermarkMillis) throws Exception {
+    @Test
+    void itWaitsWhileItsOwnTableIsBehindExceptForAStatement() throws Exception {
+        AtomicBoolean isBehind = new AtomicBoolean();
+        AtomicInteger looks = new AtomicInteger();
+        timeline.holdWritersWhile(topic -> topic.equals("downstream") && isBehind.get() && looks.incrementAndGet() > 0);
+        try (NativePipeline view = startView()) {
+            advance(view, 1_000);
+            long epochs = view.epochsCommitted();
+
+            isBehind.set(true);
+            publish(2_000);
+            Await.until("it has looked several times", () -> looks.get() >= 3);
+            assertThat(view.epochsCommitted()).isEqualTo(epochs);
+
+            isBehind.set(false);
+            Await.until("it continues by itself", () -> view.epochsCommitted() > epochs);
+
+            isBehind.set(true);
+            advance(view, 3_000);
+        }
+    }
+
+    private NativePipeline startView() throws Exception {
+        timeline.declare("writer", Set.of("upstream"), Set.of());
+        timeline.declare("view", Set.of("downstream"), Set.of("upstream"));
+        Map<String, String> topics = Map.of("words", "upstream", "counts", "downstream");
+        PipelineSettings settings = PipelineSettings.of(1, letters -> {})
+                .withAlignment(new Alignment(timeline, "view", topics, Map.of(), "", (topic, schema) -> true));
+        MemorySource source = new MemorySource(TestGraphs.WORDS, "a");
+        Table table = new Table(new MemorySink(TestGraphs.COUNTS));
+        return NativePipeline.start("view", TestGraphs.wordCount(source, table), settings);
+    }
+
+    private void publish(long watermarkMillis) {
         Cut cut = writer.next(List.of(), Set.of(), true);
         writer.completed(cut, List.of(), Set.of());
         writer.committed(cut, Map.of("upstream", EMPTY), Map.of("upstream", watermarkMillis));
+    }
+
+    private void advance(NativePipeline view, long watermarkMillis) throws Exception {
+        publish(watermarkMillis);
         assertThat(timeline.read(Set.of("downstream")).awaitAcknowledged(Await.LIMIT))
                 .isTrue();
         Await.until("it is idle", () -> !view.isDelivering());

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,7 @@ public final class Timeline {
 
     private Set<String> sharedKeys = Set.of();
     private long lastId;
+    private volatile Predicate<String> isTableBehind = topic -> false;
 
     public Timeline(InstantSource clock) {
         this.clock = clock;
@@ -71,6 +73,20 @@ public final class Timeline {
             history(pipeline); // it counts as stopped from now on, until it has run
         }
         members.forEach(Member::wake);
+    }
+
+    /**
+     * Makes pipelines wait for their own tables.
+     *
+     * @param isBehind whether the table of a topic has long had committed rows left to apply; asked before each epoch, so it must be cheap
+     */
+    public void holdWritersWhile(Predicate<String> isBehind) {
+        isTableBehind = isBehind;
+    }
+
+    /** See {@link #holdWritersWhile}. */
+    public boolean isTableBehind(String topic) {
+        return isTableBehind.test(topic);
     }
 
     /** Adds a running version of a pipeline. It is to be closed when that ends. */

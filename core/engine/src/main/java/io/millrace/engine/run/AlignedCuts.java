@@ -5,6 +5,7 @@ import io.millrace.dataflow.Source;
 import io.millrace.engine.align.Cut;
 import io.millrace.engine.align.Member;
 import io.millrace.engine.align.SplitState;
+import io.millrace.engine.align.Timeline;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.epoch.Watermarks;
@@ -33,7 +34,11 @@ final class AlignedCuts {
     /** A partition that has nothing more to read this long before its limit has lost the events up to there. */
     private static final long UNREACHABLE_MILLIS = 3_000;
 
+    /** A shorter wait for its own table is ordinary back-pressure, and is not reported. */
+    private static final long UNREPORTED_HOLD_MILLIS = 5_000;
+
     private final Graph graph;
+    private final Timeline timeline;
     private final SourceFeeds feeds;
     private final InstantSource clock;
     private final Member member;
@@ -54,6 +59,11 @@ final class AlignedCuts {
     /** The last commit; null before the first. */
     private volatile @Nullable Commit published;
 
+    /** Null unless the pipeline waits for one of its own tables. */
+    private volatile @Nullable Hold hold;
+
+    private record Hold(String topic, long sinceMillis) {}
+
     /** What an epoch takes; {@code cut} is null unless the epoch completes one. */
     record Step(
             SourceFeeds.Taken taken,
@@ -67,6 +77,7 @@ final class AlignedCuts {
             Alignment alignment, Graph graph, SourceFeeds feeds, DatabaseSources databases, PipelineSettings settings) {
         this.databases = databases;
         this.graph = graph;
+        this.timeline = alignment.timeline();
         this.feeds = feeds;
         this.clock = settings.clock();
         Map<String, Boolean> tracked = new HashMap<>();
@@ -118,7 +129,7 @@ final class AlignedCuts {
         republish();
         feeds.hurry(member.needsNewestEvents());
         CutInput.Ahead ahead = feeds.ahead(maxRows, this::logId);
-        if (ahead == null) {
+        if (ahead == null || isHeldByTable()) {
             return null;
         }
         if (!hasSubscribed) {
@@ -148,6 +159,19 @@ final class AlignedCuts {
         isAtPoint = true;
         member.completed(cut, step.after().splits(), step.after().endedSources());
         return new Step(step.taken(), advancedWatermarks(cut), cut);
+    }
+
+    /** A cut that has begun is finished, and so is one that a statement waits for. */
+    private boolean isHeldByTable() {
+        for (String topic : tables.values()) {
+            if (goal == null && timeline.isTableBehind(topic) && !member.isAwaitedByRead()) {
+                Hold before = hold;
+                hold = new Hold(topic, before == null ? clock.millis() : before.sinceMillis());
+                return true;
+            }
+        }
+        hold = null;
+        return false;
     }
 
     private List<EpochRecord.SourceWatermark> advancedWatermarks(Cut cut) {
@@ -246,7 +270,7 @@ final class AlignedCuts {
 
     /** Whether {@link #next} has to be called again soon although nothing wakes the loop. */
     boolean isWaiting() {
-        return goal != null || incomplete != null || member.isWaiting();
+        return goal != null || incomplete != null || hold != null || member.isWaiting();
     }
 
     /** Whether the next epoch is under way, or a statement waits for it. */
@@ -261,7 +285,10 @@ final class AlignedCuts {
     /** What the pipeline has been waiting for, for people; null if nothing. From any thread. */
     @Nullable
     String waitingFor() {
-        return member.obstacle();
+        Hold held = hold;
+        return held != null && clock.millis() - held.sinceMillis() >= UNREPORTED_HOLD_MILLIS
+                ? "this server to apply the rows of topic '" + held.topic() + "'"
+                : member.obstacle();
     }
 
     void close(boolean hasEnded) {

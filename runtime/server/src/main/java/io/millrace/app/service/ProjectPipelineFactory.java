@@ -170,9 +170,10 @@ final class ProjectPipelineFactory implements PipelineFactory {
         return plans;
     }
 
-    /** Has reads of served tables agree on points; see {@link ProjectReads}. */
+    /** Has reads of served tables agree on points (see {@link ProjectReads}), and pipelines wait for their tables. */
     void alignReads(Function<String, @Nullable Supervisor> supervisors) {
         served.setReadPoints(new ProjectReads(graph.timeline(), served, supervisors));
+        graph.timeline().holdWritersWhile(served::isBehind);
     }
 
     /** Said before pipelines start. The alerts of those whose files have gone since the last process end. */

@@ -23,6 +23,8 @@ public final class ServedTables {
     private static final Duration CURRENT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration MAX_LAG = Duration.ofSeconds(10);
 
+    private static final Duration BACK_PRESSURE_LAG = Duration.ofSeconds(1);
+
     private final ConcurrentSkipListMap<String, ServedTable> tables = new ConcurrentSkipListMap<>();
     private final TableTopics topics;
     private final Object rowsLock = new Object();
@@ -61,6 +63,14 @@ public final class ServedTables {
     /** See {@link ReadPoints#staleness}. */
     public List<String> staleness(ServedTable table) {
         return withLagWarnings(readPoints.staleness(table.descriptor()), List.of(table));
+    }
+
+    /** Whether the writer of a topic should wait for its table. Not for one that is loading, which can take minutes. */
+    public boolean isBehind(String topic) {
+        return topics.lag(topic).compareTo(BACK_PRESSURE_LAG) > 0
+                && tables.values().stream()
+                        .anyMatch(
+                                table -> table.descriptor().topic().equals(topic) && table.awaitLoaded(Duration.ZERO));
     }
 
     /** The text has no current figure, since streams repeat a warning whenever it changes. */

@@ -40,6 +40,7 @@ class WholeEpochsTest implements TableTopics {
             new WholeEpochs(topics -> CompletableFuture.completedFuture(null), later::add, HELD_BYTES);
     private final ServedTables tables = new ServedTables(this);
     private final Deque<CompletableFuture<Void>> reads = new ArrayDeque<>();
+    private final Map<String, Duration> lags = new HashMap<>();
     private long offset;
 
     WholeEpochsTest() {
@@ -100,6 +101,17 @@ class WholeEpochsTest implements TableTopics {
         later.remove().run();
         assertThat(current).isDone();
         assertThat(rows(tables.moment(tables.all()))).containsExactly("{\"v\":2}");
+    }
+
+    @Test
+    void aWriterWaitsOnlyForALoadedTableThatIsASecondBehind() {
+        lags.put("a", Duration.ofMillis(900));
+        lags.put("b", Duration.ofSeconds(2));
+        lags.put("loading", Duration.ofSeconds(2));
+        tables.register(
+                TableDescriptor.keyed("loading", List.of(new TableColumn("k", "INT")), List.of("k"), "loading"));
+
+        assertThat(List.of("a", "b", "loading")).filteredOn(tables::isBehind).containsExactly("b");
     }
 
     @Test
@@ -193,7 +205,14 @@ class WholeEpochsTest implements TableTopics {
     @Override
     public void follow(ServedTable table) {
         epochs.add(table);
-        epochs.loaded(table);
+        if (!table.descriptor().name().equals("loading")) {
+            epochs.loaded(table);
+        }
+    }
+
+    @Override
+    public Duration lag(String topic) {
+        return lags.getOrDefault(topic, Duration.ZERO);
     }
 
     @Override
