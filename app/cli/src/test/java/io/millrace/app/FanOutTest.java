@@ -2,12 +2,19 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.backbone.BrokerOptions;
+import io.millrace.backbone.EmbeddedBroker;
+import io.millrace.kafka.KafkaClients;
 import io.millrace.testkit.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +45,24 @@ class FanOutTest {
                 FROM (SELECT COUNT(*) AS pairs FROM a JOIN b ON a.region = b.region GROUP BY a.id, b.id)""");
 
         assertThat(result).containsPattern("9000000\\D+9000000");
+    }
+
+    @Test
+    void fourMillionRowsOfAJoinReachATopicWithinASmallHeap() throws Exception {
+        try (EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort());
+                Admin admin = KafkaClients.of(broker.bootstrapServers(), "test").admin()) {
+            run(2_000, 2_000, """
+                    CREATE TABLE pairs (a BIGINT, b BIGINT) WITH ('connector' = 'kafka', 'topic' = 'pairs',
+                      'properties.bootstrap.servers' = '%s', 'format' = 'json');
+                    INSERT INTO pairs SELECT a.id, b.id FROM a JOIN b ON a.region = b.region""".formatted(broker.bootstrapServers()));
+
+            TopicPartition partition = new TopicPartition("pairs", 0);
+            assertThat(admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                            .partitionResult(partition)
+                            .get()
+                            .offset())
+                    .isEqualTo(4_000_000);
+        }
     }
 
     private String run(int leftRows, int rightRows, String query) throws Exception {

@@ -148,7 +148,7 @@ public final class SpillFolder implements AutoCloseable {
                 return written;
             } catch (IOException e) {
                 Object where = directory == null ? "the temporary directory" : directory;
-                if (waitingFor == null) {
+                if (waitingFor == null && !isCancelled) {
                     LOG.warn("Processing waits, since state cannot be spilled to {}: {}", where, e.toString());
                 }
                 waitingFor = "room in " + where + " (" + e.getMessage() + ")";

@@ -71,9 +71,11 @@ final class Delivery implements EpochDelivery {
     @Override
     public CompletableFuture<Void> deliver(long epoch, List<StagedOutput> staged) throws InterruptedException {
         for (StagedOutput output : staged) {
-            refusals.add(((StagedEvents) output).refused());
-            for (ProducerRecord<byte[], byte[]> event : ((StagedEvents) output).events()) {
-                send(event);
+            try (StagedEvents events = (StagedEvents) output) {
+                refusals.add(events.refused());
+                for (ProducerRecord<byte[], byte[]> event : events) {
+                    send(event);
+                }
             }
         }
         if (awaitsBroker) {

@@ -165,7 +165,9 @@ final class FeedWriter implements AutoCloseable {
     }
 
     private Map<TopicPartition, Long> commit(List<ProducerRecord<byte[], byte[]>> records) throws InterruptedException {
-        Transactions.Part part = new Transactions.Part(written, ++writes, records, new ArrayList<>());
+        StagedEvents staged = new StagedEvents();
+        records.forEach(staged::add);
+        Transactions.Part part = new Transactions.Part(written, ++writes, List.of(staged));
         part.trackEnds();
         try {
             transactions.commit(List.of(part));

@@ -9,7 +9,6 @@ import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +23,13 @@ final class KafkaSinkWriter implements SinkWriter {
     private final @Nullable Integer partitionSeed;
     private final KafkaSink sink;
 
-    /** Events of this epoch, in order; not used while {@link #newestByKey} is. */
-    private List<ProducerRecord<byte[], byte[]>> events = new ArrayList<>();
+    /** What this epoch has so far, but for {@link #newestByKey}. */
+    private StagedEvents staged = new StagedEvents();
 
-    /** Rows of this epoch that cannot be events. */
-    private List<DeadLetter> refused = new ArrayList<>();
-
-    /** For {@code sink.buffer-flush}: the newest event of each key of this epoch. */
+    /** For {@code sink.buffer-flush}: the newest event of each key of this epoch, as far as they fit into memory. */
     private final @Nullable Map<ByteBuffer, ProducerRecord<byte[], byte[]>> newestByKey;
+
+    private long foldedBytes;
 
     /** @param partitionSeed number of this writer, for partitioner {@code fixed}; null if Kafka chooses partitions */
     KafkaSinkWriter(
@@ -57,7 +55,7 @@ final class KafkaSinkWriter implements SinkWriter {
                 if (e.code() != ErrorCode.DATA) {
                     throw e;
                 }
-                refused.add(refused(batch, row, e));
+                staged.refuse(List.of(refused(batch, row, e)));
             }
         }
     }
@@ -83,11 +81,24 @@ final class KafkaSinkWriter implements SinkWriter {
                 value,
                 target.metadata().headers(batch, row));
         if (newestByKey == null || key == null) {
-            events.add(event);
+            staged.add(event);
         } else {
             ByteBuffer wrapped = ByteBuffer.wrap(key);
-            newestByKey.remove(wrapped); // the newest takes its place in the order, too
+            ProducerRecord<byte[], byte[]> older =
+                    newestByKey.remove(wrapped); // the newest takes its place in the order, too
             newestByKey.put(wrapped, event);
+            foldedBytes += StagedEvents.heapBytes(event) - (older == null ? 0 : StagedEvents.heapBytes(older));
+            if (foldedBytes > StagedEvents.MAX_MEMORY_BYTES) {
+                stageFolded();
+            }
+        }
+    }
+
+    private void stageFolded() {
+        if (newestByKey != null && !newestByKey.isEmpty()) {
+            newestByKey.values().forEach(staged::add);
+            newestByKey.clear();
+            foldedBytes = 0;
         }
     }
 
@@ -110,14 +121,17 @@ final class KafkaSinkWriter implements SinkWriter {
 
     @Override
     public @Nullable StagedOutput stage() {
-        List<ProducerRecord<byte[], byte[]>> staged = events;
-        if (newestByKey != null && !newestByKey.isEmpty()) {
-            staged.addAll(newestByKey.values());
-            newestByKey.clear();
+        stageFolded();
+        StagedEvents ended = staged;
+        if (ended.rows() == 0) {
+            return null;
         }
-        events = new ArrayList<>();
-        List<DeadLetter> unwritable = refused;
-        refused = new ArrayList<>();
-        return staged.isEmpty() && unwritable.isEmpty() ? null : new StagedEvents(staged, unwritable);
+        staged = new StagedEvents();
+        return ended;
+    }
+
+    @Override
+    public void close() {
+        staged.close();
     }
 }

@@ -140,6 +140,7 @@ final class PipelineTransactions {
     private void fail(Throwable cause) {
         failure = cause;
         for (Epoch epoch = handedOver.poll(); epoch != null; epoch = handedOver.poll()) {
+            epoch.parts().forEach(Transactions.Part::release);
             epoch.committed().completeExceptionally(cause);
         }
     }

@@ -2,32 +2,76 @@ package io.millrace.connect.kafka;
 
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.StagedOutput;
+import io.millrace.spill.SpillingList;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encoded events, ready to be sent in this order.
- *
- * @param events the events
- * @param refused rows that cannot be events
+ * What one writer has for Kafka in one epoch: encoded events, to be sent in this order, and the rows that cannot be events. Beyond a share
+ * of the heap the events wait in a temporary file, which {@link #close} deletes.
  */
-record StagedEvents(List<ProducerRecord<byte[], byte[]>> events, List<DeadLetter> refused) implements StagedOutput {
+final class StagedEvents implements StagedOutput, Iterable<ProducerRecord<byte[], byte[]>>, AutoCloseable {
+    /** An epoch has a writer for each of the sixteen shards. */
+    static final long MAX_MEMORY_BYTES = Math.max(1 << 20, Runtime.getRuntime().maxMemory() / 128);
+
+    /** The objects of an event, beside its bytes. */
+    private static final int EVENT_OVERHEAD_BYTES = 128;
+
+    private final SpillingList<ProducerRecord<byte[], byte[]>> events =
+            new SpillingList<>(new EventCodec(), MAX_MEMORY_BYTES);
+    private final List<DeadLetter> refused = new ArrayList<>();
+    private long bytes;
+
+    void add(ProducerRecord<byte[], byte[]> event) {
+        bytes += size(event);
+        events.add(event, heapBytes(event));
+    }
+
+    void refuse(List<DeadLetter> letters) {
+        refused.addAll(letters);
+    }
+
+    List<DeadLetter> refused() {
+        return refused;
+    }
+
+    long eventCount() {
+        return events.size();
+    }
+
+    @Override
+    public Iterator<ProducerRecord<byte[], byte[]>> iterator() {
+        return events.iterator();
+    }
+
     @Override
     public long rows() {
-        return (long) events.size() + refused.size();
+        return events.size() + refused.size();
     }
 
     @Override
     public long bytes() {
-        long bytes = 0;
-        for (ProducerRecord<byte[], byte[]> event : events) {
-            bytes += length(event.key()) + length(event.value());
-        }
         return bytes;
     }
 
-    private static long length(byte @Nullable [] bytes) {
+    /** The bytes of key and value. */
+    static int size(ProducerRecord<byte[], byte[]> event) {
+        return length(event.key()) + length(event.value());
+    }
+
+    static long heapBytes(ProducerRecord<byte[], byte[]> event) {
+        return (long) EVENT_OVERHEAD_BYTES + size(event);
+    }
+
+    private static int length(byte @Nullable [] bytes) {
         return bytes == null ? 0 : bytes.length;
+    }
+
+    @Override
+    public void close() {
+        events.close();
     }
 }

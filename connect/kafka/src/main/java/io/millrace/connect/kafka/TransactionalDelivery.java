@@ -2,11 +2,9 @@ package io.millrace.connect.kafka;
 
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.StagedOutput;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
 /** Delivers the epochs of a table in {@link PipelineTransactions}. */
@@ -28,13 +26,8 @@ final class TransactionalDelivery implements EpochDelivery {
 
     @Override
     public CompletableFuture<Void> deliver(long epoch, List<StagedOutput> staged) {
-        List<ProducerRecord<byte[], byte[]>> events = new ArrayList<>();
-        List<DeadLetter> refused = new ArrayList<>();
-        for (StagedOutput output : staged) {
-            events.addAll(((StagedEvents) output).events());
-            refused.addAll(((StagedEvents) output).refused());
-        }
-        Transactions.Part part = new Transactions.Part(table, epoch, events, refused);
+        Transactions.Part part = new Transactions.Part(
+                table, epoch, staged.stream().map(StagedEvents.class::cast).toList());
         TableEnds tracked = ends;
         if (tracked != null) {
             tracked.add(part);

@@ -1,5 +1,7 @@
 package io.millrace.connect.kafka;
 
+import static io.millrace.connect.kafka.StagedEvents.size;
+
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
@@ -9,13 +11,13 @@ import io.millrace.kafka.ServedFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -51,6 +53,8 @@ final class Transactions implements AutoCloseable {
     /** What the lengths of parts may take more in one event than in another. */
     private static final int SIZE_MARGIN = 32;
 
+    private static final long MARKER = -1;
+
     private final ClientProperties properties;
     private final String transactionalId;
     private final String lineage;
@@ -77,21 +81,16 @@ final class Transactions implements AutoCloseable {
     static final class Part {
         private final TransactionalTable table;
         private final long epoch;
-        private final List<DeadLetter> refused;
+        private final List<DeadLetter> refused = new ArrayList<>();
         private final Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
         private boolean tracksEnds;
-        private List<ProducerRecord<byte[], byte[]>> events;
+        private List<StagedEvents> staged;
 
-        /** @param refused rows that cannot be events; further ones are added */
-        Part(
-                TransactionalTable table,
-                long epoch,
-                List<ProducerRecord<byte[], byte[]>> events,
-                List<DeadLetter> refused) {
+        Part(TransactionalTable table, long epoch, List<StagedEvents> staged) {
             this.table = table;
             this.epoch = epoch;
-            this.events = events;
-            this.refused = refused;
+            this.staged = staged;
+            staged.forEach(events -> refused.addAll(events.refused()));
             this.tracksEnds = table.servedTopic() != null;
         }
 
@@ -108,10 +107,33 @@ final class Transactions implements AutoCloseable {
         Map<TopicPartition, Long> ends() {
             return ends;
         }
+
+        private long eventCount() {
+            return staged.stream().mapToLong(StagedEvents::eventCount).sum();
+        }
+
+        /** An event that waits on disk is another object each time, so it is known by its index. */
+        private void forEachEvent(ObjLongConsumer<ProducerRecord<byte[], byte[]>> action) {
+            long index = 0;
+            for (StagedEvents events : staged) {
+                for (ProducerRecord<byte[], byte[]> event : events) {
+                    action.accept(event, index++);
+                }
+            }
+        }
+
+        /** Deletes the files of its events. */
+        void release() {
+            staged.forEach(StagedEvents::close);
+        }
     }
 
-    /** An event that was not taken. */
-    private record Failed(TransactionalTable table, ProducerRecord<byte[], byte[]> event, Exception reason) {}
+    /**
+     * An event that was not taken.
+     *
+     * @param index among the events of the part, or {@link #MARKER}
+     */
+    private record Failed(Part part, long index, ProducerRecord<byte[], byte[]> event, Exception reason) {}
 
     /**
      * Takes over a table from whatever process wrote it before.
@@ -130,22 +152,26 @@ final class Transactions implements AutoCloseable {
                 table.markers().lastAfterFencing(marker -> !marker.writer().equals(transactionalId));
         long epoch = last != null && last.lineage().equals(lineage) ? last.epoch() : 0;
         predecessor = last == null ? null : last.process();
-        commit(List.of(new Part(table, epoch, List.of(), new ArrayList<>()))); // says that we are here
+        commit(List.of(new Part(table, epoch, List.of()))); // says that we are here
         predecessor = null;
         return epoch;
     }
 
     /** Commits events, in order, and for each table the number of the last epoch that they belong to. */
     void commit(List<Part> content) throws InterruptedException {
-        retries.retry(() -> {
-            while (!isCommitted(content)) {
-                // Something has left it.
-            }
-            return true;
-        });
+        try {
+            retries.retry(() -> {
+                while (!isCommitted(content)) {
+                    // Something has left it.
+                }
+                return true;
+            });
+        } finally {
+            content.forEach(Part::release);
+        }
         content.forEach(part -> part.table.refusals().add(part.refused));
         for (Part part : content) {
-            if (part.table.servedTopic() != null && !part.events.isEmpty()) {
+            if (part.table.servedTopic() != null && part.eventCount() > 0) {
                 servedEpochs.put(part.table.servedTopic(), lastEpoch(content));
             }
         }
@@ -164,7 +190,7 @@ final class Transactions implements AutoCloseable {
         }
         for (Part part : content) {
             if (part.table.servedTopic() != null) {
-                rows.merge(part.table.servedTopic(), (long) part.events.size(), Long::sum);
+                rows.merge(part.table.servedTopic(), part.eventCount(), Long::sum);
             }
         }
         return new EpochHeaders(ServedFormat.shortId(process), lastEpoch(content), rows, servedEpochs);
@@ -192,29 +218,22 @@ final class Transactions implements AutoCloseable {
         try {
             own.beginTransaction();
             Steps.done("transaction begun");
-            Map<TransactionalTable, Long> epochs = new LinkedHashMap<>();
+            Map<TransactionalTable, Part> lastParts = new LinkedHashMap<>();
             EpochHeaders headers = headers(content);
+            Producer<byte[], byte[]> sender = own;
             for (Part part : content) {
                 part.ends.clear(); // of an attempt that was aborted
-                for (ProducerRecord<byte[], byte[]> event : part.events) {
-                    boolean isServed = part.table.servedTopic() != null;
-                    send(
-                            own,
-                            part.table,
-                            isServed ? headers.mark(event) : event,
-                            event,
-                            part.tracksEnds ? part.ends : null,
-                            failed);
-                }
-                epochs.put(part.table, part.epoch);
+                boolean isServed = part.table.servedTopic() != null;
+                part.forEachEvent((event, index) ->
+                        send(sender, part, index, isServed ? headers.mark(event) : event, event, failed));
+                lastParts.put(part.table, part);
             }
-            for (Map.Entry<TransactionalTable, Long> last : epochs.entrySet()) {
-                EpochMarkers markers = last.getKey().markers();
+            for (Part last : lastParts.values()) {
+                EpochMarkers markers = last.table.markers();
                 if (markers != null) {
-                    EpochMarkers.Marker marker =
-                            new EpochMarkers.Marker(lineage, last.getValue(), process, transactionalId);
-                    ProducerRecord<byte[], byte[]> event = markers.event(marker);
-                    send(own, last.getKey(), event, event, null, failed);
+                    ProducerRecord<byte[], byte[]> event =
+                            markers.event(new EpochMarkers.Marker(lineage, last.epoch, process, transactionalId));
+                    send(own, last, MARKER, event, event, failed);
                 }
             }
             Steps.done("transaction filled");
@@ -230,22 +249,21 @@ final class Transactions implements AutoCloseable {
         }
     }
 
-    /** @param ends gets the offset behind the event; null if nobody needs it */
     private static void send(
             Producer<byte[], byte[]> own,
-            TransactionalTable table,
+            Part part,
+            long index,
             ProducerRecord<byte[], byte[]> sent,
             ProducerRecord<byte[], byte[]> event,
-            @Nullable Map<TopicPartition, Long> ends,
             List<Failed> failed) {
         var unused = own.send(sent, (metadata, exception) -> {
             if (exception != null) {
                 synchronized (failed) {
-                    failed.add(new Failed(table, event, exception));
+                    failed.add(new Failed(part, index, event, Refusals.reasonInTransaction(exception)));
                 }
-            } else if (ends != null) {
+            } else if (part.tracksEnds && index != MARKER) {
                 // A batch that is retried can be acknowledged after a later one.
-                ends.merge(
+                part.ends.merge(
                         new TopicPartition(metadata.topic(), metadata.partition()), metadata.offset() + 1, Math::max);
             }
         });
@@ -286,7 +304,7 @@ final class Transactions implements AutoCloseable {
             } else if (first == failure && !isConsequence(event.reason())) {
                 first = event.reason();
                 topic = event.event().topic();
-                table = event.table();
+                table = event.part().table;
             }
         }
         if (isFenced(failure) || isFenced(first)) {
@@ -337,11 +355,11 @@ final class Transactions implements AutoCloseable {
 
     /** Moves refused events out, and with them those that are larger: a topic would refuse them one transaction after the other. */
     private void leaveOut(List<Part> content, List<Failed> failed) {
-        IdentityHashMap<ProducerRecord<byte[], byte[]>, Exception> refused = new IdentityHashMap<>();
+        Map<Part, Map<Long, Exception>> refused = new HashMap<>();
         Map<String, Failed> tooLarge = new HashMap<>();
         for (Failed event : failed) {
             if (Refusals.isOfTheEvent(event.reason())) {
-                refused.put(event.event(), event.reason());
+                refused.computeIfAbsent(event.part(), first -> new HashMap<>()).put(event.index(), event.reason());
             }
             if (Refusals.isOfItsSize(event.reason()) && !properties.compresses()) {
                 tooLarge.merge(
@@ -350,14 +368,13 @@ final class Transactions implements AutoCloseable {
                         (one, other) -> size(one.event()) <= size(other.event()) ? one : other);
             }
         }
-        content.forEach(part -> leaveOut(part, refused, tooLarge));
+        content.forEach(part -> leaveOut(part, refused.getOrDefault(part, Map.of()), tooLarge));
     }
 
-    private static void leaveOut(
-            Part part, Map<ProducerRecord<byte[], byte[]>, Exception> refused, Map<String, Failed> tooLarge) {
-        List<ProducerRecord<byte[], byte[]>> left = new ArrayList<>();
-        for (ProducerRecord<byte[], byte[]> event : part.events) {
-            Exception reason = refused.get(event);
+    private static void leaveOut(Part part, Map<Long, Exception> refused, Map<String, Failed> tooLarge) {
+        StagedEvents left = new StagedEvents();
+        part.forEachEvent((event, index) -> {
+            Exception reason = refused.get(index);
             Failed smaller = tooLarge.get(event.topic());
             if (reason == null && smaller != null && size(event) > size(smaller.event()) + SIZE_MARGIN) {
                 reason = smaller.reason();
@@ -372,12 +389,9 @@ final class Transactions implements AutoCloseable {
                             event.topic(), event.partition(), event.timestamp(), event.key(), null, event.headers()));
                 }
             }
-        }
-        part.events = left;
-    }
-
-    private static int size(ProducerRecord<byte[], byte[]> event) {
-        return (event.key() == null ? 0 : event.key().length) + (event.value() == null ? 0 : event.value().length);
+        });
+        part.release();
+        part.staged = List.of(left);
     }
 
     /** Fails if another process has taken over: a transaction that was open for too long looks the same. */

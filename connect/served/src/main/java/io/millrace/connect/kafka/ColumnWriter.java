@@ -5,6 +5,7 @@ import io.millrace.data.Batch;
 import io.millrace.data.BytesColumn;
 import io.millrace.data.Column;
 import io.millrace.data.Limits;
+import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import java.io.IOException;
@@ -82,7 +83,7 @@ final class ColumnWriter implements SinkWriter {
         StagedRows rows = staged == null ? new StagedRows(layout) : staged;
         staged = rows;
         int limit = maxBatchBytes.getAsInt() - RECORD_OVERHEAD_BYTES;
-        if ((!isNested && maxRecordBytes(batch) <= limit) || isAccepted(encode(batch), limit)) {
+        if ((!isNested && maxRecordBytes(batch) <= limit) || isAccepted(batch, limit)) {
             rows.add(asStored(batch));
             return;
         }
@@ -115,32 +116,39 @@ final class ColumnWriter implements SinkWriter {
         return (StagedEvents) Objects.requireNonNull(events.stage());
     }
 
-    private static boolean isAccepted(StagedEvents encoded, int limit) {
-        return encoded.refused().isEmpty() && encoded.events().stream().allMatch(event -> size(event) <= limit);
-    }
-
-    private static long size(ProducerRecord<byte[], byte[]> event) {
-        return (event.key() == null ? 0L : event.key().length) + (event.value() == null ? 0 : event.value().length);
+    private boolean isAccepted(Batch batch, int limit) {
+        try (StagedEvents encoded = encode(batch)) {
+            for (ProducerRecord<byte[], byte[]> event : encoded) {
+                if (StagedEvents.size(event) > limit) {
+                    return false;
+                }
+            }
+            return encoded.refused().isEmpty();
+        }
     }
 
     private void writeChecked(Batch row, int limit, StagedRows rows) {
-        StagedEvents encoded = encode(row);
-        if (isAccepted(encoded, limit)) {
+        if (isAccepted(row, limit)) {
             rows.add(asStored(row));
             return;
         }
         // The previous row of the key must not pass for the current one.
         Batch deletion = layout.deletionOf(row);
-        boolean deletes = layout.hasKey() && isAccepted(encode(deletion), limit);
+        boolean deletes = layout.hasKey() && isAccepted(deletion, limit);
         if (deletes) {
             rows.add(asStored(deletion));
         }
-        if (encoded.refused().isEmpty()) {
-            ProducerRecord<byte[], byte[]> event = encoded.events().get(0);
-            String reason = "Its " + size(event) + " bytes are more than the topic takes.";
-            rows.refuse(refusals.letter(event, new RecordTooLargeException(reason)), deletes);
-        } else {
-            rows.refuse(encoded.refused().get(0), deletes);
+        rows.refuse(letterFor(row), deletes);
+    }
+
+    private DeadLetter letterFor(Batch row) {
+        try (StagedEvents encoded = encode(row)) {
+            if (!encoded.refused().isEmpty()) {
+                return encoded.refused().get(0);
+            }
+            ProducerRecord<byte[], byte[]> event = encoded.iterator().next();
+            String reason = "Its " + StagedEvents.size(event) + " bytes are more than the topic takes.";
+            return refusals.letter(event, new RecordTooLargeException(reason));
         }
     }
 

@@ -238,14 +238,15 @@ final class ServedSink implements Sink, KafkaSink.Neighbor {
     private static List<StagedOutput> to(String topic, List<StagedOutput> staged) {
         List<StagedOutput> moved = new ArrayList<>();
         for (StagedOutput output : staged) {
-            StagedEvents events = (StagedEvents) output;
-            List<ProducerRecord<byte[], byte[]>> there =
-                    new ArrayList<>(events.events().size());
-            for (ProducerRecord<byte[], byte[]> event : events.events()) {
-                there.add(new ProducerRecord<>(
-                        topic, event.partition(), event.timestamp(), event.key(), event.value(), event.headers()));
+            StagedEvents there = new StagedEvents();
+            try (StagedEvents events = (StagedEvents) output) {
+                for (ProducerRecord<byte[], byte[]> event : events) {
+                    there.add(new ProducerRecord<>(
+                            topic, event.partition(), event.timestamp(), event.key(), event.value(), event.headers()));
+                }
+                there.refuse(events.refused());
             }
-            moved.add(new StagedEvents(there, events.refused()));
+            moved.add(there);
         }
         return moved;
     }

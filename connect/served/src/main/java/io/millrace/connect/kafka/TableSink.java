@@ -249,8 +249,10 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
                 try (rows;
                         SinkWriter writer = kafka.createWriter()) {
                     rows.forEach(writer::write);
-                    StagedEvents encoded = (StagedEvents) writer.stage();
-                    events.add(new StagedEvents(encoded == null ? List.of() : encoded.events(), rows.refused()));
+                    StagedEvents encoded =
+                            Objects.requireNonNullElseGet((StagedEvents) writer.stage(), StagedEvents::new);
+                    encoded.refuse(rows.refused());
+                    events.add(encoded);
                 }
             } else {
                 events.add(output);

@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.types.logical.BigIntType;
@@ -362,6 +363,29 @@ class TransactionalSinkTest {
             commit(sink, 2, "later").get();
             assertThat(names(broker, topic)).hasSize(21).endsWith("later");
             assertThat(sink.takeRefused()).isEmpty();
+        }
+    }
+
+    /** The producer still has many rows queued when it refuses one, and fails them with the same exception. */
+    @Test
+    void anEpochThatWaitsOnDiskArrivesInOrderWithoutItsRefusedRow() throws Exception {
+        String topic = newTopic();
+        String padding = "x".repeat(100_000);
+        List<String> names = IntStream.range(0, (int) (StagedEvents.MAX_MEMORY_BYTES / padding.length()) + 30)
+                .mapToObj(i -> i + padding)
+                .toList();
+        List<String> sent = new ArrayList<>(names);
+        sent.add(names.size() - 10, "y".repeat(2_000_000));
+        try (Sink sink = open(events(broker, topic, "properties.max.request.size", "1000000"))) {
+            sink.resume(LINEAGE);
+            commit(sink, 1, sent.toArray(String[]::new)).get();
+
+            assertThat(KafkaFixture.readCommitted(broker, topic).stream()
+                            .map(event -> event.value().replace(padding, "")))
+                    .containsExactlyElementsOf(IntStream.range(0, names.size())
+                            .mapToObj(i -> "{\"id\":1,\"name\":\"" + i + "\"}")
+                            .toList());
+            assertThat(sink.takeRefused()).hasSize(1);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.millrace.app.pipeline;
 
-import java.util.List;
 import io.millrace.connect.commits.CommitLog;
 import io.millrace.connect.commits.CommitSubscriber;
 import io.millrace.connect.commits.RowEncoder;
@@ -10,6 +9,7 @@ import io.millrace.serve.log.LogClients;
 import io.millrace.serve.table.ColumnChanges;
 import io.millrace.serve.table.TableCommit;
 import io.millrace.serve.table.TableRecord;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.StreamSupport;
 
