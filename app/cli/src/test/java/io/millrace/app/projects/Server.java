@@ -39,6 +39,9 @@ final class Server implements AutoCloseable {
     /** The absolute path of the {@code millrace} script of another build to test; empty for this one. */
     private static final String LAUNCHER = System.getProperty("oracle.launcher", "");
 
+    /** Whether the commit log is trimmed after every export, so that recoveries depend on the topics. */
+    private static final boolean TRIMS_LOG = Boolean.getBoolean("oracle.trim");
+
     private final HttpClient http = HttpClient.newHttpClient();
     private final CommandProcess process;
     private final FolderClaim.Place place;
@@ -52,7 +55,11 @@ final class Server implements AutoCloseable {
         this(folder, brokerPort, List.of());
     }
 
-    Server(Path folder, int brokerPort, List<String> jvmOptions) throws Exception {
+    Server(Path folder, int brokerPort, List<String> givenOptions) throws Exception {
+        List<String> jvmOptions = new ArrayList<>(givenOptions);
+        if (TRIMS_LOG) {
+            jvmOptions.add("-Dmillrace.commit-file-bytes=0");
+        }
         String[] arguments = {
             "up",
             folder.toString(),

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The commits that are in the log's files and wait for their export. Its monitor is the log's lock. */
 final class CommitQueue {
-    /** A file of this size is replaced at the next opportunity. */
-    private static final long FILE_BYTES = 16 << 20;
+    /** A file of this size is replaced at the next opportunity. The oracles set it to 0, to trim the log after every export. */
+    private static final long FILE_BYTES = Long.getLong("millrace.commit-file-bytes", 16 << 20);
 
     /** From this size on everything is exported, so that the file can go. A recovery has to read no more than a few times as much. */
     private static final long MAX_FILE_BYTES = 256 << 20;
@@ -163,7 +163,10 @@ final class CommitQueue {
         boolean takesAll = isAllWanted || needsNewFile() || waitingRows >= MAX_PENDING_ROWS;
         List<CommitFile> retired = needsNewFile() && newest.hasFrames() ? List.of(files.roll()) : List.of();
         ExportSchedule.Due<LogWriter, Commit> due = schedule.take(nowNanos(), takesAll);
-        if (due.syncs() && !schedule.hasCommits() && files.newest().size() >= FILE_BYTES) {
+        if (due.syncs()
+                && !schedule.hasCommits()
+                && files.newest().hasFrames()
+                && files.newest().size() >= FILE_BYTES) {
             retired = tryRoll();
         }
         due.commits().values().forEach(commits -> commits.forEach(commit -> waitingRows -= commit.rows()));
