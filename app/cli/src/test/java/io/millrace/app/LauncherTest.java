@@ -3,9 +3,11 @@ package io.millrace.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
@@ -122,6 +124,25 @@ class LauncherTest {
                     .doesNotContain("NewSize")
                     .endsWith("Main up\n0");
         }
+    }
+
+    @Test
+    void theClassArchiveDependsOnTheJarsButNotOnTheirBlocks() throws Exception {
+        call("./millrace", "status");
+        program("jdk/bin/java", "#!/bin/sh\necho \"$*\"\n");
+        Files.writeString(checkout.resolve("jdk/release"), "JAVA_VERSION=\"21.0.1\"\n");
+        Path jar = checkout.resolve("app/target/lib/millrace-1.jar");
+        try (RandomAccessFile sparse = new RandomAccessFile(jar.toFile(), "rw")) {
+            sparse.setLength(1 << 16);
+        }
+        FileTime built = Files.getLastModifiedTime(jar);
+        String first = upWith("");
+        assertThat(first).contains("-broker.jsa");
+
+        Files.setLastModifiedTime(Files.writeString(jar, "x".repeat(1 << 16)), built);
+        assertThat(upWith("")).isEqualTo(first);
+        Files.writeString(jar, "another jar");
+        assertThat(upWith("")).isNotEqualTo(first);
     }
 
     private String upWith(String javaOptions) throws Exception {
