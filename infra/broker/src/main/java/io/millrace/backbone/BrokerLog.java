@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -20,11 +21,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import kafka.server.BrokerServer;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -37,6 +41,7 @@ import org.apache.kafka.metadata.MetadataCache;
 import org.apache.kafka.server.partition.PartitionListener;
 import org.apache.kafka.server.storage.log.FetchIsolation;
 import org.apache.kafka.storage.internals.log.FetchDataInfo;
+import org.apache.kafka.storage.internals.log.LogConfig;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.jspecify.annotations.Nullable;
 
@@ -113,6 +118,21 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
     @Override
     public int partitionCount(String topic) {
         return broker.metadataCache().numPartitions(topic).orElse(0);
+    }
+
+    @Override
+    public Optional<Config> compactionSettings(String topic) {
+        kafka.cluster.Partition replica = replica(new TopicPartition(topic, 0));
+        UnifiedLog log = replica == null ? null : logOf(replica);
+        if (log == null || !log.topicId().equals(Optional.of(topicId(topic)))) {
+            return Optional.empty();
+        }
+        LogConfig config = log.config();
+        return Optional.of(new Config(List.of(
+                new ConfigEntry(
+                        TopicConfig.CLEANUP_POLICY_CONFIG,
+                        String.join(",", config.getList(TopicConfig.CLEANUP_POLICY_CONFIG))),
+                new ConfigEntry(TopicConfig.DELETE_RETENTION_MS_CONFIG, Long.toString(config.deleteRetentionMs)))));
     }
 
     @Override

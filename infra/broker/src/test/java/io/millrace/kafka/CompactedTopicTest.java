@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
@@ -89,6 +92,23 @@ class CompactedTopicTest {
     }
 
     @Test
+    void theLocalLogKnowsHowLongTombstonesAreKept() throws Exception {
+        LocalLog log = LocalLog.at(broker.clients().bootstrapServers()).orElseThrow();
+        broker.topics().createIfMissing(CompactedTopic.newMarkerTopic("markers"));
+        broker.topics().createIfMissing(new NewTopic("events", 1, (short) 1));
+        broker.write("markers", "a=1");
+        broker.write("events", "a=1");
+
+        assertThat(TopicAdmin.tombstoneRetention(
+                        log.compactionSettings("markers").orElseThrow(), Duration.ZERO))
+                .hasMinutes(1);
+        assertThat(TopicAdmin.tombstoneRetention(
+                        log.compactionSettings("events").orElseThrow(), Duration.ZERO))
+                .isNull();
+        assertThat(log.compactionSettings("missing")).isEmpty();
+    }
+
+    @Test
     void theLastRecordOfAKeyWinsAndATombstoneRemovesIt() throws Exception {
         String topic = broker.newTopic();
         broker.write(topic, "a=1", "b=1", "a=2", "b");
@@ -111,9 +131,11 @@ class CompactedTopicTest {
         assertThat(readAll(uncommitted, topic)).isEqualTo(Map.of(key("a"), "1"));
     }
 
-    @Test
-    void onlyLatestWaitsForAnOpenTransactionThatHidesACommittedValue() throws Exception {
+    @ParameterizedTest(name = "shared: {0}")
+    @ValueSource(booleans = {false, true})
+    void onlyLatestWaitsForAnOpenTransactionThatHidesACommittedValue(boolean isShared) throws Exception {
         String topic = broker.newTopic();
+        SharedTopic shared = new SharedTopic(topic);
         broker.write(topic, "mine=1");
         try (Producer<byte[], byte[]> other = broker.begin(topic, "theirs=1")) {
             try (Producer<byte[], byte[]> mine = broker.begin(topic, "mine=2")) {
@@ -121,16 +143,63 @@ class CompactedTopicTest {
             }
             assertThat(readAll(clients(Map.of()), topic)).isEqualTo(Map.of(key("mine"), "1"));
 
-            FutureTask<Optional<String>> latest = new FutureTask<>(() -> latest(clients(Map.of()), topic, "mine"));
+            FutureTask<Optional<String>> latest = new FutureTask<>(
+                    () -> isShared ? latest(shared, "mine") : latest(clients(Map.of()), topic, "mine"));
             Thread reader = new Thread(latest);
             reader.start();
             while (!latest.isDone() && !isPolling(reader)) {
                 Thread.sleep(1);
             }
+            assertThat(shared.read(clients(Map.of()), List.of(key("mine"))).get(key("mine")))
+                    .asString(UTF_8)
+                    .isEqualTo("1");
             assertThat(latest).isNotDone();
             other.abortTransaction();
             assertThat(latest.get()).contains("2");
         }
+    }
+
+    @Test
+    void aSharedTopicFollowsWritesTombstonesAndItsRecreation() throws Exception {
+        String topic = broker.newTopic();
+        SharedTopic shared = new SharedTopic(topic);
+        assertThat(latest(shared, "a")).isEmpty();
+        broker.write(topic, "a=1", "b=1", "c=1");
+        assertThat(latest(shared, "a")).contains("1");
+
+        broker.write(topic, "a=2", "b");
+        try (Producer<byte[], byte[]> aborted = broker.begin(topic, "a=3")) {
+            aborted.abortTransaction();
+        }
+        assertThat(latest(shared, "a")).contains("2");
+        assertThat(shared.read(clients(Map.of()), List.of(key("a"), key("b")))).containsOnlyKeys(key("a"));
+
+        broker.recreate(topic);
+        broker.write(topic, IntStream.range(0, 20).mapToObj(i -> "b=" + i).toArray(String[]::new));
+        assertThat(latest(shared, "a")).isEmpty();
+        assertThat(latest(shared, "b")).contains("19");
+    }
+
+    @Test
+    void aSharedTopicInTheProcessIsReadOnceUnlessLookUpsPause() throws Exception {
+        String topic = broker.newTopic();
+        broker.write(topic, "a=1");
+        AtomicLong millis = new AtomicLong();
+        SharedTopic shared = new SharedTopic(topic, millis::get);
+        KafkaClients clients = clients(Map.of());
+        byte[] first = shared.latest(clients, key("a").array()).orElseThrow();
+
+        millis.addAndGet(SharedTopic.MAX_PAUSE_MILLIS);
+        assertThat(shared.latest(clients, key("a").array()).orElseThrow() == first)
+                .isEqualTo(isLocal);
+        millis.addAndGet(SharedTopic.MAX_PAUSE_MILLIS + 1);
+        assertThat(shared.latest(clients, key("a").array()).orElseThrow())
+                .isNotSameAs(first)
+                .isEqualTo(first);
+    }
+
+    private Optional<String> latest(SharedTopic topic, String key) throws InterruptedException {
+        return topic.latest(clients(Map.of()), key.getBytes(UTF_8)).map(BrokerFixture::text);
     }
 
     /** A reader polls only after it has decided where to end. */

@@ -53,6 +53,27 @@ public final class CompactedTopic implements AutoCloseable {
         void reset();
     }
 
+    /** Keeps something of the last record of each key. */
+    record Values<V>(Function<ConsumerRecord<byte[], byte[]>, V> value, Map<ByteBuffer, V> map) implements Listener {
+        Values(Function<ConsumerRecord<byte[], byte[]>, V> value) {
+            this(value, new LinkedHashMap<>());
+        }
+
+        @Override
+        public void accept(ConsumerRecord<byte[], byte[]> record) {
+            if (record.value() == null) {
+                map.remove(ByteBuffer.wrap(record.key()));
+            } else {
+                map.put(ByteBuffer.wrap(record.key()), value.apply(record));
+            }
+        }
+
+        @Override
+        public void reset() {
+            map.clear();
+        }
+    }
+
     /** Reads with the isolation level of the user's properties, which is {@code read_committed} unless they say otherwise. */
     public CompactedTopic(KafkaClients clients, String topic) {
         this.scanner = TopicScanner.open(clients, topic, REQUEST_TIMEOUT);
@@ -131,25 +152,20 @@ public final class CompactedTopic implements AutoCloseable {
      */
     public static <V> Map<ByteBuffer, V> readAll(
             KafkaClients clients, String topic, Function<ConsumerRecord<byte[], byte[]>, V> value) {
-        Map<ByteBuffer, V> map = new LinkedHashMap<>();
+        Values<V> values = new Values<>(value);
         try (CompactedTopic compacted = committed(clients, topic)) {
-            compacted.readToEnd(new Listener() {
-                @Override
-                public void accept(ConsumerRecord<byte[], byte[]> record) {
-                    if (record.value() == null) {
-                        map.remove(ByteBuffer.wrap(record.key()));
-                    } else {
-                        map.put(ByteBuffer.wrap(record.key()), value.apply(record));
-                    }
-                }
-
-                @Override
-                public void reset() {
-                    map.clear();
-                }
-            });
+            compacted.readToEnd(values);
         }
-        return map;
+        return values.map();
+    }
+
+    /** Where a partition ends now, including its open transactions. */
+    static long uncommittedEnd(KafkaClients clients, TopicPartition partition) {
+        try (CompactedTopic all =
+                new CompactedTopic(isolated(clients, IsolationLevel.READ_UNCOMMITTED), partition.topic())) {
+            return Objects.requireNonNull(
+                    all.scanner.endOffsets(List.of(partition)).get(partition));
+        }
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -101,6 +102,11 @@ public abstract class LocalLog {
 
     /** 0 if there is no such topic. */
     public abstract int partitionCount(String topic);
+
+    /** The settings {@code cleanup.policy} and {@code delete.retention.ms} of a topic; empty if the broker has to be asked. */
+    public Optional<Config> compactionSettings(String topic) {
+        return Optional.empty();
+    }
 
     /** Null if the broker does not serve the partition now. */
     public abstract @Nullable LogAppender appender(TopicPartition partition);

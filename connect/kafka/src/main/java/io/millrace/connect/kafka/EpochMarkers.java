@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.Json;
 import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.SharedTopic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashSet;
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class EpochMarkers {
     static final String TOPIC = InternalTopics.EPOCHS;
+
+    private static final SharedTopic MARKERS = new SharedTopic(TOPIC);
 
     private final ClientProperties properties;
     private final BrokerRetries retries;
@@ -85,8 +88,8 @@ final class EpochMarkers {
      */
     @Nullable
     Marker last() throws InterruptedException {
-        byte[] value = retries.retry(() -> CompactedTopic.latest(properties.clients(), TOPIC, key))
-                .orElse(null);
+        byte[] value =
+                retries.retry(() -> MARKERS.latest(properties.clients(), key)).orElse(null);
         try {
             return value == null ? null : marker(Json.mapper().readTree(value));
         } catch (IOException e) {

@@ -211,35 +211,38 @@ final class TopicDirectory implements AutoCloseable {
 
     /** How long a topic keeps tombstones: {@code Long.MAX_VALUE} without compaction, and Kafka's default if it cannot be asked. */
     long tombstoneRetentionMillis(String topic) throws InterruptedException {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        return retries.retry(() -> {
-            Config config;
-            try {
-                config = topicAdmin()
-                        .await(admin().describeConfigs(List.of(resource))
-                                .values()
-                                .get(resource));
-            } catch (AuthorizationException | UnknownTopicOrPartitionException e) {
-                return DEFAULT_TOMBSTONE_RETENTION.toMillis();
-            }
-            Duration retention = TopicAdmin.tombstoneRetention(config, DEFAULT_TOMBSTONE_RETENTION);
-            return retention == null ? Long.MAX_VALUE : retention.toMillis();
-        });
+        Config config = compactionSettings(topic).orElse(null);
+        Duration retention = config == null
+                ? DEFAULT_TOMBSTONE_RETENTION
+                : TopicAdmin.tombstoneRetention(config, DEFAULT_TOMBSTONE_RETENTION);
+        return retention == null ? Long.MAX_VALUE : retention.toMillis();
     }
 
     /** The {@code cleanup.policy} of a topic. One that may not be asked could be both. */
     String cleanupPolicy(String topic) throws InterruptedException {
+        Config config = compactionSettings(topic).orElse(null);
+        if (config == null) {
+            return "compact,delete";
+        }
+        ConfigEntry policy = config.get("cleanup.policy");
+        return policy == null || policy.value() == null ? "delete" : policy.value();
+    }
+
+    /** Empty if the topic does not exist or may not be asked. */
+    private Optional<Config> compactionSettings(String topic) throws InterruptedException {
+        Optional<Config> local = properties.clients().localLog().flatMap(log -> log.compactionSettings(topic));
+        if (local.isPresent()) {
+            return local;
+        }
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         return retries.retry(() -> {
             try {
-                ConfigEntry policy = topicAdmin()
+                return Optional.of(topicAdmin()
                         .await(admin().describeConfigs(List.of(resource))
                                 .values()
-                                .get(resource))
-                        .get("cleanup.policy");
-                return policy == null || policy.value() == null ? "delete" : policy.value();
+                                .get(resource)));
             } catch (AuthorizationException | UnknownTopicOrPartitionException e) {
-                return "compact,delete";
+                return Optional.empty();
             }
         });
     }

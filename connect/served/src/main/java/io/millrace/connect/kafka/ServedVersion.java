@@ -152,7 +152,7 @@ public final class ServedVersion {
         Map<ServedSink, List<ProducerRecord<byte[], byte[]>>> claims = new LinkedHashMap<>();
         for (List<ServedSink> ofBroker : byBroker()) {
             ServedSink first = ofBroker.get(0);
-            Map<String, String> owners = TableVersions.read(first.properties(), first.retries());
+            Map<String, String> owners = TableVersions.read(ofBroker, first.retries());
             List<ProducerRecord<byte[], byte[]>> events = new ArrayList<>();
             for (ServedSink sink : ofBroker) {
                 String owner = owners.get(sink.topic());

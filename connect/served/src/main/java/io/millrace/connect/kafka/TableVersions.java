@@ -3,12 +3,13 @@ package io.millrace.connect.kafka;
 import io.millrace.base.Json;
 import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.SharedTopic;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /**
@@ -19,8 +20,10 @@ import org.apache.kafka.clients.producer.ProducerRecord;
  * millrace.served.revenue   {"lineage":"6f1c…"}
  * </pre>
  */
-public final class TableVersions {
+final class TableVersions {
     static final String TOPIC = InternalTopics.VERSIONS;
+
+    private static final SharedTopic OWNERS = new SharedTopic(TOPIC);
 
     private TableVersions() {}
 
@@ -30,23 +33,17 @@ public final class TableVersions {
                 TOPIC, 0, topic.getBytes(StandardCharsets.UTF_8), value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /**
-     * The lineages whose rows readers see, by topic of the table.
-     *
-     * @param bootstrapServers where the tables are
-     */
-    public static Map<String, String> read(String bootstrapServers) throws InterruptedException {
-        ClientProperties properties =
-                ClientProperties.of(Map.of("bootstrap.servers", bootstrapServers), "millrace-versions");
-        return read(properties, BrokerRetries.atStart(properties, TOPIC));
-    }
-
-    static Map<String, String> read(ClientProperties properties, BrokerRetries retries) throws InterruptedException {
+    /** The lineages whose rows readers see in the tables of some sinks, by topic of the table. */
+    static Map<String, String> read(List<ServedSink> ofBroker, BrokerRetries retries) throws InterruptedException {
+        ClientProperties properties = ofBroker.get(0).properties();
+        List<ByteBuffer> keys = ofBroker.stream()
+                .map(sink -> ByteBuffer.wrap(sink.topic().getBytes(StandardCharsets.UTF_8)))
+                .toList();
         try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
             topics.create(CompactedTopic.newTopic(TOPIC, Map.of()));
         }
         return retries.retry(() -> {
-            Map<ByteBuffer, byte[]> values = CompactedTopic.readAll(properties.clients(), TOPIC, ConsumerRecord::value);
+            Map<ByteBuffer, byte[]> values = OWNERS.read(properties.clients(), keys);
             Map<String, String> lineages = new HashMap<>();
             for (Map.Entry<ByteBuffer, byte[]> entry : values.entrySet()) {
                 String topic = StandardCharsets.UTF_8

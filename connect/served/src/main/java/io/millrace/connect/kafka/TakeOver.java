@@ -132,7 +132,7 @@ final class TakeOver implements AutoCloseable {
     void prepare() throws InterruptedException {
         retries.retry(() -> {
             close();
-            Map<String, String> owners = TableVersions.read(first.properties(), retries);
+            Map<String, String> owners = TableVersions.read(sinks, retries);
             for (ServedSink sink : sinks) {
                 if (tables.stream().noneMatch(table -> table.topic.equals(sink.topic()))) {
                     String owner = owners.get(sink.topic());
@@ -202,7 +202,7 @@ final class TakeOver implements AutoCloseable {
 
     /** Whether an attempt has changed the tables whose answer was lost. */
     private boolean isDone() throws InterruptedException {
-        Map<String, String> owners = TableVersions.read(first.properties(), retries);
+        Map<String, String> owners = TableVersions.read(sinks, retries);
         return sinks.stream().allMatch(sink -> sink.lineage().id().equals(owners.get(sink.topic())));
     }
 

@@ -5,17 +5,20 @@ import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LocalTopics;
 import io.millrace.kafka.ProducerProfile;
+import io.millrace.kafka.TopicAdmin;
 import io.millrace.kafka.TopicScanner;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.Producer;
@@ -93,6 +96,15 @@ public final class KafkaLogClients implements LogClients {
         local.describe(topics)
                 .forEach((name, topic) -> ids.put(name, topic.topicId().toString()));
         return ids;
+    }
+
+    @Override
+    public @Nullable Duration tombstoneRetention(String topic) {
+        Optional<Config> local =
+                clients("millrace-serve-admin").localLog().flatMap(log -> log.compactionSettings(topic));
+        return local.isPresent()
+                ? TopicAdmin.tombstoneRetention(local.get(), Duration.ZERO)
+                : LogClients.super.tombstoneRetention(topic);
     }
 
     @Override
