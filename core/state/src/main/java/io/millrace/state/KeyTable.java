@@ -320,11 +320,20 @@ public final class KeyTable {
     /** Reads what {@link #snapshot} wrote, into a table without keys. */
     public void restore(DataInput in) throws IOException {
         keys.restore(in);
+        readBuckets(in);
+        slotHashes.read(keys.slotLimit(), in);
+        addHashesToBuckets();
+    }
+
+    /** Each loop has its own method, or the JIT compiles all that {@link #restore} calls along with it. */
+    private void readBuckets(DataInput in) throws IOException {
         table = new int[in.readInt()];
         for (int i = 0; i < table.length; i++) {
             table[i] = in.readInt();
         }
-        slotHashes.read(keys.slotLimit(), in);
+    }
+
+    private void addHashesToBuckets() {
         // Without a branch on empty buckets, the processor overlaps the cache misses.
         for (int bucket = 0; bucket < table.length && keys.slotLimit() > 0; bucket++) {
             int isUsed = -table[bucket] >> (Integer.SIZE - 1);

@@ -126,7 +126,10 @@ public abstract sealed class StateColumn
      * @param free the slots that hold nothing; they stay unset
      */
     void read(SlotBits free, LogicalType type, DataInput in) throws IOException {
-        Column column = ColumnSerializer.read(type, in);
+        setUsed(free, ColumnSerializer.read(type, in));
+    }
+
+    private void setUsed(SlotBits free, Column column) {
         for (int slot = 0; slot < column.size(); slot++) {
             if (!free.get(slot)) {
                 set(slot, column, slot);
