@@ -31,7 +31,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -260,7 +259,7 @@ class AlertsTest {
         put("moves", 1, "stays");
         Await.until("it is told", () -> told("hook").contains("firing 1"));
 
-        server.alerting().declare(Declaration.nothing("moves").withOthers(Set.of("moves")));
+        server.alerting().declare(Declaration.nothing("moves").withOthers("moves"::equals));
         AlertRule rule =
                 new AlertRule(keyed("moves"), Map.of("alert.group-wait", "0 s", "alert.group-interval", "0 s"));
         server.alerting().declare(new Declaration("renamed", List.of(rule), List.of()));

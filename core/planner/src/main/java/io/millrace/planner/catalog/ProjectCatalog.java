@@ -39,6 +39,10 @@ public final class ProjectCatalog {
     private final Options options;
     private final Definitions definitions = new Definitions();
     private final List<Pipeline> pipelines;
+    private final Map<String, Pipeline> byName = new HashMap<>();
+
+    /** By the name of a table, those of the pipelines that fill it. */
+    private final Map<String, Set<String>> writers = new HashMap<>();
 
     /** By pipeline: the maintained tables whose queries it computes itself. */
     private final Map<String, Set<String>> inlined;
@@ -91,6 +95,12 @@ public final class ProjectCatalog {
             }
         }
         this.pipelines = PipelineLayout.of(this.files, definitions, options);
+        for (Pipeline pipeline : pipelines) {
+            byName.putIfAbsent(pipeline.name(), pipeline);
+            for (String table : pipeline.writes()) {
+                writers.computeIfAbsent(table, unused -> new HashSet<>()).add(pipeline.name());
+            }
+        }
     }
 
     /** Reads the files that {@link ProjectFiles#list} finds. */
@@ -138,7 +148,12 @@ public final class ProjectCatalog {
     }
 
     public Optional<Pipeline> pipeline(String name) {
-        return pipelines.stream().filter(each -> each.name().equals(name)).findFirst();
+        return Optional.ofNullable(byName.get(name));
+    }
+
+    /** The names of the pipelines that fill a table. */
+    public Set<String> writersOf(String table) {
+        return Set.copyOf(writers.getOrDefault(table, Set.of()));
     }
 
     /** The files in subfolders with statements that would write somewhere, and do not run. */

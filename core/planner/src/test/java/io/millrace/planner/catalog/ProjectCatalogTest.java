@@ -40,6 +40,16 @@ class ProjectCatalogTest {
     }
 
     @Test
+    void knowsWhichPipelinesFillATable() throws IOException {
+        write("a.sql", SOURCE + SINK + COPY);
+        write("b.sql", COPY);
+        ProjectCatalog catalog = ProjectCatalog.read(folder, Map.of());
+
+        assertThat(catalog.writersOf("shown")).containsExactlyInAnyOrder("a", "b");
+        assertThat(catalog.writersOf("flights")).isEmpty();
+    }
+
+    @Test
     void aFileThatDefinesAllItUsesKeepsItsScript() throws IOException {
         String own = SOURCE + SINK + "CREATE VIEW unused AS SELECT 1;\n" + COPY;
         write("a.sql", own);

@@ -9,11 +9,11 @@ import io.millrace.serve.notify.Receiver;
 import io.millrace.serve.objective.Objective;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Reads from scripts what they want alerts for, and tells whoever raises them. */
@@ -40,8 +40,8 @@ public final class PipelineAlerts {
         return new PipelineAlerts(declaration -> {}, List.of(), Map.of());
     }
 
-    /** @param writtenByOthers for a pipeline, the names of the tables that the project's other pipelines write */
-    public PipelineAlerts inProject(Function<String, Set<String>> writtenByOthers) {
+    /** @param writtenByOthers for a pipeline, whether another one of the project writes the table with a name */
+    public PipelineAlerts inProject(Function<String, Predicate<String>> writtenByOthers) {
         return new PipelineAlerts(
                 declared -> alerting.accept(declared.withOthers(writtenByOthers.apply(declared.pipeline()))),
                 receivers,

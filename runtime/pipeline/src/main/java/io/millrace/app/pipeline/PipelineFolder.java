@@ -49,6 +49,7 @@ final class PipelineFolder {
     private final Path folder;
     private final Path file;
     private final ReentrantLock lock = new ReentrantLock();
+    private final StoredPlan.Loader plans = new StoredPlan.Loader();
 
     /** Guarded by the lock. Null outside a change, and until the change first needs the manifest. */
     private @Nullable Draft draft;
@@ -90,6 +91,11 @@ final class PipelineFolder {
         } catch (IOException e) {
             throw PipelineStates.failure(folder, e);
         }
+    }
+
+    /** For the plans in its state folders. */
+    StoredPlan.Loader plans() {
+        return plans;
     }
 
     private Draft draft() throws IOException {

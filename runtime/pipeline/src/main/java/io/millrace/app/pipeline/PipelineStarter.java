@@ -38,6 +38,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.util.TimeUtils;
 import org.jspecify.annotations.Nullable;
 
 /** Starts planned scripts on the engine that is asked for, or the one that can run them. */
@@ -235,7 +236,9 @@ public final class PipelineStarter {
         FileLocation.configure(configuration);
         Configuration settings = engineSettings(script, configuration);
         if (!settings.contains(EventTimeOptions.MAX_AHEAD)) {
-            settings.set(EventTimeOptions.MAX_AHEAD, EventTimeOptions.DEFAULT_MAX_AHEAD);
+            settings.setString(
+                    EventTimeOptions.MAX_AHEAD.key(),
+                    TimeUtils.formatWithHighestUnit(EventTimeOptions.DEFAULT_MAX_AHEAD));
         }
         return GraphCompiler.prepare(plan, connectors.apply(version), settings, functions);
     }
@@ -244,9 +247,9 @@ public final class PipelineStarter {
     public static Configuration engineSettings(PlannedScript script, Map<String, String> configuration) {
         Configuration settings = Configuration.fromMap(configuration);
         // A row that is replaced a moment later does no harm in a table, unlike in an alert or a topic.
-        settings.set(
-                GraphCompiler.TOTALS_AT_ONCE,
-                script.sinks().stream().allMatch(table -> table.isServed() && !table.raisesAlerts()));
+        boolean totalsAtOnce = script.sinks().stream().allMatch(table -> table.isServed() && !table.raisesAlerts());
+        // As text: Flink runs a YAML emitter for any other value whenever the settings are copied.
+        settings.setString(GraphCompiler.TOTALS_AT_ONCE.key(), String.valueOf(totalsAtOnce));
         return settings;
     }
 

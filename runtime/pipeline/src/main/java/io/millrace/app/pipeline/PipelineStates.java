@@ -10,7 +10,6 @@ import io.millrace.engine.recovery.Transition;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.Follower;
 import io.millrace.engine.run.StateSettings;
-import io.millrace.kafka.ServedIndex;
 import io.millrace.planner.PlannedScript;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,10 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
@@ -44,13 +41,10 @@ public final class PipelineStates {
     private static final Logger LOG = LoggerFactory.getLogger(PipelineStates.class);
     private static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(10);
 
-    /** The option of served tables in a plan, where options are sorted and so follow {@code connector}. It computes nothing. */
-    private static final Pattern INDEXES =
-            Pattern.compile(",\\s*\"" + ServedIndex.OPTION + "\"\\s*:\\s*\"(?:[^\"\\\\]++|\\\\.)*+\"");
-
     private final Path root;
     private final Addresses addresses;
     private final boolean isSynced;
+    private final VersionIds ids;
     /** By pipeline; shared with views. */
     private final Map<String, PipelineFolder> folders;
     /** By pipeline, what counts in place of the versions in its manifest; see {@link #viewWith}. */
@@ -70,10 +64,12 @@ public final class PipelineStates {
      * @param isSynced whether a power failure may take nothing of it
      */
     public PipelineStates(Path root, Addresses addresses, boolean isSynced) {
-        this(root, addresses, isSynced, new ConcurrentHashMap<>());
+        this(root, addresses, isSynced, new VersionIds(addresses), new ConcurrentHashMap<>());
     }
 
-    private PipelineStates(Path root, Addresses addresses, boolean isSynced, Map<String, PipelineFolder> folders) {
+    private PipelineStates(
+            Path root, Addresses addresses, boolean isSynced, VersionIds ids, Map<String, PipelineFolder> folders) {
+        this.ids = ids;
         this.folders = folders;
         this.root = root;
         this.addresses = addresses;
@@ -87,7 +83,7 @@ public final class PipelineStates {
 
     /** The same states as if a pipeline had these versions. Its versions cannot be changed through it. */
     PipelineStates viewWith(String pipeline, PipelineVersions versions) {
-        PipelineStates view = new PipelineStates(root, addresses, isSynced, folders);
+        PipelineStates view = new PipelineStates(root, addresses, isSynced, ids, folders);
         view.assumed.put(pipeline, versions);
         return view;
     }
@@ -198,7 +194,7 @@ public final class PipelineStates {
         Path folder = stateFolder(pipeline, id);
         Optional<StoredPlan> plan;
         try {
-            plan = StoredPlan.load(folder, addresses);
+            plan = of(pipeline).plans().load(folder, addresses);
         } catch (NoSuchFileException e) {
             plan = Optional.empty();
         } catch (IOException e) {
@@ -290,19 +286,20 @@ public final class PipelineStates {
      * @throws MillraceException unless that names exactly one
      */
     public void rollBackTo(String pipeline, PlannedScript ofFile, String version) {
-        List<String> ids = history(pipeline).stream()
+        List<String> matching = history(pipeline).stream()
                 .map(Version::id)
                 .filter(id -> id.startsWith(version))
                 .toList();
-        if (ids.size() != 1) {
+        if (matching.size() != 1) {
             throw new MillraceException(
                     ErrorCode.NOT_FOUND,
-                    pipeline + " has " + (ids.isEmpty() ? "no version" : "several versions") + " '" + version + "'",
+                    pipeline + " has " + (matching.isEmpty() ? "no version" : "several versions") + " '" + version
+                            + "'",
                     "'millrace history " + pipeline + "' lists its versions.",
                     null);
         }
         requireWritable();
-        rollbacks(pipeline).change(ofFile, (versions, id) -> versions.rolledBackTo(ids.get(0), id));
+        rollbacks(pipeline).change(ofFile, (versions, id) -> versions.rolledBackTo(matching.get(0), id));
     }
 
     /** The SQL file is gone, so no version is current. The state of the last one stays for whichever pipeline writes its tables next. */
@@ -560,15 +557,6 @@ public final class PipelineStates {
 
     /** The same for scripts that compute the same: comments, and where the log listens, do not matter. */
     public String id(PlannedScript script) {
-        String plan = PipelineAlerts.without(script.planJson());
-        String meaning = String.join(
-                "\n",
-                plan.contains('"' + ServedIndex.OPTION + '"')
-                        ? INDEXES.matcher(plan).replaceAll("")
-                        : plan,
-                PipelineAlerts.without(script.configuration()).toString(),
-                script.jars().toString(),
-                new TreeMap<>(script.functions()).toString());
-        return PipelineVersions.idOf(addresses.meaning(meaning));
+        return ids.of(script);
     }
 }

@@ -537,7 +537,8 @@ public final class StateTransitions {
 
     /** What computed the state of a point. */
     public PlannedScript scriptOf(String pipeline, RestorePoints.Point point) {
-        return call(pipeline, () -> StoredPlan.load(point.folder(), states.addresses())
+        return call(pipeline, () -> new StoredPlan.Loader()
+                .load(point.folder(), states.addresses())
                 .orElseThrow(() -> new NoSuchFileException(point.folder().toString()))
                 .script());
     }

@@ -12,6 +12,7 @@ import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import java.io.IOException;
+import java.lang.ref.SoftReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,18 +29,31 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
     static final String FILE = "plan.json";
     private static final String NOT_NULL = " NOT NULL";
 
-    static Optional<StoredPlan> load(Path folder, Addresses addresses) throws IOException {
-        Path file = folder.resolve(FILE);
-        if (!Files.exists(file)) {
-            return Optional.empty();
-        }
-        try {
-            return Optional.of(parse(addresses.located(Files.readString(file))));
-        } catch (JacksonException e) {
-            throw new UnusableStateException(
-                    file + " is damaged, so it is unknown which SQL the state in its folder belongs to",
-                    "Restore the file, or start the pipeline once with that SQL, which writes the file again.",
-                    e);
+    /** A start asks for the plan of a pipeline several times. The file is read each time, and parsed if it has changed. Thread-safe. */
+    static final class Loader {
+        private volatile SoftReference<Parsed> last = new SoftReference<>(null);
+
+        private record Parsed(String text, StoredPlan plan) {}
+
+        Optional<StoredPlan> load(Path folder, Addresses addresses) throws IOException {
+            Path file = folder.resolve(FILE);
+            if (!Files.exists(file)) {
+                return Optional.empty();
+            }
+            String text = addresses.located(Files.readString(file));
+            Parsed parsed = last.get();
+            try {
+                if (parsed == null || !parsed.text().equals(text)) {
+                    parsed = new Parsed(text, parse(text));
+                    last = new SoftReference<>(parsed);
+                }
+                return Optional.of(parsed.plan());
+            } catch (JacksonException e) {
+                throw new UnusableStateException(
+                        file + " is damaged, so it is unknown which SQL the state in its folder belongs to",
+                        "Restore the file, or start the pipeline once with that SQL, which writes the file again.",
+                        e);
+            }
         }
     }
 

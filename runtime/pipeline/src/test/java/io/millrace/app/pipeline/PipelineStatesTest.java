@@ -68,6 +68,36 @@ class PipelineStatesTest {
     }
 
     @Test
+    void theIdOfAPlanIsComputedOnceForEachSetOfOptions() {
+        PipelineStates states = new PipelineStates(folder, "localhost:9092");
+        PlannedScript plain = withOptions(Map.of());
+        String id = states.id(plain);
+
+        assertThat(id).isEqualTo(PipelineVersions.idOf("a plan at BROKER\n{}\n[]\n{}"));
+        assertThat(states.id(plain)).isSameAs(id);
+        assertThat(states.id(withOptions(Map.of("table.exec.state.ttl", "1 h"))))
+                .isNotEqualTo(id);
+        assertThat(states.id(plain)).isEqualTo(id);
+    }
+
+    private static PlannedScript withOptions(Map<String, String> options) {
+        return new PlannedScript(
+                "a plan at localhost:9092", options, List.of(), List.of(), List.of(), Map.of(), List.of(), SQL);
+    }
+
+    @Test
+    void aStoredPlanIsParsedAgainOnlyWhenItsFileHasChanged() throws IOException {
+        open("localhost:9092", script("a plan", SQL));
+        PipelineStates states = new PipelineStates(folder, "localhost:9092");
+        Path state = states.folderOf("votes").orElseThrow();
+        assertThat(states.scriptOf("votes", state)).isNotNull().isSameAs(states.scriptOf("votes", state));
+
+        PlannedScript other = script("b plan", SQL);
+        states.savePlan(state, other);
+        assertThat(states.scriptOf("votes", state)).isEqualTo(other);
+    }
+
+    @Test
     void findsItsStateWhereverTheRegistryListens() {
         open("localhost:9092", script("schemas at http://localhost:8081", SQL));
         PlannedScript now = script("schemas at http://localhost:40001", SQL);

@@ -65,9 +65,14 @@ final class ProjectGraph {
     /** The newest versions of the pipelines whose tables a script reads, by name. */
     Map<String, PlannedScript> writersFor(PlannedScript reader) {
         Set<String> sources = topics(Stream.of(reader), PlannedScript::sources);
-        Map<String, PlannedScript> writers = new TreeMap<>(newest);
-        writers.values().removeIf(script -> topics(Stream.of(script), PlannedScript::sinks).stream()
-                .noneMatch(sources::contains));
+        Map<String, PlannedScript> writers = new TreeMap<>();
+        newest.forEach((pipeline, script) -> {
+            for (PlannedTable table : script.tables()) {
+                if (table.isSink() && table.isServed() && sources.contains(topic(table))) {
+                    writers.put(pipeline, script);
+                }
+            }
+        });
         return writers;
     }
 

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -119,16 +120,13 @@ final class ProjectPlans implements ProjectPlanner.Placement {
 
     /** Whether a pipeline of the project fills a table. */
     boolean isWritten(String table) {
-        return catalog().pipelines().stream()
-                .anyMatch(pipeline -> pipeline.writes().contains(table));
+        return !catalog().writersOf(table).isEmpty();
     }
 
-    /** The names of the tables that all pipelines but one fill. */
-    Set<String> writtenByOthers(String name) {
-        return catalog().pipelines().stream()
-                .filter(pipeline -> !pipeline.name().equals(name))
-                .flatMap(pipeline -> pipeline.writes().stream())
-                .collect(Collectors.toSet());
+    /** Tells by its name whether another pipeline than this one fills a table, as the files are now. */
+    Predicate<String> writtenByOthers(String name) {
+        ProjectCatalog catalog = catalog();
+        return table -> catalog.writersOf(table).stream().anyMatch(writer -> !writer.equals(name));
     }
 
     /** The names of the maintained tables that a pipeline reads without declaring them. */

@@ -27,6 +27,7 @@ import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -441,9 +442,16 @@ public final class Service implements PipelineControl, AutoCloseable {
     /** Waits until it is known of every pipeline whether it starts, at most the time given. */
     public void awaitStarted(Duration limit) throws InterruptedException {
         long deadline = System.nanoTime() + limit.toNanos();
-        while (System.nanoTime() < deadline
-                && !isClosed
-                && unsortedStatuses().anyMatch(status -> status.state() == PipelineStatus.State.STARTING)) {
+        // A status is costly, so those that have started are asked again only at the end.
+        Queue<String> starting = new ArrayDeque<>(supervisors.keySet());
+        while (System.nanoTime() < deadline && !isClosed) {
+            while (!starting.isEmpty() && !isStarting(starting.element())) {
+                starting.remove();
+            }
+            if (starting.isEmpty()
+                    && unsortedStatuses().noneMatch(status -> status.state() == PipelineStatus.State.STARTING)) {
+                return;
+            }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }

@@ -6,20 +6,21 @@ import io.millrace.data.NearestName;
 import io.millrace.serve.notify.Receiver;
 import io.millrace.serve.objective.Objective;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * All that a pipeline wants alerts for.
  *
- * @param writtenByOthers the names of the tables of the project's other pipelines. The alerts of one that has moved there stay open
+ * @param writtenByOthers whether the table with a name belongs to another pipeline of the project. The alerts of one that has
+ *     moved there stay open
  */
 public record Declaration(
-        String pipeline, List<AlertRule> rules, List<Objective> objectives, Set<String> writtenByOthers) {
+        String pipeline, List<AlertRule> rules, List<Objective> objectives, Predicate<String> writtenByOthers) {
     public Declaration(String pipeline, List<AlertRule> rules, List<Objective> objectives) {
-        this(pipeline, rules, objectives, Set.of());
+        this(pipeline, rules, objectives, table -> false);
     }
 
-    public Declaration withOthers(Set<String> tables) {
+    public Declaration withOthers(Predicate<String> tables) {
         return new Declaration(pipeline, rules, objectives, tables);
     }
 

@@ -77,7 +77,7 @@ final class Dispatch implements AlertBook.Surroundings {
                 .follow(declared.objectives(), nowMillis);
         for (Alert.Source source : knownSources()) {
             if (source.pipeline().equals(pipeline) && source.topic() != null && !watches.containsKey(source)) {
-                if (declared.writtenByOthers().contains(source.name())) {
+                if (declared.writtenByOthers().test(source.name())) {
                     movingSinceMillis.putIfAbsent(source, nowMillis);
                 } else {
                     book(source).present(Map.of(), true, nowMillis);

@@ -1,0 +1,46 @@
+package io.millrace.app.pipeline;
+
+import io.millrace.kafka.ServedIndex;
+import io.millrace.planner.PlannedScript;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.WeakHashMap;
+import java.util.regex.Pattern;
+
+/** Gives scripts the ids by which their states are known. A start asks for the id of one plan dozens of times. Thread-safe. */
+final class VersionIds {
+    /** The option of served tables in a plan, where options are sorted and so follow {@code connector}. It computes nothing. */
+    private static final Pattern INDEXES =
+            Pattern.compile(",\\s*\"" + ServedIndex.OPTION + "\"\\s*:\\s*\"(?:[^\"\\\\]++|\\\\.)*+\"");
+
+    private final Addresses addresses;
+
+    /** By the JSON of a plan. */
+    private final Map<String, Known> known = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** @param rest all besides the plan that the id depends on */
+    private record Known(String rest, String id) {}
+
+    VersionIds(Addresses addresses) {
+        this.addresses = addresses;
+    }
+
+    String of(PlannedScript script) {
+        String rest = String.join(
+                "\n",
+                PipelineAlerts.without(script.configuration()).toString(),
+                script.jars().toString(),
+                new TreeMap<>(script.functions()).toString());
+        Known last = known.get(script.planJson());
+        if (last == null || !last.rest().equals(rest)) {
+            String plan = PipelineAlerts.without(script.planJson());
+            if (plan.contains('"' + ServedIndex.OPTION + '"')) {
+                plan = INDEXES.matcher(plan).replaceAll("");
+            }
+            last = new Known(rest, PipelineVersions.idOf(addresses.meaning(plan + "\n" + rest)));
+            known.put(script.planJson(), last);
+        }
+        return last.id();
+    }
+}
