@@ -3,6 +3,7 @@ package io.millrace.expression;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.data.Batch;
+import io.millrace.data.BooleanColumn;
 import io.millrace.data.BytesColumn;
 import io.millrace.data.NotNativeException;
 import io.millrace.plan.expression.Call;
@@ -56,11 +57,21 @@ public final class RowText {
         }
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         for (int column = 0; column < texts.size(); column++) {
+            if (isBlank(row, column)) {
+                continue;
+            }
             String text =
                     row.column(column).isNull(0) ? "null" : texts.get(column).apply(row);
             put(json, type.getFieldNames().get(column), type.getTypeAt(column), text);
         }
         return json.toString();
+    }
+
+    /** The candidates of a join have {@linkplain BooleanColumn#blank blanks} in the columns that its condition does not read. */
+    private boolean isBlank(Batch row, int column) {
+        return row.column(column) instanceof BooleanColumn values
+                && !values.isNull(0)
+                && !type.getTypeAt(column).is(LogicalTypeRoot.BOOLEAN);
     }
 
     private static void put(ObjectNode json, String name, LogicalType type, String text) {
