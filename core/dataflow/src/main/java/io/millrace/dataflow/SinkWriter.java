@@ -1,6 +1,7 @@
 package io.millrace.dataflow;
 
 import io.millrace.data.Batch;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,11 @@ import org.jspecify.annotations.Nullable;
  */
 public interface SinkWriter extends AutoCloseable {
     void write(Batch batch);
+
+    /** The same for a writer that knows at once which rows its destination cannot hold, and tells their numbers. */
+    default void write(Batch batch, IntConsumer refused) {
+        write(batch);
+    }
 
     /** What was written since the last call, to be delivered by {@link Sink#commit}; null if nothing was. */
     @Nullable

@@ -13,6 +13,7 @@ import io.millrace.engine.run.PipelineCounters;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.Resumed;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -189,6 +190,11 @@ public final class NativePipeline implements AutoCloseable {
     /** Whether an epoch is on its way to the sinks. */
     public boolean isDelivering() {
         return loop.isDelivering();
+    }
+
+    /** By table, how many rows an error leaves out of it at present; only tables that have such rows. */
+    public Map<String, Long> leftOutRows() {
+        return loop.leftOutRows();
     }
 
     /** The epochs that this run has delivered. */

@@ -9,12 +9,17 @@ import java.util.random.RandomGenerator;
 public record OperatorEvaluation(OperatorContext context) implements EvaluationContext {
     /** For immutable expressions over rows that they have seen before: a row for which one fails is left out, and not reported twice. */
     public static EvaluationContext again() {
+        return silent(EvaluationContext.of(0, NO_WATERMARK));
+    }
+
+    /** The same for any expression, at the time of another context. */
+    public static EvaluationContext silent(EvaluationContext other) {
         record Again(long processingTimeMillis, long watermarkMillis, RandomGenerator random)
                 implements EvaluationContext {
             @Override
             public void reject(FailedRow row) {}
         }
-        return new Again(0, NO_WATERMARK, EvaluationContext.of(0, NO_WATERMARK).random());
+        return new Again(other.processingTimeMillis(), other.watermarkMillis(), other.random());
     }
 
     @Override

@@ -55,7 +55,8 @@ final class LargeProject {
                                 9,
                                 900,
                                 null,
-                                null),
+                                null,
+                                0),
                         new Node("2", name, Kind.SINK, true, rowsOut, 0, 0, 0, 0)),
                 List.of(new Edge("0", "1", rowsIn), new Edge("1", "2", rowsOut)),
                 List.of(new Split(

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** What {@code millrace status} says about tables that do not include events from the beginning. */
+/** What {@code millrace status} says about tables that lack their earliest events, or rows that cannot be computed. */
 final class CoverageText {
 
     private CoverageText() {}
@@ -16,6 +16,10 @@ final class CoverageText {
                 .forEachEntry((table, millis) -> lines.append("  " + table + " includes events since "
                         + Instant.ofEpochMilli(millis.asLong()).truncatedTo(ChronoUnit.SECONDS)
                         + "; earlier ones had expired or were skipped.\n"));
+        pipeline.path("leftOutRows")
+                .forEachEntry((table, count) -> lines.append("  An error leaves " + count.asLong()
+                        + (count.asLong() == 1 ? " row" : " rows") + " out of " + table
+                        + "; the dead letters have the reason.\n"));
         return lines.isEmpty() ? "" : "\n" + pipeline.path("name").asText() + ":\n" + lines;
     }
 }

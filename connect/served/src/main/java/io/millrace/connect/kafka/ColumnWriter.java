@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.apache.flink.core.memory.DataInputDeserializer;
@@ -70,14 +71,20 @@ final class ColumnWriter implements SinkWriter {
 
     @Override
     public void write(Batch batch) {
+        write(batch, row -> {});
+    }
+
+    @Override
+    public void write(Batch batch, IntConsumer refused) {
         if (staged == null && (hasEvents || !mayUseLog.getAsBoolean())) {
             hasEvents = true;
             events.write(batch);
             return;
         } else if (batch.size() > 1
                 && (batch.size() > Limits.BATCH_ROWS || batch.sizeBytes() > 2L * Limits.BATCH_BYTES)) {
-            write(slice(batch, 0, batch.size() / 2));
-            write(slice(batch, batch.size() / 2, batch.size()));
+            int half = batch.size() / 2;
+            write(slice(batch, 0, half), refused);
+            write(slice(batch, half, batch.size()), row -> refused.accept(half + row));
             return;
         }
         StagedRows rows = staged == null ? new StagedRows(layout) : staged;
@@ -88,7 +95,9 @@ final class ColumnWriter implements SinkWriter {
             return;
         }
         for (int row = 0; row < batch.size(); row++) {
-            writeChecked(slice(batch, row, row + 1), limit, rows);
+            if (!writeChecked(slice(batch, row, row + 1), limit, rows)) {
+                refused.accept(row);
+            }
         }
     }
 
@@ -127,10 +136,11 @@ final class ColumnWriter implements SinkWriter {
         }
     }
 
-    private void writeChecked(Batch row, int limit, StagedRows rows) {
+    /** Returns whether the row was accepted. */
+    private boolean writeChecked(Batch row, int limit, StagedRows rows) {
         if (isAccepted(row, limit)) {
             rows.add(asStored(row));
-            return;
+            return true;
         }
         // The previous row of the key must not pass for the current one.
         Batch deletion = layout.deletionOf(row);
@@ -139,6 +149,7 @@ final class ColumnWriter implements SinkWriter {
             rows.add(asStored(deletion));
         }
         rows.refuse(letterFor(row), deletes);
+        return false;
     }
 
     private DeadLetter letterFor(Batch row) {

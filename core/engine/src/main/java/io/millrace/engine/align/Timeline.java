@@ -111,6 +111,12 @@ public final class Timeline {
         });
     }
 
+    /** Whether one of the pipelines that a table depends on reads another table. */
+    public synchronized boolean isReadBehind(String other, String topic) {
+        return pipelinesBehind(topic).stream()
+                .anyMatch(pipeline -> reads.getOrDefault(pipeline, Set.of()).contains(other));
+    }
+
     private void addPipelinesBehind(String topic, Set<String> found) {
         String writer = writers.get(topic);
         if (writer != null && found.add(writer)) {

@@ -22,6 +22,7 @@ import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.recovery.StateLinks;
 import io.millrace.engine.recovery.Transition;
 import io.millrace.engine.run.StateParts;
+import io.millrace.spill.LengthPrefixed;
 import io.millrace.spill.SpillFolder;
 import io.millrace.state.ColdState;
 import io.millrace.state.StateInput;
@@ -222,8 +223,10 @@ public final class StateMigration implements StateCopy.Renaming {
                 switch (kind) {
                     case PartKinds.DATAFLOW -> copyDataflow(part, copy);
                     case PartKinds.EXCHANGE -> copyExchange(part, copy);
-                    case PartKinds.INSTANCE -> copyInstance(part, copy, false);
-                    case PartKinds.SPILLED_INSTANCE -> copyInstance(part, copy, true);
+                    case PartKinds.INSTANCE,
+                            PartKinds.SPILLED_INSTANCE,
+                            PartKinds.COUNTING_INSTANCE,
+                            PartKinds.COUNTING_SPILLED_INSTANCE -> copyInstance(part, copy, kind);
                     default -> throw new IOException("a part of a kind that this release does not know");
                 };
         return isKept ? copy : null;
@@ -266,11 +269,12 @@ public final class StateMigration implements StateCopy.Renaming {
         return true;
     }
 
-    private boolean copyInstance(StateInput part, StateOutput copy, boolean isSpilled) throws IOException {
+    private boolean copyInstance(StateInput part, StateOutput copy, byte kind) throws IOException {
         int old = oldNode(part.readUTF());
         Map.Entry<Integer, StateMapping.Match> successor = mapping.successorOf(old);
-        // The writers of a sink have no state, and take their watermarks from their inputs.
-        if (successor == null || from.nodes().get(old) instanceof GraphNode.SinkNode) {
+        boolean keepsCount = PartKinds.isCounting(kind) && isUnchanged(old);
+        // The writers of a sink have no other state, and take their watermarks from their inputs.
+        if (successor == null || (from.nodes().get(old) instanceof GraphNode.SinkNode && !keepsCount)) {
             return false;
         }
         copy.writeUTF(to.keys().get(successor.getKey()));
@@ -289,9 +293,13 @@ public final class StateMigration implements StateCopy.Renaming {
         }
         copyBytes(StateParts.INSTANCE_HEADER_BYTES, part, copy);
         boolean isSame = mapping.hasSameCalls(successor.getValue());
+        if (PartKinds.isCounting(kind)) {
+            byte[] leftOut = LengthPrefixed.read(part);
+            LengthPrefixed.write(keepsCount ? leftOut : new byte[0], copy);
+        }
         List<Integer> calls = successor.getValue().calls();
         long diskBytes = 0;
-        if (isSpilled) {
+        if (PartKinds.isSpilled(kind)) {
             diskBytes = copySpilled(
                     part,
                     copy,

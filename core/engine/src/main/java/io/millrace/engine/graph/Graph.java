@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A plan made ready to run. Exchanges and unions of the plan are edges here, not nodes.
@@ -26,8 +27,16 @@ public final class Graph {
     private final int[] levels;
     private final List<String> keys = new ArrayList<>();
     private final OnError onError;
+    private final Map<Integer, LeftOutRule> leftOutRules;
 
+    /** A graph that does not count the rows that it leaves out. */
     public Graph(List<GraphNode> nodes, OnError onError) {
+        this(nodes, onError, Map.of());
+    }
+
+    /** @param leftOutRules by node */
+    public Graph(List<GraphNode> nodes, OnError onError, Map<Integer, LeftOutRule> leftOutRules) {
+        this.leftOutRules = Map.copyOf(leftOutRules);
         this.onError = onError;
         this.nodes = List.copyOf(nodes);
         this.sources = ofType(nodes, GraphNode.SourceNode.class);
@@ -72,7 +81,7 @@ public final class Graph {
                             node.inputs(),
                             node.rows()));
         }
-        return new Graph(others, onError);
+        return new Graph(others, onError, leftOutRules);
     }
 
     /** Lets sinks with a common destination share their transactions; see {@link Sink#join}. Called once, before they are opened. */
@@ -93,6 +102,11 @@ public final class Graph {
 
     public OnError onError() {
         return onError;
+    }
+
+    /** Null if the node does not count the rows that it leaves out. */
+    public @Nullable LeftOutRule leftOutRule(int node) {
+        return leftOutRules.get(node);
     }
 
     /** Edges that leave a node, in the order of their receivers. */

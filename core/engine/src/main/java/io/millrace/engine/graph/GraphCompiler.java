@@ -155,7 +155,7 @@ public final class GraphCompiler implements AutoCloseable {
             ports.put(node.id(), link(node, nodes, ports));
         }
         prepared.clear();
-        return new Graph(nodes, onError);
+        return new Graph(nodes, onError, LeftOutRule.of(nodes, sound));
     }
 
     /**

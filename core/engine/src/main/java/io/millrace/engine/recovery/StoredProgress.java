@@ -140,7 +140,7 @@ public final class StoredProgress {
 
     /** The instances of splits come first in a snapshot; see {@code StateParts} for their layout. */
     private static boolean takeWatermark(byte kind, StateInput part, Map<String, Long> watermarks) throws IOException {
-        if (kind != PartKinds.INSTANCE && kind != PartKinds.SPILLED_INSTANCE) {
+        if (kind != PartKinds.INSTANCE && kind != PartKinds.SPILLED_INSTANCE && !PartKinds.isCounting(kind)) {
             return kind == PartKinds.DATAFLOW;
         }
         String node = part.readUTF();

@@ -43,6 +43,7 @@ public final class Dataflow implements AutoCloseable {
     private Graph graph;
     private final Workers workers;
     private final Clock clock = new Clock();
+    private final LeftOutCounts leftOutCounts = new LeftOutCounts();
     private final MemoryShare memory;
     private final StateMemory stateMemory;
     private RandomKey randomKey = RandomKey.create();
@@ -167,7 +168,8 @@ public final class Dataflow implements AutoCloseable {
 
     private Instance createInstance(int index, InstanceId id) {
         GraphNode node = graph.nodes().get(index);
-        Operator operator = createOperator(node);
+        LeftOutRows leftOut = leftOutCounts.create(graph, index);
+        Operator operator = createOperator(node, leftOut);
         return new Instance(
                 node,
                 id,
@@ -175,12 +177,13 @@ public final class Dataflow implements AutoCloseable {
                 clock,
                 () -> randomKey,
                 graph.onError() == OnError.DEAD_LETTER,
+                leftOut,
                 memory,
                 stateMemory.add(node, operator),
                 () -> keepsAnswers);
     }
 
-    private Operator createOperator(GraphNode node) {
+    private Operator createOperator(GraphNode node, LeftOutRows leftOut) {
         if (node instanceof GraphNode.OperatorNode operator) {
             return operator.factory().create();
         } else if (node instanceof GraphNode.SinkNode sink) {
@@ -188,7 +191,8 @@ public final class Dataflow implements AutoCloseable {
                     sink.sink().createWriter(),
                     () -> tablesWithKeptRows.contains(sink.table()),
                     () -> netChanges.get(sink.index()),
-                    stateMemory.batches());
+                    stateMemory.batches(),
+                    leftOut);
         }
         return new OperatorOfSplit();
     }
@@ -234,7 +238,13 @@ public final class Dataflow implements AutoCloseable {
         }
         stateMemory.batches().endEpoch();
         stateMemory.relieve();
+        leftOutCounts.update(graph, instances);
         return takeStaged();
+    }
+
+    /** By table, how many rows an error leaves out of it after the last epoch; only tables that have such rows. From any thread. */
+    public Map<String, Long> leftOutRows() {
+        return leftOutCounts.byTable();
     }
 
     /** The rows of the last epoch that could not be computed. */
@@ -501,8 +511,13 @@ public final class Dataflow implements AutoCloseable {
                 }
             }
             case PartKinds.EXCHANGE -> parts.restoreExchange(part);
-            case PartKinds.INSTANCE, PartKinds.SPILLED_INSTANCE ->
+            case PartKinds.INSTANCE,
+                    PartKinds.SPILLED_INSTANCE,
+                    PartKinds.COUNTING_INSTANCE,
+                    PartKinds.COUNTING_SPILLED_INSTANCE -> {
                 parts.restoreInstance(kind, part, restoredEpoch, this::openSplit);
+                leftOutCounts.update(graph, instances);
+            }
             default -> throw new IOException("a part of a kind that this release does not know");
         }
     }

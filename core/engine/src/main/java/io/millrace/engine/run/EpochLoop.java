@@ -522,6 +522,10 @@ public final class EpochLoop implements AutoCloseable {
         return committer.isDelivering();
     }
 
+    public Map<String, Long> leftOutRows() {
+        return dataflow.leftOutRows();
+    }
+
     public long epochsCommitted() {
         return committer.epochsCommitted();
     }

@@ -21,6 +21,9 @@ final class FillSchedule {
         int chunks = Math.max(1, fill.chunksPerShard());
         for (Instance instance : instances) {
             String key = graph.keys().get(instance.node().index());
+            if (part == 0 && !fill.idle().contains(key) && !instance.hasSeenEpoch()) {
+                instance.leftOut().clear(); // it gets all its rows again
+            }
             if (part >= 0
                     && fill.emitting().contains(key)
                     && Math.max(0, instance.id().shard()) == part / chunks) {

@@ -72,6 +72,7 @@ final class Instance implements OperatorContext, Output {
     private final StateMemory.Share share;
     private long rowsOutBeforeEpoch;
     private List<RejectedRow> rejected = List.of();
+    private final LeftOutRows leftOut;
 
     private Role role = Role.ORDINARY;
     private int resultChunk;
@@ -118,6 +119,7 @@ final class Instance implements OperatorContext, Output {
             EpochClock clock,
             Supplier<RandomKey> randomKey,
             boolean rejects,
+            LeftOutRows leftOut,
             MemoryShare memory,
             StateMemory.Share share,
             BooleanSupplier keepsAnswers) {
@@ -127,6 +129,7 @@ final class Instance implements OperatorContext, Output {
         this.clock = clock;
         this.random = new EpochRandom(clock, () -> randomKey.get().derive(node.index() + " " + id));
         this.rejects = rejects;
+        this.leftOut = leftOut;
         this.memory = memory;
         this.share = share;
         this.keepsAnswers = keepsAnswers;
@@ -168,6 +171,10 @@ final class Instance implements OperatorContext, Output {
 
     Operator operator() {
         return operator;
+    }
+
+    LeftOutRows leftOut() {
+        return leftOut;
     }
 
     /** Puts a batch of the epoch's input into the inbox. */
@@ -303,7 +310,7 @@ final class Instance implements OperatorContext, Output {
         return true;
     }
 
-    private boolean hasSeenEpoch() {
+    boolean hasSeenEpoch() {
         return clock.epoch() <= seenEpoch;
     }
 
@@ -343,6 +350,9 @@ final class Instance implements OperatorContext, Output {
         current = batch;
         currentSender = sender;
         operator.process(input, batch, this);
+        if (!(operator instanceof OperatorOfSink)) { // which may write its rows later
+            leftOut.processed(batch);
+        }
         current = null;
         currentSender = null;
         share.afterBatch(batch.size());
@@ -355,6 +365,9 @@ final class Instance implements OperatorContext, Output {
                     ? known.with("row", row.text().get())
                     : new MillraceException(ErrorCode.DATA, row.reason(), HINT, row.failure())
                             .with("row", row.text().get());
+        }
+        if (role == Role.ORDINARY) { // a result that is emitted again has been counted
+            leftOut.reject(row, current);
         }
         if (!Batch.isAddition(row.batch().rowKind(row.row()))) {
             return; // it was rejected when it was to be added
@@ -460,6 +473,7 @@ final class Instance implements OperatorContext, Output {
     boolean isDone() {
         return outputWatermarkMillis == Watermarks.END_OF_INPUT
                 && inbox.isEmpty()
+                && leftOut.count() == 0
                 && nextTimerMillis == Long.MAX_VALUE
                 && (!ResultsInState.isStateful(node) || operator.stateRows() == 0);
     }

@@ -17,6 +17,7 @@ final class OperatorOfSink implements StatelessOperator {
     private final BooleanSupplier keepsRows;
     private final Supplier<@Nullable NetChanges> netChanges;
     private final BatchStore store;
+    private final LeftOutRows leftOut;
     private final BatchQueue unfolded;
     private final List<Batch> kept = new ArrayList<>();
     private SinkWriter writer;
@@ -24,7 +25,12 @@ final class OperatorOfSink implements StatelessOperator {
 
     /** @param netChanges null if the writer gets every change */
     OperatorOfSink(
-            SinkWriter writer, BooleanSupplier keepsRows, Supplier<@Nullable NetChanges> netChanges, BatchStore store) {
+            SinkWriter writer,
+            BooleanSupplier keepsRows,
+            Supplier<@Nullable NetChanges> netChanges,
+            BatchStore store,
+            LeftOutRows leftOut) {
+        this.leftOut = leftOut;
         this.store = store;
         this.unfolded = new BatchQueue(store);
         this.netChanges = netChanges;
@@ -51,7 +57,8 @@ final class OperatorOfSink implements StatelessOperator {
     }
 
     private void write(Batch batch) {
-        writer.write(batch);
+        writer.write(batch, row -> leftOut.reject(batch, row));
+        leftOut.processed(batch);
         if (keepsRows.getAsBoolean()) {
             kept.add(batch);
         }

@@ -7,6 +7,7 @@ import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphEdge;
 import io.millrace.engine.recovery.PartKinds;
+import io.millrace.spill.LengthPrefixed;
 import io.millrace.spill.SpillFile;
 import io.millrace.state.ColdState;
 import io.millrace.state.StateInput;
@@ -96,7 +97,8 @@ public final class StateParts {
         InstanceId id = instance.id();
         return StateOutput.of(instance.node().index() + " " + id, out -> {
             ColdState cold = instance.coldState();
-            out.writeByte(cold.isUsed() ? PartKinds.SPILLED_INSTANCE : PartKinds.INSTANCE);
+            boolean isCounting = instance.leftOut().count() > 0;
+            out.writeByte(PartKinds.ofInstance(cold.isUsed(), isCounting));
             out.writeUTF(graph.keys().get(instance.node().index()));
             out.writeInt(id.shard());
             if (id.shard() < 0) {
@@ -107,6 +109,9 @@ public final class StateParts {
             out.writeLong(instance.watermark());
             out.writeLong(instance.outputWatermarkMillis());
             out.writeBoolean(instance.isIdle());
+            if (isCounting) {
+                LengthPrefixed.write(instance.leftOut().snapshot(), out);
+            }
             if (cold.isUsed()) {
                 out.writeStore(cold.store());
             }
@@ -135,7 +140,10 @@ public final class StateParts {
         long outputWatermark = part.readLong();
         boolean isIdle = part.readBoolean();
         try {
-            if (kind == PartKinds.SPILLED_INSTANCE) {
+            if (PartKinds.isCounting(kind)) {
+                instance.leftOut().restore(LengthPrefixed.read(part));
+            }
+            if (PartKinds.isSpilled(kind)) {
                 instance.coldState().store().restore(part, files);
             }
             instance.operator().restore(part);

@@ -160,7 +160,7 @@ public final class JoinOperator implements Spillable {
                 row = probeLongList(input, batch, row, output);
                 continue;
             }
-            filterMatches(input, batch);
+            filterMatches(input, batch, evaluation);
             if (!emitsMatches(input)) {
                 decisions[input].decide(batch, from, row, keySlots, replaced, degrees);
             }
@@ -246,7 +246,7 @@ public final class JoinOperator implements Spillable {
                 spilled[1 - input],
                 keySlots[row],
                 matches,
-                () -> filterMatches(input, batch),
+                isAgain -> filterMatches(input, batch, isAgain ? OperatorEvaluation.silent(evaluation) : evaluation),
                 () -> emit(input, batch, batches));
         Replacements replaced = replacements[input];
         int last = replaced != null && replaced.isReplaced(row) ? row + 1 : row;
@@ -265,10 +265,10 @@ public final class JoinOperator implements Spillable {
         return joinType == JoinType.INNER && replacements[input] == null;
     }
 
-    private void filterMatches(int input, Batch batch) {
+    private void filterMatches(int input, Batch batch, EvaluationContext context) {
         if (condition != null && matches.count() > 0) {
             Batch candidates = matches.joined(batch, sides[1 - input].rows(), input == 0, condition.columns());
-            int count = condition.select(candidates, evaluation);
+            int count = condition.select(candidates, context);
             matches.keep(condition.selected(), count);
         }
     }

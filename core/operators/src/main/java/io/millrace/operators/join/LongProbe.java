@@ -11,14 +11,17 @@ final class LongProbe {
     private final SpilledSide other;
     private final int key;
     private final JoinedRows matches;
-    private final Runnable filter;
+    private final Filter filter;
     private final Runnable emit;
 
-    /**
-     * @param filter drops the pairs of {@code matches} that do not meet the condition
-     * @param emit emits what was decided, and clears the matches
-     */
-    LongProbe(SpilledSide other, int key, JoinedRows matches, Runnable filter, Runnable emit) {
+    /** Drops the pairs of the matches that do not meet the condition. */
+    interface Filter {
+        /** @param isAgain whether it has seen them before, and so has reported those for which the condition fails */
+        void run(boolean isAgain);
+    }
+
+    /** @param emit emits what was decided, and clears the matches */
+    LongProbe(SpilledSide other, int key, JoinedRows matches, Filter filter, Runnable emit) {
         this.other = other;
         this.key = key;
         this.matches = matches;
@@ -29,7 +32,7 @@ final class LongProbe {
     /** Emits the matches of a row as they are, for an inner join. */
     void match(byte kind, int row) {
         other.forEachChunk(key, slots -> {
-            findMatches(kind, row, slots);
+            findMatches(kind, row, slots, false);
             emit.run();
         });
     }
@@ -38,7 +41,7 @@ final class LongProbe {
     int decide(JoinChanges decisions, byte kind, int row) {
         int[] degree = {0};
         other.forEachChunk(key, slots -> {
-            degree[0] += findMatches(kind, row, slots);
+            degree[0] += findMatches(kind, row, slots, false);
             decisions.decideSome(kind, row);
             emit.run();
         });
@@ -52,14 +55,14 @@ final class LongProbe {
         int[] degrees = {0, 0};
         if (needsDegree) {
             other.forEachChunk(key, slots -> {
-                degrees[0] += findMatches(Batch.INSERT, row - 1, slots);
-                degrees[1] += findMatches(Batch.INSERT, row, slots);
+                degrees[0] += findMatches(Batch.UPDATE_BEFORE, row - 1, slots, false);
+                degrees[1] += findMatches(Batch.UPDATE_AFTER, row, slots, false);
             });
         }
         if (decisions.beginReplacing(row, degrees[0], degrees[1])) {
             other.forEachChunk(key, slots -> {
-                boolean[] wasMatch = matching(row - 1, slots);
-                boolean[] isMatch = matching(row, slots);
+                boolean[] wasMatch = matching(Batch.UPDATE_BEFORE, row - 1, slots, needsDegree);
+                boolean[] isMatch = matching(Batch.UPDATE_AFTER, row, slots, needsDegree);
                 for (int i = 0; i < slots.length; i++) {
                     if (wasMatch[i] || isMatch[i]) {
                         decisions.replaceMatch(row, slots[i], wasMatch[i], isMatch[i]);
@@ -73,15 +76,15 @@ final class LongProbe {
         return degrees[1];
     }
 
-    private int findMatches(byte kind, int row, int[] slots) {
+    private int findMatches(byte kind, int row, int[] slots, boolean isAgain) {
         matches.clear();
         Arrays.stream(slots).forEach(slot -> matches.add(kind, row, slot));
-        filter.run();
+        filter.run(isAgain);
         return matches.count();
     }
 
-    private boolean[] matching(int row, int[] slots) {
-        findMatches(Batch.INSERT, row, slots);
+    private boolean[] matching(byte kind, int row, int[] slots, boolean isAgain) {
+        findMatches(kind, row, slots, isAgain);
         return matches.flagsOf(slots);
     }
 }

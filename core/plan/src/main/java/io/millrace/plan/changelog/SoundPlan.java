@@ -89,6 +89,11 @@ public final class SoundPlan {
         return plan.changes().input(node, input);
     }
 
+    /** The changes that a node puts out. */
+    public Changes output(PlanNode node) {
+        return plan.changes().of(node.id());
+    }
+
     private PlanNode sound(PlanNode node) {
         if (node instanceof Rank rank) {
             return sound(rank);

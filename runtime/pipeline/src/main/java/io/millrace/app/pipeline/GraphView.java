@@ -42,7 +42,7 @@ final class GraphView {
         return !ON_EDGES.contains(graph.nodes().get(node).name());
     }
 
-    List<PipelineStatus.Node> nodes(List<NodeCounters> counters) {
+    List<PipelineStatus.Node> nodes(List<NodeCounters> counters, Map<String, Long> leftOutRows) {
         List<PipelineStatus.Node> nodes = new ArrayList<>();
         for (GraphNode node : graph.nodes()) {
             if (isShown(node.index())) {
@@ -59,7 +59,8 @@ final class GraphView {
                         own.stateRows(),
                         own.stateBytes(),
                         times.of(node, own.watermarkMillis()),
-                        includesEventsSinceMillis(node)));
+                        includesEventsSinceMillis(node),
+                        node instanceof GraphNode.SinkNode sink ? leftOutRows.getOrDefault(sink.table(), 0L) : 0));
             }
         }
         return nodes;

@@ -125,7 +125,7 @@ final class NativeRun implements RunningPipeline {
                         state(),
                         note(stalledSinceMillis != null),
                         System.currentTimeMillis() - startedMillis,
-                        view.nodes(counters.nodes()),
+                        view.nodes(counters.nodes(), leftOutRows()),
                         view.edges(counters.nodes()),
                         splits(counters),
                         recent == null ? null : (double) recent.p50Millis(),
@@ -155,6 +155,11 @@ final class NativeRun implements RunningPipeline {
                 pipeline.isDelivering() || pipeline.waitingFor() != null,
                 pipeline.epochsCommitted(),
                 System.currentTimeMillis());
+    }
+
+    @Override
+    public Map<String, Long> leftOutRows() {
+        return pipeline.leftOutRows();
     }
 
     private boolean hasWorkLeft(PipelineCounters counters) {

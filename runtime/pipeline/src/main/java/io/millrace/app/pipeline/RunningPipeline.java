@@ -2,6 +2,7 @@ package io.millrace.app.pipeline;
 
 import io.millrace.engine.run.Resumed;
 import io.millrace.serve.pipeline.PipelineStatus;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A pipeline that runs, on either engine. */
@@ -11,6 +12,11 @@ public interface RunningPipeline extends AutoCloseable {
     /** Since when it has been unable to bring its results up to date; null if it is able to. Cheaper than {@link #status}. */
     default @Nullable Long stalledSinceMillis() {
         return null;
+    }
+
+    /** By table, how many rows an error leaves out of it at present; only tables that have such rows. Cheaper than {@link #status}. */
+    default Map<String, Long> leftOutRows() {
+        return Map.of();
     }
 
     /** Where it has gone on after a restart; null if it has begun anew. */

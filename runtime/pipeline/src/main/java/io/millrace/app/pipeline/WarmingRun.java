@@ -2,6 +2,7 @@ package io.millrace.app.pipeline;
 
 import io.millrace.engine.run.Resumed;
 import io.millrace.serve.pipeline.PipelineStatus;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,11 @@ public final class WarmingRun implements RunningPipeline {
     @Override
     public @Nullable Long stalledSinceMillis() {
         return run.stalledSinceMillis();
+    }
+
+    @Override
+    public Map<String, Long> leftOutRows() {
+        return run.leftOutRows();
     }
 
     @Override

@@ -133,6 +133,9 @@ final class ProjectReads implements ReadPoints {
             if (since != null && !stopped.containsKey(pipeline)) {
                 warnings.add(stale(table, pipeline + " has been stalled", since));
             }
+            if (supervisor != null) {
+                warnings.addAll(LeftOutWarnings.of(table, supervisor, timeline));
+            }
         }
         return warnings;
     }

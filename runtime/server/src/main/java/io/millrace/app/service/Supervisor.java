@@ -13,6 +13,7 @@ import io.millrace.plan.OnChange;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.SqlFile;
 import io.millrace.serve.pipeline.PipelineStatus;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -227,6 +228,12 @@ final class Supervisor implements AutoCloseable {
     Long stalledSinceMillis() {
         RunningPipeline run = driver.view().main();
         return run == null ? null : run.stalledSinceMillis();
+    }
+
+    /** See {@link RunningPipeline#leftOutRows}. */
+    Map<String, Long> leftOutRows() {
+        RunningPipeline run = driver.view().main();
+        return run == null ? Map.of() : run.leftOutRows();
     }
 
     /** Whether the pipeline starts or runs, and has not failed. */

@@ -302,6 +302,7 @@ public record PipelineStatus(
      * @param stateRows rows or keys held, 0 for a node without state
      * @param eventTime null for a node that does not wait for the watermark
      * @param includesEventsSinceMillis null unless it is a source that was not read from its beginning
+     * @param leftOutRows of a sink, how many rows an error leaves out of its table at present
      */
     public record Node(
             String id,
@@ -315,7 +316,8 @@ public record PipelineStatus(
             long stateRows,
             long stateBytes,
             @Nullable EventTime eventTime,
-            @Nullable Long includesEventsSinceMillis) {
+            @Nullable Long includesEventsSinceMillis,
+            long leftOutRows) {
         /** One that does not wait for the watermark, as far as is known. */
         public Node(
                 String id,
@@ -327,7 +329,7 @@ public record PipelineStatus(
                 long lateRows,
                 long stateRows,
                 long stateBytes) {
-            this(id, name, name, kind, runsNatively, rowsIn, rowsOut, lateRows, stateRows, stateBytes, null, null);
+            this(id, name, name, kind, runsNatively, rowsIn, rowsOut, lateRows, stateRows, stateBytes, null, null, 0);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cpu null if it is not measured, as on Flink
  * @param includesEventsSinceMillis see {@link TableCoverage#of}
+ * @param leftOutRows by table, if an error leaves rows out of it
  */
 public record PipelineView(
         @JsonUnwrapped Summary summary,
@@ -21,7 +23,8 @@ public record PipelineView(
         List<EdgeView> edges,
         List<SplitView> sources,
         @Nullable CpuUse cpu,
-        Map<String, Long> includesEventsSinceMillis) {
+        Map<String, Long> includesEventsSinceMillis,
+        Map<String, Long> leftOutRows) {
 
     /**
      * The pipeline's own numbers.
@@ -170,7 +173,15 @@ public record PipelineView(
                 now.restarts(),
                 now.next(),
                 now.stalledSinceMillis());
-        return new PipelineView(summary, nodes, edges, splits, cpu, coverage.of(now));
+        return new PipelineView(summary, nodes, edges, splits, cpu, coverage.of(now), leftOutRows(now));
+    }
+
+    private static Map<String, Long> leftOutRows(PipelineStatus status) {
+        Map<String, Long> counts = new TreeMap<>();
+        status.nodes().stream()
+                .filter(node -> node.leftOutRows() > 0)
+                .forEach(node -> counts.put(node.name(), node.leftOutRows()));
+        return counts;
     }
 
     private static String unusable(long deadLetters) {

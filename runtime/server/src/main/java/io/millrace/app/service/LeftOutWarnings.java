@@ -1,0 +1,38 @@
+package io.millrace.app.service;
+
+import io.millrace.engine.align.Timeline;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
+import io.millrace.serve.table.TableDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Tells the readers of a table about rows that an error keeps out of it, or out of a table that it is computed from. */
+final class LeftOutWarnings {
+    private LeftOutWarnings() {}
+
+    /** @param supervisor of a pipeline behind the table */
+    static List<String> of(TableDescriptor table, Supervisor supervisor, Timeline timeline) {
+        Map<String, Long> counts = supervisor.leftOutRows();
+        PlannedScript script = counts.isEmpty() ? null : supervisor.script();
+        if (script == null) {
+            return List.of();
+        }
+        List<String> warnings = new ArrayList<>();
+        for (PlannedTable written : script.sinks()) {
+            Long count = counts.get(written.name());
+            if (count == null || !written.isServed()) {
+                continue;
+            }
+            String topic = ProjectGraph.topic(written);
+            boolean isOwn = topic.equals(table.topic());
+            if (isOwn || timeline.isReadBehind(topic, table.topic())) {
+                warnings.add("Table " + table.name() + " is incomplete: an error leaves " + count
+                        + (count == 1 ? " row" : " rows") + " out" + (isOwn ? "" : " of " + written.name())
+                        + ". The dead letters of pipeline " + supervisor.name() + " have the reason.");
+            }
+        }
+        return warnings;
+    }
+}
