@@ -111,6 +111,7 @@ final class ClassArchive {
         Path log = folder.resolve("training.log");
         List<String> command = CommandProcess.java(project);
         command.addAll(options(join(jars), "-XX:ArchiveClassesAtExit=" + folder.resolve(ARCHIVE_FILE)));
+        command.add("-Dtest.limitSeconds=600"); // classes load several times slower while they are recorded
         command.add(Training.class.getName());
         int exitCode = new ProcessBuilder(command)
                 .directory(project.toFile())
