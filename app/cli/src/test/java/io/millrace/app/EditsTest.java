@@ -49,6 +49,7 @@ class EditsTest {
                 assertThat(rows(db, "SHOW TABLES")).hasSize(4).contains("hubs|code", "kinds|d, t", "regions|id");
                 refusals(db);
                 types(db);
+                transactions(up, db);
             }
             Files.writeString(tables, HUBS.replace("gates INT", "gates INT, note STRING") + REGIONS + KINDS);
             assertThat(run(duck, "ALTER TABLE hubs ADD note STRING")).doesNotStartWith("error");
@@ -114,13 +115,12 @@ class EditsTest {
         };
     }
 
-    private static void refusals(Connection db) {
+    private static void refusals(Connection db) throws SQLException {
         assertThat(run(db, "DELETE FROM joined")).contains("25006", "joined.sql");
         assertThat(run(db, "DELETE FROM users")).contains("25006", "migrations/1.sql");
-        assertThat(run(db, "DELETE FROM hubs; ROLLBACK")).contains("0A000");
-        assertThat(run(db, "PREPARE wipe AS DELETE FROM hubs; EXECUTE wipe; ROLLBACK"))
-                .contains("0A000");
-        assertThat(run(db, "BEGIN; DELETE FROM hubs")).contains("0A000");
+        List<String> before = rows(db, "TABLE hubs");
+        run(db, "DELETE FROM hubs; ROLLBACK; BEGIN; DELETE FROM hubs; ROLLBACK");
+        assertThat(rows(db, "TABLE hubs")).isEqualTo(before);
         assertThat(run(db, "ROLLBACK; BEGIN READ ONLY; DELETE FROM hubs")).contains("25006");
         assertThat(run(db, "ROLLBACK; DROP MATERIALIZED VIEW joined")).contains("42501", "--allow-ddl");
     }
@@ -136,6 +136,25 @@ class EditsTest {
         assertThat(rows(db, "SELECT d, t, v, a FROM kinds")).containsExactly("2.50|2026-01-01 10:00:00.123|ab|{1,2}");
         assertThat(run(db, "UPDATE kinds SET d = (d - 0.49) / 2")).isEqualTo("1");
         assertThat(rows(db, "SELECT d FROM kinds")).containsExactly("1.01");
+    }
+
+    /** Each transaction renames a region and its hub alike, so no reader may ever see the names differ. */
+    private static void transactions(RunningFolder up, Connection db) throws Exception {
+        run(db, "INSERT INTO regions VALUES (50, '0'); INSERT INTO hubs VALUES ('both', 50, 0)");
+        assertThat(rows(db, "SELECT name FROM joined WHERE code = 'both'")).containsExactly("0");
+        try (Connection follower = connect(up, "simple")) {
+            run(follower, "BEGIN; DECLARE c CURSOR FOR SUBSCRIBE joined WITH (SNAPSHOT = false)");
+            for (int i = 1; i <= 20; i++) {
+                run(db, "BEGIN; UPDATE hubs SET gates = gates + 1 WHERE code = 'both'");
+                run(db, "UPDATE regions SET name = (SELECT gates FROM hubs WHERE code = 'both') WHERE id = 50; COMMIT");
+            }
+            for (String change = ""; !change.contains("|20|20"); ) {
+                change = rows(follower, "FETCH 1 FROM c").get(0);
+                assertThat(change).matches(".*\\|delete\\|.*|.*\\|both\\|(\\d+)\\|\\1");
+            }
+        }
+        assertThat(run(db, "DELETE FROM hubs WHERE region = 50; DELETE FROM regions WHERE id = 50"))
+                .isEqualTo("1");
     }
 
     private void views(Connection db) throws Exception {

@@ -470,6 +470,11 @@ class RightsMatrixTest {
         }
 
         @Override
+        public void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public Defined define(String text, Runnable checkCanceled) {
             throw new UnsupportedOperationException();
         }

@@ -92,6 +92,11 @@ class DoorTest {
             }
 
             @Override
+            public void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
             public Defined define(String text, Runnable checkCanceled) {
                 throw new SqlFailure(SqlState.UNKNOWN_TABLE, "no view");
             }

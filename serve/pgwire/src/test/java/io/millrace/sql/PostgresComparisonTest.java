@@ -178,7 +178,7 @@ class PostgresComparisonTest {
         assertThat(surprises).isEmpty();
     }
 
-    private static List<String> lines(String resource) throws IOException {
+    static List<String> lines(String resource) throws IOException {
         try (InputStream in = PostgresComparisonTest.class.getResourceAsStream(resource)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()

@@ -33,6 +33,7 @@ final class EditableTables implements AutoCloseable {
     private final ProjectPipelineFactory factory;
     private final ServedTables served;
     private final Notices notices;
+    private final EditLog log;
     private final Map<String, TableWriter> writers = new ConcurrentHashMap<>();
     private final Map<String, RuntimeException> problems = new ConcurrentHashMap<>();
     private volatile boolean isActive;
@@ -44,6 +45,11 @@ final class EditableTables implements AutoCloseable {
         this.factory = factory;
         this.served = served;
         this.notices = notices;
+        this.log = new EditLog(factory.graph());
+    }
+
+    EditLog log() {
+        return log;
     }
 
     /** Only the process that runs the project writes; a standby does not call this. */
@@ -81,7 +87,7 @@ final class EditableTables implements AutoCloseable {
         writers.forEach((name, writer) -> {
             if (!names.contains(name) && !newest.mayBeInUnreadableFile(name)) {
                 writers.remove(name);
-                writer.close();
+                log.remove(writer);
                 factory.release(OWNER_PREFIX + name);
             }
         });
@@ -118,7 +124,7 @@ final class EditableTables implements AutoCloseable {
         String servers = factory.project().bootstrapServers();
         String owner = OWNER_PREFIX + name;
         factory.claimEditable(owner, table);
-        TableWriter writer = writers.computeIfAbsent(name, added -> new TableWriter(name, servers, served));
+        TableWriter writer = writers.computeIfAbsent(name, added -> new TableWriter(name, servers, served, log));
         if (writer.isOpen() && table.equals(writer.table())) {
             return;
         }
@@ -131,7 +137,7 @@ final class EditableTables implements AutoCloseable {
                                     "Undo the edit. To keep it, DELETE all rows first, or create a table of another name and copy"
                                             + " them with INSERT ... SELECT.");
                 });
-        writer.open(table, check, () -> factory.showEditable(owner, table));
+        log.open(writer, table, check, () -> factory.showEditable(owner, TableWriter.written(table)));
     }
 
     /** Fails with the problem of a table that a pipeline reads, or that a file without a pipeline of its own defines. */
@@ -215,5 +221,6 @@ final class EditableTables implements AutoCloseable {
     public void close() {
         isActive = false;
         writers.values().forEach(TableWriter::close);
+        log.close();
     }
 }

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -111,14 +112,14 @@ final class ProjectGraph {
         declare(pipeline);
     }
 
-    /** Joins the timeline as the writer of an editable table. */
-    Member joinAsWriter(String owner, PlannedTable table) {
-        timeline.declare(owner, Set.of(topic(table)), Set.of());
+    /** Joins the timeline as the writer of the editable tables. */
+    Member joinAsWriter(String owner, List<PlannedTable> tables) {
+        timeline.declare(owner, tables.stream().map(ProjectGraph::topic).collect(Collectors.toSet()), Set.of());
         return timeline.join(new Member.Setup(
                 owner,
                 Map.of(),
                 Map.of(),
-                new Schema(List.of(table)),
+                new Schema(tables),
                 (topic, schema) -> true,
                 Integer.MAX_VALUE,
                 () -> {},

@@ -14,7 +14,6 @@ import io.millrace.app.pipeline.TopicColumns;
 import io.millrace.app.pipeline.WarmingRun;
 import io.millrace.app.service.Predecessors.Predecessor;
 import io.millrace.data.MillraceException;
-import io.millrace.engine.align.Member;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.PlannedScript;
@@ -129,19 +128,8 @@ final class ProjectPipelineFactory implements PipelineFactory {
         owners.claim(owner, Map.of(ProjectGraph.topic(table), table.name()));
     }
 
-    /** Serves an editable table, and has its writer join the timeline. */
-    Member showEditable(String owner, PlannedTable table) {
-        PlannedTable written = new PlannedTable(
-                table.identifier(),
-                table.name(),
-                false,
-                table.columns(),
-                table.primaryKey(),
-                table.options(),
-                false,
-                true);
-        shown.show(owner, List.of(written));
-        return graph.joinAsWriter(owner, written);
+    void showEditable(String owner, PlannedTable table) {
+        shown.show(owner, List.of(table));
     }
 
     boolean shows(String name, PlannedScript script) {

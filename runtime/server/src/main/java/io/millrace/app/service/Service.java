@@ -159,6 +159,11 @@ public final class Service implements PipelineControl, AutoCloseable {
             }
 
             @Override
+            public void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled) {
+                requireStarted().tables().log().commit(tables, validate, checkCanceled);
+            }
+
+            @Override
             public Defined define(String text, Runnable checkCanceled) {
                 return requireStarted().views().run(text, checkCanceled);
             }

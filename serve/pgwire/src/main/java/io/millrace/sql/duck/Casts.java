@@ -4,6 +4,9 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.ArrayText;
+import io.millrace.sql.type.BaseType;
+import io.millrace.sql.type.TextValues;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Gives casts the meaning that they have in PostgreSQL. Operands are in DuckDB's dialect already. */
 final class Casts {
     private static final Set<String> OBJECT_TYPES = Set.of("regclass", "regtype", "regnamespace");
+    private static final Set<String> BOOLEANS = Set.of("bool", "boolean");
     private static final Set<String> NUMBERS = Set.of("numeric", "decimal");
     private static final Map<String, String> TYPES = Map.ofEntries(
             Map.entry("numeric", "DECIMAL(38,10)"),
@@ -51,7 +55,7 @@ final class Casts {
                 && type.modifiers().stream().anyMatch(digits -> digits.text().matches("[1245]"))) {
             throw new SqlFailure(
                     SqlState.NOT_SUPPORTED, "a time can be rounded to 0, 3 or 6 digits only", null, at.offset());
-        } else if (literal != null && type.name().equals("bytea")) {
+        } else if (literal != null && (type.name().equals("bytea") || BOOLEANS.contains(type.name()))) {
             return plain(List.of(only.as(literal(literal, type.name()))), type);
         } else if (literal != null && type.name().equals("regproc")) {
             return List.of(only.as(Token.string(literal.replace("pg_catalog.", ""))));
@@ -107,8 +111,10 @@ final class Casts {
     }
 
     private static String literal(String text, String type) {
-        return type.equals("bytea") && text.startsWith("\\x")
-                ? "unhex(" + Token.string(text.substring(2)) + ")"
-                : Token.string(text);
+        if (type.equals("bytea")) {
+            byte[] bytes = (byte[]) TextValues.read(text, BaseType.BYTEA.single(), ZoneOffset.UTC);
+            return Arguments.literal(bytes, BaseType.BYTEA.single());
+        }
+        return Token.string(BOOLEANS.contains(type) ? String.valueOf(TextValues.bool(text)) : text);
     }
 }

@@ -4,7 +4,7 @@ import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
-import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.table.Scannable;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.SqlType;
@@ -90,8 +90,10 @@ final class Catalog {
         sql.append("""
                 DELETE FROM known_relations WHERE relation_schema = 'public';
                 INSERT INTO known_relations SELECT oid, relname, 'public' FROM pg_class_rows;""");
-        Map<String, TableMoment> bySignature = new HashMap<>();
-        tables.moment(all).values().forEach(table -> bySignature.put(TableScan.signature(table.descriptor()), table));
+        Map<String, Scannable> bySignature = new HashMap<>();
+        tables.moment(all)
+                .values()
+                .forEach(table -> bySignature.put(TableScan.signature(table.descriptor()), Scannable.of(table)));
         execute("BEGIN");
         try (TableScan.Reading unused = new TableScan.Reading(bySignature::get, () -> {})) {
             execute(sql.toString());

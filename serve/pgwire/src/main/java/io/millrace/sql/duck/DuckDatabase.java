@@ -55,7 +55,14 @@ public final class DuckDatabase implements AutoCloseable {
     /** Runs a query without parameters, or its {@code EXPLAIN}. */
     public Rows run(List<Token> query, QueryContext context) {
         DuckQuery running = query(query, context);
-        running.start();
+        running.start(false);
+        return running;
+    }
+
+    /** Runs the query of a write, which may convert only what PostgreSQL converts. */
+    public Rows runStrictly(List<Token> query, QueryContext context) {
+        DuckQuery running = query(query, context);
+        running.start(true);
         return running;
     }
 

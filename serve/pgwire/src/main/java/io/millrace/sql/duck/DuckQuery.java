@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.table.Rows;
+import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -41,6 +42,7 @@ final class DuckQuery implements Rows {
     private @Nullable ResultSet result;
     private List<ResultColumn> columns = List.of();
     private ValueSizes.Limits limits = new ValueSizes.Limits(0, false);
+    private boolean isStrict;
     private boolean isClosed;
 
     /** Why DuckDB was interrupted. It may notice only at the next fetch, when the session's timeout has started again. */
@@ -116,6 +118,9 @@ final class DuckQuery implements Rows {
                 DuckConnection.execute(
                         connection.jdbc(), "SET VARIABLE session = " + Token.string(SessionValues.variable(context)));
             }
+            if (isStrict) {
+                new StrictTypes(query).check(tree, connection.jdbc());
+            }
             statement = connection.jdbc().prepareStatement(text.sql());
             return use.of(statement);
         } catch (SQLException e) {
@@ -137,7 +142,7 @@ final class DuckQuery implements Rows {
         return found == null ? Long.MAX_VALUE : found.size();
     }
 
-    private TableMoment table(String signature) {
+    private Scannable table(String signature) {
         TableMoment table = context.tables().values().stream()
                 .filter(one -> TableScan.signature(one.descriptor()).equals(signature))
                 .findFirst()
@@ -160,14 +165,16 @@ final class DuckQuery implements Rows {
                     "the name of table \"" + name + "\", or of one of its columns, differs from another in case only",
                     "Rename one in the pipeline.");
         }
-        return table;
+        return context.rows().apply(table);
     }
 
     List<ResultColumn> describe() {
         return prepare(prepared -> isExplained ? PLAN : DuckValues.columns(prepared.getMetaData()));
     }
 
-    void start() {
+    /** @param checksTypes see {@link StrictTypes} */
+    void start(boolean checksTypes) {
+        isStrict = checksTypes;
         columns = prepare(prepared -> {
             List<ResultColumn> found = isExplained ? PLAN : DuckValues.columns(prepared.getMetaData());
             String select = DuckValues.withoutZones(prepared.getMetaData());
@@ -269,6 +276,10 @@ final class DuckQuery implements Rows {
             database.giveBack(connection);
         } catch (SQLException e) {
             connection.close();
+        } finally {
+            if (scans != null) {
+                scans.endScans();
+            }
         }
     }
 }

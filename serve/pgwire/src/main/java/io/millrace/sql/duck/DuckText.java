@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -25,6 +26,9 @@ final class DuckText {
             Pattern.compile("(?:java\\S+: |Could not convert string ')?millrace ([A-Z_]+): (.*?)(?:' to BOOL.*)?");
 
     private final List<Token> tokens;
+
+    /** Where each token ends in the bytes of {@link #sql}; empty until it is needed. */
+    private long[] ends = {};
 
     DuckText(List<Token> tokens) {
         this.tokens = tokens;
@@ -43,14 +47,17 @@ final class DuckText {
 
     /** The place in the client's text of a byte of {@link #sql}; -1 for -1. */
     int offsetOf(long position) {
-        long end = 0;
-        for (Token token : tokens) {
-            end += token.sql().getBytes(StandardCharsets.UTF_8).length + 1;
-            if (position >= 0 && position < end) {
-                return token.offset();
+        if (ends.length == 0) {
+            ends = tokens.stream()
+                    .mapToLong(token -> token.sql().getBytes(StandardCharsets.UTF_8).length + 1L)
+                    .toArray();
+            for (int i = 1; i < ends.length; i++) {
+                ends[i] += ends[i - 1];
             }
         }
-        return -1;
+        int found = Arrays.binarySearch(ends, position);
+        int token = found < 0 ? -found - 1 : found + 1;
+        return position < 0 || token == ends.length ? -1 : tokens.get(token).offset();
     }
 
     /** The message with which a function gets a failure through DuckDB. */

@@ -1,6 +1,5 @@
 package io.millrace.sql.duck;
 
-import io.millrace.serve.store.ChunkReader;
 import io.millrace.serve.store.ColumnVector;
 import io.millrace.serve.store.ValueType;
 import java.sql.SQLException;
@@ -38,19 +37,19 @@ final class DuckVectors {
                 });
     }
 
-    /** Whether all values of the chunk fit the column's type. */
-    static boolean fill(DuckDBWritableVector target, ChunkReader chunk, int count, int column, ValueType type) {
-        ColumnVector source = chunk.column(column);
+    /** Whether all values of these rows fit the column's type. */
+    static boolean fill(DuckDBWritableVector target, ColumnVector source, int[] rows, ValueType type) {
+        int count = rows.length;
         if (type.kind() == ValueType.Kind.TEXT || type.kind() == ValueType.Kind.JSON) {
             byte[][] texts = new byte[count][];
             for (int i = 0; i < count; i++) {
-                texts[i] = source.isNull(chunk.row(i)) ? null : source.bytes(chunk.row(i));
+                texts[i] = source.isNull(rows[i]) ? null : source.bytes(rows[i]);
             }
             target.setStringUtf8Batch(0, texts);
             return true;
         }
         for (int i = 0; i < count; i++) {
-            int row = chunk.row(i);
+            int row = rows[i];
             if (!source.isNull(row)) {
                 set(target, i, source, row, type);
             } else if (source.isInvalid(row)) {

@@ -1,10 +1,11 @@
 package io.millrace.sql.duck;
 
 import io.millrace.serve.store.ChunkReader;
+import io.millrace.serve.store.ColumnVector;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.store.ValueType;
 import io.millrace.serve.table.TableDescriptor;
-import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.Token;
@@ -13,8 +14,13 @@ import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.StringJoiner;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.duckdb.DuckDBDataChunkWriter;
@@ -38,12 +44,13 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
 
     /** Says, until it is closed, what the queries read that this thread prepares. */
     static final class Reading implements AutoCloseable {
-        private final Function<String, TableMoment> tables;
+        private final Function<String, Scannable> tables;
+        private final Queue<Scannable.Scan> open = new ConcurrentLinkedQueue<>();
         private final Runnable betweenChunks;
         private volatile @Nullable SqlFailure failure;
 
         /** @param tables by {@link #signature} */
-        Reading(Function<String, TableMoment> tables, Runnable betweenChunks) {
+        Reading(Function<String, Scannable> tables, Runnable betweenChunks) {
             this.tables = tables;
             this.betweenChunks = betweenChunks;
             READING.set(this);
@@ -52,6 +59,12 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
         @Override
         public void close() {
             READING.remove();
+        }
+
+        /** The query has ended, perhaps before its scans. */
+        void endScans() {
+            open.forEach(Scannable.Scan::close);
+            open.clear();
         }
 
         SqlFailure fail(SqlFailure cause) {
@@ -66,14 +79,48 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
         }
     }
 
-    record Bound(TableMoment table, Reading reading) {}
+    record Bound(Scannable table, List<ValueType> types, Reading reading) {}
 
     static final class Position {
         private final int[] columns;
+        private Scannable.@Nullable Scan scan;
+        private Scannable.@Nullable Part part;
         private @Nullable ChunkReader chunks;
 
         Position(int[] columns) {
             this.columns = columns;
+        }
+
+        /** Moves to the next chunk that has any rows, and returns where these are in its columns; none at the end. */
+        int[] advance(Bound bound, int capacity) {
+            if (scan == null) {
+                scan = bound.table().open();
+                bound.reading().open.add(scan);
+            }
+            while (true) {
+                ChunkReader reader = chunks;
+                int count = reader == null ? 0 : reader.next();
+                if (reader == null || part == null || count == 0) {
+                    part = scan.next();
+                    if (part == null) {
+                        return new int[0];
+                    }
+                    chunks = part.rows().chunks(capacity);
+                    continue;
+                }
+                scan.noteVisited(count);
+                BiPredicate<ChunkReader, Integer> isHidden = part.isHidden();
+                int[] rows = new int[count];
+                int kept = 0;
+                for (int i = 0; i < count; i++) {
+                    if (isHidden == null || !isHidden.test(reader, i)) {
+                        rows[kept++] = reader.row(i);
+                    }
+                }
+                if (kept > 0) {
+                    return kept == count ? rows : Arrays.copyOf(rows, kept);
+                }
+            }
         }
     }
 
@@ -119,13 +166,16 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
     public Bound bind(DuckDBTableFunctionBindInfo info) throws SQLException {
         Reading reading = READING.get();
         try {
-            TableMoment table = reading.tables.apply(info.getParameter(0).getString());
-            for (int i = 0; i < table.descriptor().columns().size(); i++) {
-                DuckVectors.declare(
-                        info, "c" + i, table.columns().layout().types().get(i));
+            Scannable table = reading.tables.apply(info.getParameter(0).getString());
+            List<ValueType> types = table.descriptor().columns().stream()
+                    .map(column -> ValueType.of(column.type()))
+                    .toList();
+            for (int i = 0; i < types.size(); i++) {
+                DuckVectors.declare(info, "c" + i, types.get(i));
             }
-            info.setCardinality(table.size(), true);
-            return new Bound(table, reading);
+            // A join keeps its smaller side in memory, which must not be a topic of unknown length.
+            info.setCardinality(table.size() < 0 ? Integer.MAX_VALUE : table.size(), table.size() >= 0);
+            return new Bound(table, types, reading);
         } catch (SqlFailure e) {
             throw reading.fail(e);
         }
@@ -144,25 +194,22 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
         Bound bound = info.getBindData();
         Position position = info.getInitData();
         bound.reading().betweenChunks.run();
-        TableMoment table = bound.table();
-        if (position.chunks == null) {
-            position.chunks = table.columns().chunks((int) chunk.capacity());
-        }
-        int count = position.chunks.next();
-        table.noteVisited(count);
         try {
-            for (int i = 0; count > 0 && i < position.columns.length; i++) {
+            int[] rows = position.advance(bound, (int) chunk.capacity());
+            for (int i = 0; rows.length > 0 && i < position.columns.length; i++) {
                 int column = position.columns[i];
-                ValueType type = table.columns().layout().types().get(column);
-                if (!DuckVectors.fill(chunk.vector(i), position.chunks, count, column, type)) {
-                    throw bound.reading()
-                            .fail(SqlTable.notOfType(
-                                    SqlTable.columns(table.descriptor()).get(column)));
+                ColumnVector source = Objects.requireNonNull(position.chunks).column(column);
+                if (!DuckVectors.fill(
+                        chunk.vector(i), source, rows, bound.types().get(column))) {
+                    throw SqlTable.notOfType(
+                            SqlTable.columns(bound.table().descriptor()).get(column));
                 }
             }
+            return rows.length;
         } catch (UnreadableRowsException e) {
             throw bound.reading().fail(SqlTable.unreadable(e));
+        } catch (SqlFailure e) {
+            throw bound.reading().fail(e);
         }
-        return count;
     }
 }

@@ -14,13 +14,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Adds a cast to a string of bytes or of an array that is compared with a column of that type, as in <code>tags = '{a}'</code>. DuckDB
+ * Adds a cast to a string of bytes, of a boolean or of an array that is compared with a column of that type, as in <code>tags = '{a}'</code>. DuckDB
  * would read the string in its own notation. postgres_fdw writes its filters like this. A string that is compared with a decimal becomes a
  * number, since DuckDB would round it to the column's scale.
  */
 final class UntypedLiterals {
     private static final Set<String> COMPARISONS = Set.of("=", "<>", "!=", "<", "<=", ">", ">=", "@>", "<@", "&&");
 
+    private static final Pattern SPECIAL = Pattern.compile("(?is)\\{.*|.*\\\\.*|on|off");
     private static final Pattern FRACTION = Pattern.compile("-?\\d*\\.\\d+");
 
     private UntypedLiterals() {}
@@ -37,8 +38,7 @@ final class UntypedLiterals {
                         tokens.peek(tokens.peek(-2).is("not") ? -3 : -2).text();
             } else if (token.kind() != Token.Kind.STRING) {
                 columnBeforeIn = token.is("(") || token.is(",") ? columnBeforeIn : "";
-            } else if ((token.text().startsWith("\\x") || token.text().startsWith("{"))
-                    && !tokens.peek().is("::")) {
+            } else if (SPECIAL.matcher(token.text()).matches() && !tokens.peek().is("::")) {
                 all.addAll(cast(token, columnBeforeIn.isEmpty() ? comparedColumn(tokens) : columnBeforeIn, tables));
             } else if (FRACTION.matcher(token.text()).matches()
                     && !tokens.peek().isOneOf(Set.of("::", "||"))) {
@@ -86,7 +86,10 @@ final class UntypedLiterals {
 
     private static List<Token> cast(Token string, String column, List<TableMoment> tables) {
         List<SqlType> types = typesOf(column, tables);
-        if (types.size() != 1 || !(types.get(0).isArray() || types.get(0).base() == BaseType.BYTEA)) {
+        if (types.size() != 1
+                || !(types.get(0).isArray()
+                        || Set.of(BaseType.BYTEA, BaseType.BOOL)
+                                .contains(types.get(0).base()))) {
             return List.of();
         }
         SqlType type = types.get(0);

@@ -40,9 +40,10 @@ public record Editor(
     /** Whether the table is editable, and the client has the role to write it. */
     public boolean mayWrite(String table) {
         User known = user.get();
-        if (known != null && !known.role().includes(Role.WRITE)) {
-            return false;
-        }
+        return (known == null || known.role().includes(Role.WRITE)) && isEditable(table);
+    }
+
+    public boolean isEditable(String table) {
         try {
             project.table(table);
             return true;

@@ -2,14 +2,21 @@ package io.millrace.sql.edit;
 
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
+import java.util.Collection;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What clients can change in the project that this process runs. Methods throw {@code SqlFailure}. Thread-safe. */
 public interface ProjectEdits {
     /** The editable table of a name, whatever its case. Fails with the reason if there is none. */
     EditableTable table(String name);
+
+    /**
+     * Commits changes to editable tables atomically, and returns when readers see them.
+     *
+     * @param validate runs first, while no other commit does
+     */
+    void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled);
 
     /**
      * Runs {@code CREATE} or {@code DROP MATERIALIZED VIEW}. The offset of a failure counts code points of the text.
@@ -27,13 +34,12 @@ public interface ProjectEdits {
     interface EditableTable {
         TableDescriptor descriptor();
 
-        /**
-         * Computes changes and commits them atomically, while no other statement writes the table. Returns when readers see them.
-         *
-         * @param statement gets the table with all earlier writes
-         */
-        void write(Function<TableMoment, List<Change>> statement, Runnable checkCanceled);
+        /** The table with all that was committed. Fails if it cannot be written now. */
+        TableMoment present();
     }
+
+    /** @param descriptor the definition that the changes were computed for */
+    record TableChanges(TableDescriptor descriptor, Collection<Change> changes) {}
 
     /**
      * A record for a table's topic.

@@ -2,14 +2,19 @@ package io.millrace.sql.edit;
 
 import io.millrace.serve.table.TableColumn;
 import io.millrace.sql.text.Token;
+import io.millrace.sql.type.BaseType;
+import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
+import io.millrace.sql.type.TypeRules;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Assembles a query from fixed words, quoted names and the tokens of a client, which keep their positions. */
 final class QueryBuilder {
@@ -47,6 +52,47 @@ final class QueryBuilder {
     /** Adds an item to the select list. */
     QueryBuilder select(UnaryOperator<QueryBuilder> expression) {
         return expression.apply(sql(items == 0 ? "select" : ",")).sql("as").name("$" + items++);
+    }
+
+    /**
+     * The expression, marked so that its type is checked against the column's. A constant is checked at once, since a list of values may
+     * have thousands.
+     *
+     * @param parameters their types, as far as they are known
+     */
+    static List<Token> checked(List<Token> expression, TableColumn column, List<@Nullable SqlType> parameters) {
+        ResultColumn target = new ResultColumn(column.name(), SqlType.ofFlink(column.type()));
+        Token last = expression.get(expression.size() - 1);
+        boolean isSigned = expression.size() == 2 && expression.get(0).is("-") && last.kind() == Token.Kind.NUMBER;
+        if (!isSigned && !isConstant(expression)) {
+            QueryBuilder marked = new QueryBuilder().sql("assigned_to (");
+            marked.string(column.name()).sql(",").string(column.type()).sql(", (");
+            return marked.add(expression).sql(") )").tokens();
+        }
+        SqlType type =
+                switch (last.kind()) {
+                    case NUMBER -> (last.text().matches("\\d+") ? BaseType.INT4 : BaseType.NUMERIC).single();
+                    case PARAMETER -> last.parameter() < parameters.size() ? parameters.get(last.parameter()) : null;
+                    default -> last.is("true") || last.is("false") ? BaseType.BOOL.single() : null;
+                };
+        if (type != null) {
+            TypeRules.requireAssignable(type, target, last.offset());
+        } else if (last.kind() == Token.Kind.STRING) {
+            TypeRules.requireLiteral(last.text(), target.type(), last.offset());
+        }
+        return expression;
+    }
+
+    /** Whether it is one literal or parameter. */
+    static boolean isConstant(List<Token> expression) {
+        return expression.size() == 1
+                && (!expression.get(0).isName()
+                        || expression.get(0).isOneOf(Set.of("null", "default", "true", "false")));
+    }
+
+    private QueryBuilder string(String text) {
+        tokens.add(new Token(Token.Kind.STRING, text, -1));
+        return this;
     }
 
     /** An expression as a value of a column. Columns have no defaults, so {@code DEFAULT} is NULL. */

@@ -8,6 +8,7 @@ import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
+import io.millrace.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,8 +32,11 @@ public final class WritePlan {
     private final WriteSyntax syntax;
     private final TableDescriptor table;
     private final List<TableColumn> columns;
+    private final List<@Nullable SqlType> parameters;
 
-    public WritePlan(WriteSyntax syntax, TableDescriptor table) {
+    /** @param parameters their types, as far as they are known */
+    public WritePlan(WriteSyntax syntax, TableDescriptor table, List<@Nullable SqlType> parameters) {
+        this.parameters = parameters;
         this.syntax = syntax;
         this.table = table;
         this.columns = table.columns();
@@ -40,7 +44,30 @@ public final class WritePlan {
 
     /** @param width tells how many columns a query has */
     public List<Token> query(ToIntFunction<List<Token>> width) {
-        return syntax.verb == WriteSyntax.Verb.INSERT ? insertQuery(width) : changeQuery();
+        return new QueryBuilder()
+                .add(syntax.with)
+                .add(syntax.verb == WriteSyntax.Verb.INSERT ? insertQuery(width) : changeQuery())
+                .tokens();
+    }
+
+    /** The query of RETURNING. It has to run on the rows that were written, in place of the table's. */
+    public List<Token> returning() {
+        return new QueryBuilder()
+                .sql("select")
+                .add(syntax.returning)
+                .sql("from")
+                .add(target())
+                .tokens();
+    }
+
+    /** With its schema if a common table could hide it. */
+    private List<Token> target() {
+        QueryBuilder target = syntax.with.isEmpty() ? new QueryBuilder() : new QueryBuilder().sql("public .");
+        return target.name(table.name()).sql("as").name(syntax.alias).tokens();
+    }
+
+    private List<Token> checked(List<Token> value, TableColumn column) {
+        return QueryBuilder.checked(value, column, parameters);
     }
 
     private List<Token> changeQuery() {
@@ -49,7 +76,7 @@ public final class WritePlan {
         if (syntax.verb == WriteSyntax.Verb.UPDATE) {
             updatedRow().forEach(value -> query.select(item -> item.add(value)));
         }
-        query.sql("from").name(table.name()).sql("as").name(syntax.alias);
+        query.sql("from").add(target());
         if (!syntax.source.isEmpty()) {
             query.sql(",").add(syntax.source);
         }
@@ -67,7 +94,7 @@ public final class WritePlan {
             int at = assigned.indexOf(column);
             QueryBuilder value = at < 0
                     ? new QueryBuilder().column(syntax.alias, column.name())
-                    : new QueryBuilder().cast(syntax.assignments.get(at).value(), column);
+                    : new QueryBuilder().cast(checked(syntax.assignments.get(at).value(), column), column);
             values.add(value.tokens());
         }
         return values;
@@ -82,6 +109,14 @@ public final class WritePlan {
                     "there is no unique constraint matching the ON CONFLICT specification",
                     "The key of \"" + table.name() + "\" is (" + String.join(", ", table.primaryKey()) + ").",
                     syntax.conflictColumns.get(0).offset());
+        }
+        Token constraint = syntax.constraint;
+        if (constraint != null && !constraint.text().equalsIgnoreCase(table.name() + "_pkey")) {
+            throw new SqlFailure(
+                    SqlState.UNKNOWN_SETTING,
+                    "constraint \"" + constraint.text() + "\" for table \"" + table.name() + "\" does not exist",
+                    "Its only constraint is \"" + table.name() + "_pkey\".",
+                    constraint.offset());
         }
         List<Token> proposed = proposedRows(width);
         if (syntax.onConflict != WriteSyntax.OnConflict.UPDATE) {
@@ -110,7 +145,7 @@ public final class WritePlan {
         for (int i = 0; i < columns.size(); i++) {
             query.sql(i == 0 ? "(" : ",").name(columns.get(i).name());
         }
-        query.sql(") left join").name(table.name()).sql("as").name(syntax.alias).sql("on true");
+        query.sql(") left join").add(target()).sql("on true");
         table.primaryKey()
                 .forEach(key ->
                         query.sql("and").column(syntax.alias, key).sql("=").column(PROPOSED, key));
@@ -120,13 +155,23 @@ public final class WritePlan {
     /** Each value of a VALUES list is cast by itself, so that the rows need no common type. */
     private List<Token> proposedRows(ToIntFunction<List<Token>> width) {
         List<List<List<Token>>> rows = syntax.valueRows();
-        List<TableColumn> targets = targets(
-                rows.isEmpty() ? width.applyAsInt(syntax.source) : rows.get(0).size());
+        List<Token> source = new QueryBuilder()
+                .add(syntax.with)
+                .sql("select * from (")
+                .add(syntax.source)
+                .sql(")")
+                .tokens();
+        List<TableColumn> targets =
+                targets(rows.isEmpty() ? width.applyAsInt(source) : rows.get(0).size());
+        List<List<Token>> items = syntax.selectedItems();
         QueryBuilder query = new QueryBuilder();
         for (TableColumn column : columns) {
-            List<Token> value = targets.contains(column)
-                    ? new QueryBuilder().column(SOURCE, column.name()).tokens()
-                    : List.of();
+            int at = targets.indexOf(column);
+            List<Token> value = at < 0
+                    ? List.of()
+                    : rows.isEmpty()
+                            ? selected(column, items.size() == targets.size() ? items.get(at) : List.of())
+                            : new QueryBuilder().column(SOURCE, column.name()).tokens();
             query.select(item -> item.stored(value, column));
         }
         query.sql("from (").add(rows.isEmpty() ? syntax.source : List.of());
@@ -136,7 +181,7 @@ public final class WritePlan {
             }
             query.sql(r == 0 ? "values" : ",");
             for (int i = 0; i < targets.size(); i++) {
-                query.sql(i == 0 ? "(" : ",").cast(rows.get(r).get(i), targets.get(i));
+                query.sql(i == 0 ? "(" : ",").cast(checked(rows.get(r).get(i), targets.get(i)), targets.get(i));
             }
             query.sql(")");
         }
@@ -145,6 +190,19 @@ public final class WritePlan {
             query.sql(i == 0 ? "(" : ",").name(targets.get(i).name());
         }
         return query.sql(")").tokens();
+    }
+
+    /** A string or a parameter in a select list takes the type of its column, as in a list of values. */
+    private List<Token> selected(TableColumn column, List<Token> item) {
+        boolean isUntyped = item.size() == 1
+                && Set.of(Token.Kind.STRING, Token.Kind.PARAMETER)
+                        .contains(item.get(0).kind())
+                && syntax.source.stream().noneMatch(token -> token.isOneOf(Set.of("union", "intersect", "except")));
+        return checked(
+                isUntyped
+                        ? item
+                        : new QueryBuilder().column(SOURCE, column.name()).tokens(),
+                column);
     }
 
     private List<TableColumn> targets(int values) {
@@ -158,9 +216,14 @@ public final class WritePlan {
     }
 
     private List<TableColumn> resolve(List<Token> names) {
+        return resolve(names, table);
+    }
+
+    /** The columns of these names, each of which may be given once. */
+    public static List<TableColumn> resolve(List<Token> names, TableDescriptor table) {
         List<TableColumn> found = new ArrayList<>();
         for (Token name : names) {
-            TableColumn column = columns.stream()
+            TableColumn column = table.columns().stream()
                     .filter(each -> each.name().equalsIgnoreCase(name.text()))
                     .findFirst()
                     .orElseThrow(() -> new SqlFailure(
@@ -180,31 +243,31 @@ public final class WritePlan {
         return found;
     }
 
-    /** Turns the rows of the {@link #query} into changes of the table as it is. */
-    public WriteSet changes(Rows rows, TableMoment present) {
+    /** Turns the rows of the {@link #query} into changes of the table as the transaction sees it. */
+    public WriteSet changes(Rows rows, TableMoment present, PendingWrites pending) {
         RowEncoding encoding = new RowEncoding(table);
-        WriteSet changes = new WriteSet(present, encoding);
+        WriteSet changes = new WriteSet(table);
         Set<String> proposedKeys = new HashSet<>();
         for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
             if (syntax.verb != WriteSyntax.Verb.INSERT) {
                 // A join may find a row several times; the first match counts.
-                if (changes.delete(encoding.key(row, 0)) && syntax.verb == WriteSyntax.Verb.UPDATE) {
+                if (changes.delete(WriteSet.Key.of(encoding.key(row, 0))) && syntax.verb == WriteSyntax.Verb.UPDATE) {
                     changes.insert(encoding.row(row, table.primaryKey().size()));
                 }
                 continue;
             }
             ObjectNode proposed = encoding.row(row, 0);
-            ObjectNode key = encoding.keyOf(proposed);
-            boolean isRepeated = !proposedKeys.add(key.toString());
-            if (syntax.onConflict == WriteSyntax.OnConflict.FAIL || (!isRepeated && !changes.existed(key))) {
+            WriteSet.Key key = WriteSet.Key.of(encoding.keyOf(proposed));
+            boolean isRepeated = !proposedKeys.add(key.json());
+            if (syntax.onConflict == WriteSyntax.OnConflict.FAIL || (!isRepeated && !pending.has(present, key))) {
                 changes.insert(proposed);
             } else if (syntax.onConflict == WriteSyntax.OnConflict.UPDATE) {
                 boolean applies = Boolean.TRUE.equals(row[columns.size()]);
-                if (!changes.existed(key) || (applies && !changes.delete(key))) {
+                if (!pending.has(present, key) || (applies && !changes.delete(key))) {
                     throw new SqlFailure(
                             SqlState.CARDINALITY_VIOLATION,
                             "ON CONFLICT DO UPDATE command cannot affect row a second time",
-                            "Two proposed rows have the key " + key + ".");
+                            "Two proposed rows have the key " + key.json() + ".");
                 } else if (applies) {
                     changes.insert(encoding.row(row, columns.size() + 1));
                 }
@@ -216,9 +279,9 @@ public final class WritePlan {
     /** PostgreSQL's command tag. */
     public String tag(WriteSet changes) {
         return switch (syntax.verb) {
-            case INSERT -> "INSERT 0 " + changes.inserted();
-            case UPDATE -> "UPDATE " + changes.inserted();
-            case DELETE -> "DELETE " + changes.deleted();
+            case INSERT -> "INSERT 0 " + changes.inserted().size();
+            case UPDATE -> "UPDATE " + changes.inserted().size();
+            case DELETE -> syntax.verb().equals("TRUNCATE") ? "TRUNCATE TABLE" : "DELETE " + changes.deletedCount();
         };
     }
 }

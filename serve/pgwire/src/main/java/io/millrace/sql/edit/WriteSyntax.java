@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** The clauses of an INSERT, UPDATE or DELETE. Expressions stay tokens. */
+/** The clauses of an INSERT, UPDATE or DELETE; TRUNCATE is a DELETE. Expressions stay tokens. */
 public final class WriteSyntax {
     enum Verb {
         INSERT,
@@ -26,7 +27,13 @@ public final class WriteSyntax {
     record Assignment(Token column, List<Token> value) {}
 
     private static final Set<String> AFTER_TABLE = Set.of("set", "using", "where", "returning");
+    private static final Set<String> VERBS = Set.of("insert", "update", "delete");
+    private static final Set<String> AFTER_WITH =
+            Set.of("insert", "update", "delete", "select", "values", "table", "from");
     private static final Set<String> QUERIES = Set.of("select", "with", "values", "table", "(");
+
+    /** The WITH clause; empty if there is none. */
+    final List<Token> with;
 
     final Verb verb;
     final Token table;
@@ -39,22 +46,41 @@ public final class WriteSyntax {
     List<Token> source = List.of();
 
     List<Token> condition = List.of();
+    List<Token> returning = List.of();
+
+    @Nullable
+    Token constraint;
+
     OnConflict onConflict = OnConflict.FAIL;
 
     private final Tokens in;
+    private final String word;
 
     public WriteSyntax(List<Token> statement) {
         in = new Tokens(statement);
-        verb = Verb.valueOf(in.next().text().toUpperCase(Locale.ROOT));
-        if (verb != Verb.UPDATE) {
+        with = commonTables(in);
+        Token nested = nestedWrite(with);
+        if (nested != null) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "a write inside WITH is not supported",
+                    "Send the writes as separate statements between BEGIN and COMMIT.",
+                    nested.offset());
+        }
+        boolean truncates = in.take("truncate");
+        verb = truncates ? Verb.DELETE : Verb.valueOf(in.next().text().toUpperCase(Locale.ROOT));
+        word = truncates ? "TRUNCATE" : verb.name();
+        if (truncates) {
+            in.take("table");
+        } else if (verb != Verb.UPDATE) {
             in.expect(verb == Verb.INSERT ? "into" : "from");
         }
         in.take("only");
-        if (in.peek().text().equals("public") && in.peek(1).is(".")) {
-            in.next();
-            in.next();
-        }
+        in.skipSchema();
         table = name(in);
+        if (truncates) {
+            in.expectEnd();
+        }
         boolean hasAlias = in.take("as")
                 || (verb != Verb.INSERT && in.peek().isName() && !in.peek().isOneOf(AFTER_TABLE));
         alias = hasAlias ? in.name() : table.text();
@@ -69,18 +95,84 @@ public final class WriteSyntax {
             }
             readCondition();
         }
-        if (in.peek().is("returning")) {
-            throw new SqlFailure(
-                    SqlState.NOT_SUPPORTED,
-                    "RETURNING is not supported",
-                    "Read the rows with a SELECT afterwards.",
-                    in.peek().offset());
+        if (in.take("returning")) {
+            readReturning();
         }
         in.expectEnd();
     }
 
+    /** Whether a statement is an INSERT, UPDATE, DELETE or TRUNCATE, perhaps after WITH. */
+    public static boolean matches(List<Token> statement) {
+        Tokens tokens = new Tokens(statement);
+        if (tokens.peek().is("truncate")) {
+            return true;
+        }
+        return nestedWrite(commonTables(tokens)) != null || tokens.peek().isOneOf(VERBS);
+    }
+
+    private static List<Token> commonTables(Tokens tokens) {
+        return tokens.peek().is("with") ? tokens.until(AFTER_WITH) : List.of();
+    }
+
+    private static @Nullable Token nestedWrite(List<Token> with) {
+        for (int i = 2; i < with.size(); i++) {
+            if (with.get(i).isOneOf(VERBS)
+                    && with.get(i - 1).is("(")
+                    && with.get(i - 2).isOneOf(Set.of("as", "materialized"))) {
+                return with.get(i);
+            }
+        }
+        return null;
+    }
+
+    private void readReturning() {
+        returning = expression(in, Set.of());
+        Tokens items = new Tokens(returning);
+        while (!items.isAtEnd()) {
+            Token token = items.next();
+            boolean isAllColumns =
+                    token.is("*") && (items.peek(-2).is(",") || items.peek(-2).kind() == Token.Kind.END);
+            boolean readsTable = token.isName()
+                    && token.text().equalsIgnoreCase(table.text())
+                    && !items.peek().is(".")
+                    && returning.stream().anyMatch(each -> each.is("from"));
+            if (readsTable || (isAllColumns && verb != Verb.INSERT && !source.isEmpty())) {
+                throw new SqlFailure(
+                        SqlState.NOT_SUPPORTED,
+                        "RETURNING can use only the rows that were written, and subqueries on other tables",
+                        "Write RETURNING " + alias + ".* for all their columns.",
+                        token.offset());
+            }
+        }
+    }
+
     public String verb() {
-        return verb.name();
+        return word;
+    }
+
+    public boolean returnsRows() {
+        return !returning.isEmpty();
+    }
+
+    public boolean deletes() {
+        return verb == Verb.DELETE;
+    }
+
+    /** The expressions of the source if it is a plain {@code SELECT} without a star; else empty. */
+    List<List<Token>> selectedItems() {
+        Tokens tokens = new Tokens(source);
+        if (!tokens.take("select")) {
+            return List.of();
+        }
+        List<List<Token>> items = new ArrayList<>();
+        do {
+            List<Token> item = tokens.until(Set.of(",", "from", "where"));
+            if (item.isEmpty() || item.get(item.size() - 1).is("*")) {
+                return List.of();
+            }
+            items.add(item.size() == 3 && item.get(1).is("as") ? item.subList(0, 1) : item);
+        } while (tokens.take(","));
+        return items;
     }
 
     public String table() {
@@ -102,6 +194,8 @@ public final class WriteSyntax {
         if (in.take("on", "conflict")) {
             if (in.peek().is("(")) {
                 conflictColumns.addAll(names(in.inBrackets()));
+            } else if (in.take("on", "constraint")) {
+                constraint = name(in);
             }
             in.expect("do");
             onConflict = in.take("nothing") ? OnConflict.NOTHING : OnConflict.UPDATE;

@@ -1,5 +1,6 @@
 package io.millrace.sql.session;
 
+import io.millrace.sql.edit.WriteSyntax;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -59,6 +60,9 @@ public final class Cursors {
         tokens.expect("cursor");
         boolean isHeld = !tokens.take("without", "hold") && tokens.take("with", "hold");
         tokens.expect("for");
+        if (WriteSyntax.matches(tokens.rest())) {
+            throw tokens.unexpected();
+        }
         Prepared query = session.query(tokens.until(Set.of()), declared);
         return new Prepared() {
             @Override

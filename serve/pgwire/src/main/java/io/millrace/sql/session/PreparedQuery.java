@@ -45,7 +45,7 @@ final class PreparedQuery implements Prepared {
             lookup = KeyLookup.of(tokens, session.tables());
         }
         // The transaction may read an earlier table of that name, with other columns.
-        return session.transaction().keepsMoment() ? null : lookup;
+        return session.transaction().keepsMoment() || session.hasWritten() ? null : lookup;
     }
 
     @Override

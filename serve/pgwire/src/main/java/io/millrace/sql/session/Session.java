@@ -6,9 +6,12 @@ import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
 import io.millrace.sql.edit.Editor;
+import io.millrace.sql.edit.RowLocks;
+import io.millrace.sql.edit.WriteSyntax;
 import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.IndexScan;
 import io.millrace.sql.table.Rows;
+import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.table.Subscription;
 import io.millrace.sql.table.TableRights;
@@ -75,7 +78,7 @@ public final class Session implements AutoCloseable {
     private final Set<String> warnings = new LinkedHashSet<>();
 
     /** Null where nothing can be changed. */
-    private @Nullable Editor editor;
+    private @Nullable Writes writes;
 
     /** The text of the statement that is being prepared, if it is DDL. */
     private String ddlText = "";
@@ -101,8 +104,9 @@ public final class Session implements AutoCloseable {
     }
 
     /** Lets the client write editable tables and define views, as far as its role allows. */
-    public void allowEdits(@Nullable Editor newEditor) {
-        editor = newEditor;
+    public void allowEdits(Editor editor, RowLocks locks) {
+        writes = new Writes(this, editor, locks);
+        transaction.writeWith(writes);
     }
 
     /**
@@ -119,7 +123,7 @@ public final class Session implements AutoCloseable {
                     : text.length();
             ddlText = text.substring(text.offsetByCodePoints(0, statement.get(0).offset()), end);
         }
-        mayRollBack = (statement.get(0).isOneOf(WRITING) || statement.get(0).is("execute"))
+        mayRollBack = statement.get(0).isOneOf(WRITING)
                 && statements.subList(index + 1, statements.size()).stream()
                         .anyMatch(later -> later.get(0).isOneOf(ROLLING_BACK));
         try {
@@ -129,20 +133,29 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /** Fails unless a change can be committed at once, since nothing could undo it. */
-    void requireAutocommit(String action) {
+    void requireWritable(String action) {
         if (settings().isReadOnly()) {
             throw new SqlFailure(SqlState.READ_ONLY, "cannot execute " + action + " in a read-only transaction");
-        } else if (transaction.isOpen() || mayRollBack) {
+        }
+    }
+
+    /** Fails unless a change that nothing can undo may take effect at once. */
+    void requireAutocommit(String action) {
+        requireWritable(action);
+        if (transaction.isOpen() || mayRollBack || hasWritten()) {
             throw new SqlFailure(
                     SqlState.NOT_SUPPORTED,
                     action + " is not supported inside a transaction block",
-                    "Each statement is a transaction of its own. Turn autocommit on, and leave out BEGIN.");
+                    "It cannot be rolled back. Send it by itself, with autocommit on.");
         }
     }
 
     void checkCanceled() {
         cancellation.check();
+    }
+
+    void checkWaiting() {
+        cancellation.checkWaiting();
     }
 
     void warn(String warning) {
@@ -187,7 +200,7 @@ public final class Session implements AutoCloseable {
                     case "fetch", "move" -> cursors.fetch(tokens);
                     case "close" -> cursors.close(tokens);
                     case "prepare", "execute", "deallocate" -> statements.read(tokens);
-                    case "copy" -> CopyOut.read(tokens, this);
+                    case "copy" -> CopySyntax.read(tokens, this, writes);
                     default -> query(tokens.until(Set.of()), declared);
                 };
         tokens.expectEnd();
@@ -197,7 +210,13 @@ public final class Session implements AutoCloseable {
     Prepared query(List<Token> statement, List<@Nullable SqlType> declared) {
         Tokens tokens = new Tokens(statement);
         String verb = tokens.peek().text().toUpperCase(Locale.ROOT);
-        if (tokens.takeAny("select", "with", "values", "table", "from", "(", "explain")) {
+        Editor editor = writes == null ? null : writes.editor();
+        if (WriteSyntax.matches(statement)) {
+            if (writes == null) {
+                throw SqlFailure.readOnly(verb.equals("WITH") ? "a write" : verb);
+            }
+            return new PreparedWrite(this, writes, statement, declared);
+        } else if (tokens.takeAny("select", "with", "values", "table", "from", "(", "explain")) {
             return ConfigCalls.isIn(statement)
                     ? new ConfigCalls(this, statement, declared)
                     : new PreparedQuery(this, statement, declared);
@@ -206,8 +225,6 @@ public final class Session implements AutoCloseable {
             return Prepared.giving(
                     () -> request.get().columns(),
                     () -> new Subscription(request.get(), tables, cancellation, this::warnAtOnce));
-        } else if (editor != null && tokens.takeAny("insert", "update", "delete")) {
-            return new PreparedWrite(this, editor, statement, declared);
         } else if (editor != null && tokens.peek().isOneOf(Set.of("grant", "revoke"))) {
             return new PreparedGrant(this, editor, tokens);
         } else if (editor != null && !ddlText.isEmpty()) {
@@ -268,6 +285,11 @@ public final class Session implements AutoCloseable {
                 ? pointOfTransaction(query)
                 : tables.read(query, false, settings().readsYourWrites());
         warnings.addAll(point.warningsFor(table -> SqlTables.isNamed(table, query)));
+        if (writes != null && transaction.isSerializable()) {
+            point.moments().values().stream()
+                    .filter(table -> SqlTables.isNamed(table.descriptor().name(), query))
+                    .forEach(writes::noteSerializableRead);
+        }
         return point;
     }
 
@@ -277,7 +299,21 @@ public final class Session implements AutoCloseable {
 
     /** For a query that runs at this point, with a table narrowed by an index if one serves the query. */
     QueryContext context(ReadPoint point, IndexScan scan) {
-        return context(scan.narrow(transaction.keepsMoment() ? point.moments() : tables.withOthers(point)));
+        return context(hasWritten() ? moments(point) : scan.narrow(moments(point)));
+    }
+
+    /** For a query that runs at this point. */
+    QueryContext context(ReadPoint point) {
+        return context(moments(point));
+    }
+
+    private Map<String, TableMoment> moments(ReadPoint point) {
+        return transaction.keepsMoment() ? point.moments() : tables.withOthers(point);
+    }
+
+    /** Whether the transaction has rows that no key and no index knows yet. */
+    boolean hasWritten() {
+        return writes != null && !writes.pending().isEmpty();
     }
 
     /** For a query that is only described. */
@@ -287,11 +323,18 @@ public final class Session implements AutoCloseable {
 
     private QueryContext context(Map<String, TableMoment> moments) {
         return new QueryContext(
-                moments, rights, this::mayWrite, settings().all(), settings().zone(), processId, cancellation);
+                moments,
+                writes == null ? Scannable::of : writes.pending()::over,
+                rights,
+                this::mayWrite,
+                settings().all(),
+                settings().zone(),
+                processId,
+                cancellation);
     }
 
     private boolean mayWrite(String table) {
-        return editor != null && editor.mayWrite(table);
+        return writes != null && writes.editor().mayWrite(table);
     }
 
     /** The warnings of the queries that have run since the last call. */
@@ -338,6 +381,7 @@ public final class Session implements AutoCloseable {
 
     @Override
     public void close() {
+        transaction.end(false);
         cursors.closeAll();
     }
 }

@@ -41,6 +41,7 @@ public final class Settings {
         know("TimeZone", "UTC", value -> zone(value) == null ? null : value);
         know("statement_timeout", "5min", matching(TIME.pattern()));
         know("idle_in_transaction_session_timeout", "0", matching(TIME.pattern()));
+        know("lock_timeout", "0", matching(TIME.pattern()));
         know(ISOLATION, ISOLATIONS.get(0), matching(String.join("|", ISOLATIONS)));
         know(DEFAULT_ISOLATION, ISOLATIONS.get(0), matching(String.join("|", ISOLATIONS)));
         know(READ_YOUR_WRITES, "off", Settings::onOrOff);
@@ -53,7 +54,6 @@ public final class Settings {
         know("check_function_bodies", "on", Settings::onOrOff);
         know("extra_float_digits", "1", matching("[123]"));
         know("client_min_messages", "notice", matching("\\w+"));
-        know("lock_timeout", "0", matching(TIME.pattern()));
         fixed("client_encoding", "UTF8", "'?(utf-?8|unicode|sql_ascii)'?");
         fixed("DateStyle", "ISO, MDY", "iso.*");
         fixed("IntervalStyle", "postgres", "postgres");
@@ -61,6 +61,8 @@ public final class Settings {
         fixed("standard_conforming_strings", "on", "on|true");
         fixed("lc_ctype", "C.UTF-8", "C.UTF-8");
         fixed("in_hot_standby", "off", "off");
+        fixed("default_table_access_method", "heap", "heap");
+        fixed("default_tablespace", "", "");
         fixed("jit", "off", "off|false");
         Map.of(
                         "server_version",
@@ -174,6 +176,11 @@ public final class Settings {
     /** How long a client may be silent within a transaction; 0 for ever. */
     public long idleMillis() {
         return idleMillis;
+    }
+
+    /** How long a write may wait for a row that another transaction has written; 0 for ever. */
+    long lockMillis() {
+        return millis(get("lock_timeout"));
     }
 
     private static long millis(String text) {

@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A session's transaction. Nothing is written inside one, so it only decides which moment is read, and how long settings and cursors last. */
+/**
+ * A session's transaction: which moment it reads, when its writes commit, and how long settings and cursors last. Outside {@code BEGIN}, the
+ * statements up to the end of a query message or to a Sync form an implicit one.
+ */
 public final class Transaction {
     private final Runnable onEnd;
     private final Settings initial;
@@ -22,8 +25,11 @@ public final class Transaction {
     private boolean hasFailed;
     private @Nullable ReadPoint point;
 
+    /** Null where nothing can be written. */
+    private @Nullable Writes writes;
+
     /** @param name null for the beginning of the transaction */
-    private record Savepoint(@Nullable String name, Settings settings, Settings lasting) {}
+    private record Savepoint(@Nullable String name, Settings settings, Settings lasting, int writes) {}
 
     Transaction(Settings initial, Runnable onEnd) {
         this.initial = initial;
@@ -40,9 +46,31 @@ public final class Transaction {
         return hasFailed;
     }
 
-    /** A statement has failed. */
+    void writeWith(Writes newWrites) {
+        writes = newWrites;
+    }
+
+    /** A statement has failed. What nothing can commit any more is rolled back at once, so that its locks hold nobody up. */
     public void fail() {
         hasFailed = isOpen();
+        rollBackWrites(isOpen() ? savepoints.get(savepoints.size() - 1).writes() : 0);
+    }
+
+    private void rollBackWrites(int mark) {
+        if (writes != null) {
+            writes.pending().rollBackTo(mark);
+        }
+    }
+
+    /** Commits the implicit transaction, unless {@code BEGIN} has taken it over. */
+    public void endImplicit() {
+        if (writes != null && !isOpen()) {
+            writes.commit();
+        }
+    }
+
+    boolean isSerializable() {
+        return isOpen() && settings.get(Settings.ISOLATION).equals("serializable");
     }
 
     Settings settings() {
@@ -82,29 +110,44 @@ public final class Transaction {
 
     void begin() {
         if (!isOpen()) {
-            savepoints.add(new Savepoint(null, settings, lasting));
+            savepoints.add(new Savepoint(null, settings, lasting, 0));
+            if (writes != null) {
+                writes.pending().giveUpTurn();
+            }
             settings = settings.with(Settings.ISOLATION, settings.get(Settings.DEFAULT_ISOLATION));
         }
     }
 
     /** Whether it was committed. */
     boolean end(boolean commits) {
-        boolean isCommitted = commits && !hasFailed;
-        if (isOpen() && !isCommitted) {
-            lasting = savepoints.get(0).lasting();
+        boolean isCommitted = false;
+        try {
+            if (commits && !hasFailed) {
+                if (writes != null) {
+                    writes.commit();
+                }
+                isCommitted = true;
+            } else if (writes != null) {
+                writes.rollBack();
+            }
+            return isCommitted;
+        } finally {
+            if (isOpen() && !isCommitted) {
+                lasting = savepoints.get(0).lasting();
+            }
+            settings = lasting;
+            savepoints.clear();
+            hasFailed = false;
+            point = null;
+            onEnd.run();
         }
-        settings = lasting;
-        savepoints.clear();
-        hasFailed = false;
-        point = null;
-        onEnd.run();
-        return isCommitted;
     }
 
     void save(String name) {
         requireOpen("SAVEPOINT");
         Session.requireRoom(savepoints.size(), Session.MAX_NAMES, "savepoints");
-        savepoints.add(new Savepoint(name, settings, lasting));
+        savepoints.add(new Savepoint(
+                name, settings, lasting, writes == null ? 0 : writes.pending().mark()));
     }
 
     void release(String name) {
@@ -116,6 +159,7 @@ public final class Transaction {
         savepoints.subList(place + 1, savepoints.size()).clear();
         settings = savepoints.get(place).settings();
         lasting = savepoints.get(place).lasting();
+        rollBackWrites(savepoints.get(place).writes());
         hasFailed = false;
     }
 

@@ -58,6 +58,12 @@ public final class Cancellation {
                         "It had " + timeoutMillis + " ms. On the PostgreSQL port, SET statement_timeout changes that.");
     }
 
+    /** For a statement that waits for something else than its client. On the session's thread. */
+    public void checkWaiting() {
+        check();
+        checkClient.run();
+    }
+
     /** For a statement without an end, which has no timeout. On the session's thread. */
     void checkEndless() {
         if (isCanceled) {

@@ -4,6 +4,8 @@ import io.millrace.sql.type.ResultColumn;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a statement gives, row by row. Used by the thread of its session only. */
@@ -31,6 +33,33 @@ public interface Rows extends AutoCloseable {
 
     static Rows of(List<ResultColumn> columns, List<@Nullable Object[]> rows) {
         return new Listed(columns, rows.iterator(), null);
+    }
+
+    /** Rows that are all computed when the first is asked for. */
+    static Rows later(List<ResultColumn> columns, Supplier<Rows> source) {
+        return new Rows() {
+            private @Nullable Rows rows;
+
+            @Override
+            public List<ResultColumn> columns() {
+                return columns;
+            }
+
+            private Rows computed() {
+                rows = Objects.requireNonNullElseGet(rows, source);
+                return rows;
+            }
+
+            @Override
+            public @Nullable Object @Nullable [] next() {
+                return computed().next();
+            }
+
+            @Override
+            public String tag(long count) {
+                return computed().tag(count);
+            }
+        };
     }
 
     /** The result of a statement without rows. */

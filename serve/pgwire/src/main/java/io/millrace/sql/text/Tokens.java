@@ -72,6 +72,15 @@ public final class Tokens {
         return next().text();
     }
 
+    /** Reads {@code public.} or {@code millrace.public.} if it comes next: there is one schema, in one database. */
+    public void skipSchema() {
+        for (String part : List.of("millrace", "public")) {
+            if (peek().isName() && peek().text().equalsIgnoreCase(part) && peek(1).is(".")) {
+                at += 2;
+            }
+        }
+    }
+
     public boolean isAtBracket() {
         return peek().isOneOf(OPENING);
     }

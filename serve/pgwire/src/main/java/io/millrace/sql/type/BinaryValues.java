@@ -240,6 +240,6 @@ public final class BinaryValues {
     }
 
     private static SqlFailure invalid(SqlType type) {
-        return new SqlFailure(SqlState.BAD_BINARY, "the bytes of a parameter are not of type " + type.sqlName());
+        return new SqlFailure(SqlState.BAD_BINARY, "the bytes of a value are not of type " + type.sqlName());
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.sql.type;
 
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
@@ -66,19 +67,58 @@ public final class TextValues {
                 case INT2 -> Short.valueOf(text.strip());
                 case INT4 -> Integer.valueOf(text.strip());
                 case INT8, OID -> Long.valueOf(text.strip());
-                case FLOAT4 -> Float.valueOf(text);
-                case FLOAT8 -> Double.valueOf(text);
+                case FLOAT4 -> finite(Float.valueOf(floating(text.strip())), text, type);
+                case FLOAT8 -> finite(Double.valueOf(floating(text.strip())), text, type);
                 case NUMERIC -> decimal(text.strip(), type);
-                case BYTEA ->
-                    text.startsWith("\\x")
-                            ? HexFormat.of().parseHex(text.substring(2))
-                            : text.getBytes(StandardCharsets.UTF_8);
+                case BYTEA -> text.startsWith("\\x") ? HexFormat.of().parseHex(text.substring(2)) : unescaped(text);
                 case DATE, TIME, TIMESTAMP, TIMESTAMPTZ -> TimeText.read(text.strip(), type.base(), zone);
                 default -> text;
             };
         } catch (IllegalArgumentException | DateTimeException e) {
-            throw invalid(type.sqlName(), text);
+            throw type.base().isWholeNumber() && text.strip().matches("[+-]?\\d+")
+                    ? outOfRange(text, type)
+                    : invalid(type.sqlName(), text);
         }
+    }
+
+    /** The number as Java spells it. Java alone would also take {@code 1f} and {@code 1d}. */
+    private static String floating(String text) {
+        char last = text.isEmpty() ? ' ' : text.charAt(text.length() - 1);
+        if (Character.isDigit(last) || last == '.') {
+            return text;
+        } else if (text.matches("(?i)[+-]?inf(inity)?")) {
+            return text.startsWith("-") ? "-Infinity" : "Infinity";
+        }
+        return text.equalsIgnoreCase("nan") ? "NaN" : "";
+    }
+
+    private static Number finite(Number value, String text, SqlType type) {
+        if (Double.isInfinite(value.doubleValue()) && text.chars().anyMatch(Character::isDigit)) {
+            throw outOfRange(text, type);
+        }
+        return value;
+    }
+
+    private static SqlFailure outOfRange(String text, SqlType type) {
+        return new SqlFailure(
+                SqlState.OUT_OF_RANGE, "value \"" + text + "\" is out of range for type " + type.sqlName());
+    }
+
+    /** The older format of {@code bytea}: a backslash precedes another one, or three octal digits. */
+    private static byte[] unescaped(String text) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        int start = 0;
+        for (int at = text.indexOf('\\'); at >= 0; at = text.indexOf('\\', start)) {
+            bytes.writeBytes(text.substring(start, at).getBytes(StandardCharsets.UTF_8));
+            start = Math.min(text.length(), at + (text.startsWith("\\\\", at) ? 2 : 4));
+            String escape = text.substring(at + 1, start);
+            if (!escape.matches("\\\\|[0-3][0-7][0-7]")) {
+                throw invalid("bytea", text);
+            }
+            bytes.write(escape.length() == 1 ? '\\' : Integer.parseInt(escape, 8));
+        }
+        bytes.writeBytes(text.substring(start).getBytes(StandardCharsets.UTF_8));
+        return bytes.toByteArray();
     }
 
     public static boolean bool(String text) {

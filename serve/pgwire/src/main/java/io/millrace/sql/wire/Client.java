@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One connection, from its first byte to its last, on a thread of its own. */
 final class Client implements Runnable {
-    private static final int MAX_MESSAGE_BYTES = 4 << 20;
     private static final long LOGIN_SECONDS = 30;
 
     private final WireServer server;
@@ -72,21 +71,15 @@ final class Client implements Runnable {
         try (Session session = server.admit(settings, rights(), id, cancellation);
                 Conversation conversation = new Conversation(wire, session)) {
             ProjectEdits edits = server.edits();
-            session.allowEdits(
-                    edits == null
-                            ? null
-                            : new Editor(
-                                    edits,
-                                    this::currentUser,
-                                    socket.getInetAddress().getHostAddress(),
-                                    server.access(),
-                                    server.acls()));
+            if (edits != null) {
+                String address = socket.getInetAddress().getHostAddress();
+                session.allowEdits(
+                        new Editor(edits, this::currentUser, address, server.access(), server.acls()), server.locks());
+            }
             wire.begin('K').int32(id).int32(secret).end();
             conversation.ready();
             boolean isIdle = true;
-            for (Message message = wire.read(MAX_MESSAGE_BYTES);
-                    message.type() != 'X';
-                    message = wire.read(MAX_MESSAGE_BYTES)) {
+            for (Message message = wire.readRequest(); message.type() != 'X'; message = wire.readRequest()) {
                 requireUser();
                 if (isIdle) {
                     cancellation.reset();

@@ -5,6 +5,7 @@ import io.millrace.sql.session.Prepared;
 import io.millrace.sql.session.Session;
 import io.millrace.sql.session.Settings;
 import io.millrace.sql.session.Transaction;
+import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -91,7 +92,8 @@ final class Conversation implements AutoCloseable {
             case 'E' -> execute(message.string(), message.int32());
             case 'C' -> release(message.int8() == 'S', message.string());
             case 'H' -> wire.flush();
-            case 'S', 'd', 'c', 'f' -> {} // Sync, and what is left of a COPY FROM that was refused
+            case 'S' -> session.transaction().endImplicit();
+            case 'd', 'c', 'f' -> {} // what is left of a COPY FROM that has failed
             default ->
                 throw new SqlFailure(SqlState.PROTOCOL, "messages of type '" + message.type() + "' are not supported");
         }
@@ -133,20 +135,22 @@ final class Conversation implements AutoCloseable {
         }
         try {
             for (int i = 0; i < statements.size(); i++) {
-                run(session.prepare(text, statements, i, List.of()));
+                run(session.prepare(text, statements, i, List.of()), i == statements.size() - 1);
             }
         } finally {
             session.endMessage();
         }
     }
 
-    private void run(Prepared statement) throws IOException {
+    /** @param isLast whether the statement ends its message, and so is complete only when the message's writes are committed */
+    private void run(Prepared statement, boolean isLast) throws IOException {
         session.statements().put("", statement);
         try (Portal portal = new Portal(wire, session, session.statements().get(""), List.of(), Formats.TEXT)) {
-            if (statement.givesRows()) {
+            Rows result = portal.result();
+            if (result != null && !result.columns().isEmpty()) { // an EXECUTE of a write has none
                 portal.describe();
             }
-            portal.send(0);
+            portal.send(0, isLast ? session.transaction()::endImplicit : () -> {});
         }
     }
 
@@ -213,7 +217,7 @@ final class Conversation implements AutoCloseable {
             throw new SqlFailure(SqlState.UNKNOWN_CURSOR, "portal \"" + name + "\" does not exist");
         }
         try {
-            portal.send(limit);
+            portal.send(limit, () -> {});
         } catch (SqlFailure e) {
             closePortal(name);
             throw e;

@@ -1,5 +1,8 @@
 package io.millrace.sql.wire;
 
+import io.millrace.sql.copy.CopyOptions;
+import io.millrace.sql.copy.CopyWriter;
+import io.millrace.sql.session.CopyIn;
 import io.millrace.sql.session.CopyOut;
 import io.millrace.sql.session.NamedStatements;
 import io.millrace.sql.session.Prepared;
@@ -10,6 +13,7 @@ import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextValues;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -67,12 +71,18 @@ final class Portal implements AutoCloseable {
         wire.end();
     }
 
-    /** @param limit after so many rows it pauses, and sooner where a subscription has no more yet; 0 for all */
-    void send(int limit) throws IOException {
+    /**
+     * @param limit after so many rows it pauses, and sooner where a subscription has no more yet; 0 for all
+     * @param beforeEnd runs before the client is told that the statement is complete
+     */
+    void send(int limit, Runnable beforeEnd) throws IOException {
         Rows rows = rows();
         sendWarnings();
         if (named.statement() instanceof CopyOut copy) {
-            copy(copy, rows);
+            complete(copy(copy.options(), rows), beforeEnd);
+            return;
+        } else if (named.statement() instanceof CopyIn copy) {
+            complete(copy.load(columns -> requestData(copy.options(), columns)), beforeEnd);
             return;
         }
         List<ResultColumn> columns = rows.columns();
@@ -86,8 +96,12 @@ final class Portal implements AutoCloseable {
                 return;
             }
         }
+        complete(rows.tag(count), beforeEnd);
+    }
+
+    private void complete(String tag, Runnable beforeEnd) throws IOException {
+        beforeEnd.run();
         sendWarnings(); // a cursor starts its query when the first row is fetched
-        String tag = rows.tag(count);
         (tag.isEmpty() ? wire.begin('I') : wire.begin('C').string(tag)).end();
     }
 
@@ -141,28 +155,42 @@ final class Portal implements AutoCloseable {
         return TextValues.write(value, column.type(), session.settings().zone());
     }
 
-    private void copy(CopyOut copy, Rows rows) throws IOException {
-        List<ResultColumn> columns = rows.columns();
-        wire.begin('H')
-                .int8(0)
-                .int16(columns.size())
-                .bytes(new byte[2 * columns.size()])
-                .end();
-        if (copy.hasHeader()) {
-            wire.begin('d')
-                    .text(copy.line(columns.stream().map(ResultColumn::name)))
-                    .end();
+    private void beginCopy(char direction, CopyOptions options, int columns) throws IOException {
+        int format = options.format() == CopyOptions.Format.BINARY ? 1 : 0;
+        wire.begin(direction).int8(format).int16(columns);
+        IntStream.range(0, columns).forEach(column -> wire.int16(format));
+        wire.end();
+    }
+
+    private InputStream requestData(CopyOptions options, int columns) {
+        try {
+            beginCopy('G', options, columns);
+            wire.flush();
+            return new CopyData(wire);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the command tag. */
+    private String copy(CopyOptions options, Rows rows) throws IOException {
+        CopyWriter writer =
+                new CopyWriter(options, rows.columns(), session.settings().zone());
+        beginCopy('H', options, rows.columns().size());
+        sendData(writer.header());
         long count = 0;
-        for (Object[] next = next(rows); next != null; next = next(rows), count++) {
-            Object[] row = next;
-            wire.begin('d')
-                    .text(copy.line(IntStream.range(0, row.length)
-                            .mapToObj(i -> row[i] == null ? null : text(row[i], columns.get(i)))))
-                    .end();
+        for (Object[] row = next(rows); row != null; row = next(rows), count++) {
+            sendData(writer.row(row));
         }
+        sendData(writer.trailer());
         wire.begin('c').end();
-        wire.begin('C').string("COPY " + count).end();
+        return "COPY " + count;
+    }
+
+    private void sendData(byte @Nullable [] data) throws IOException {
+        if (data != null) {
+            wire.begin('d').bytes(data).end();
+        }
     }
 
     @Override

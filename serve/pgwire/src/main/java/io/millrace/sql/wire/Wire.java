@@ -16,6 +16,10 @@ import javax.net.ssl.SSLSocket;
 /** The socket of a client, as messages: a letter, a length that counts itself, and a body. For one thread. */
 final class Wire {
     private static final int BUFFER_BYTES = 16 << 10;
+    private static final int MAX_MESSAGE_BYTES = 4 << 20;
+
+    /** Arrow's driver sends the data of a COPY in pieces of 16 MB. */
+    private static final int MAX_COPY_DATA_BYTES = 32 << 20;
 
     private Socket socket;
     private DataInputStream in;
@@ -50,6 +54,12 @@ final class Wire {
 
     Message read(int maxBytes) throws IOException {
         return readBody((char) in.readUnsignedByte(), maxBytes);
+    }
+
+    /** A message of a client that has logged in. */
+    Message readRequest() throws IOException {
+        char type = (char) in.readUnsignedByte();
+        return readBody(type, type == 'd' ? MAX_COPY_DATA_BYTES : MAX_MESSAGE_BYTES);
     }
 
     /** The first messages of a connection have no letter. */

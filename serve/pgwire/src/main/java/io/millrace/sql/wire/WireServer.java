@@ -9,6 +9,7 @@ import io.millrace.serve.rights.BrokerAcls;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.edit.RowLocks;
 import io.millrace.sql.session.Session;
 import io.millrace.sql.session.Settings;
 import io.millrace.sql.table.Cancellation;
@@ -50,6 +51,7 @@ public final class WireServer implements AutoCloseable {
     private final @Nullable ProjectEdits edits;
     private final @Nullable BrokerAcls acls;
     private final Map<Integer, Client> clients = new ConcurrentHashMap<>();
+    private final RowLocks locks = new RowLocks();
     private final Set<Integer> sessions = new HashSet<>();
 
     /**
@@ -132,6 +134,10 @@ public final class WireServer implements AutoCloseable {
     @Nullable
     BrokerAcls acls() {
         return acls;
+    }
+
+    RowLocks locks() {
+        return locks;
     }
 
     boolean isFromHere(Socket socket) {

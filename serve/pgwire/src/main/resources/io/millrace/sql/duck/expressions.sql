@@ -65,7 +65,7 @@ CREATE MACRO round_quotient(given, places) AS CASE WHEN typeof(given) = 'DOUBLE'
 CREATE MACRO as_summand(given) AS CASE WHEN true THEN given ELSE millrace_sum_type(given) END;
 
 -- Dates and times. PostgreSQL's seconds and milliseconds have a fraction.
-CREATE MACRO round_time(given, unit, half) AS given + to_microseconds(coalesce(half - (date_part('microseconds', given) + half) % unit, 0));
+CREATE MACRO round_time(given, unit, half) AS given + to_microseconds(coalesce(half - (date_part('microseconds', given) + half) % unit, 0)::BIGINT);
 CREATE MACRO second_field(given) AS date_part('microseconds', given)::DECIMAL(9, 0) * 0.000001;
 CREATE MACRO millisecond_field(given) AS date_part('microseconds', given)::DECIMAL(9, 0) * 0.001;
 CREATE MACRO any_field(field, given) AS CASE WHEN field::TEXT ~ '(?i)^s(ec(ond)?s?)?$' THEN second_field(given)
@@ -101,3 +101,7 @@ CREATE MACRO postgres_json_array_length
 CREATE MACRO json_array_elements(given) AS unnest(json_extract(json_of_kind(given, 'array'), '$[*]'));
 CREATE MACRO json_array_elements_text(given) AS unnest(json_extract_string(json_of_kind(given, 'array'), '$[*]'));
 CREATE MACRO json_object_keys(given) AS unnest(json_keys(json_of_kind(given, 'object')));
+
+-- For StrictTypes. The first marks a value that a write assigns to a column.
+CREATE MACRO assigned_to(target, target_type, given) AS given;
+CREATE MACRO millrace_noted() AS {'ok': NULL::BOOLEAN};

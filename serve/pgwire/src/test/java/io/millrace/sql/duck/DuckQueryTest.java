@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.Shop;
 import io.millrace.sql.table.Cancellation;
+import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.Lexer;
 import java.sql.PreparedStatement;
@@ -24,7 +25,15 @@ class DuckQueryTest {
             database,
             Lexer.statements("SELECT count(*) FROM range(1000000) a, range(1000000) b WHERE a.range + b.range = 7")
                     .get(0),
-            new QueryContext(Map.of(), TableRights.ALL, table -> false, Map.of(), ZoneOffset.UTC, 1, cancellation),
+            new QueryContext(
+                    Map.of(),
+                    Scannable::of,
+                    TableRights.ALL,
+                    table -> false,
+                    Map.of(),
+                    ZoneOffset.UTC,
+                    1,
+                    cancellation),
             () -> {});
 
     @AfterEach

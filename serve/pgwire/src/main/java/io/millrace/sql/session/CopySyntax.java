@@ -1,0 +1,70 @@
+package io.millrace.sql.session;
+
+import io.millrace.sql.copy.CopyOptions;
+import io.millrace.sql.text.Lexer;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Token;
+import io.millrace.sql.text.Tokens;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a {@code COPY} statement. */
+final class CopySyntax {
+
+    private CopySyntax() {}
+
+    /** @param writes null where nothing can be written */
+    static Prepared read(Tokens tokens, Session session, @Nullable Writes writes) {
+        tokens.expect("copy");
+        if (tokens.isAtBracket()) {
+            return out(tokens.inBrackets(), tokens, session);
+        }
+        List<Token> table = tokens.until(Set.of("(", "to", "from"));
+        List<Token> columns = tokens.isAtBracket() ? tokens.inBrackets() : List.of();
+        if (!tokens.take("from")) {
+            List<Token> query =
+                    new ArrayList<>(Lexer.statements("SELECT * FROM").get(0));
+            if (!columns.isEmpty()) {
+                query.remove(1);
+                query.addAll(1, columns);
+            }
+            query.addAll(table);
+            return out(query, tokens, session);
+        } else if (writes == null) {
+            throw SqlFailure.readOnly("COPY FROM");
+        } else if (!tokens.take("stdin")) {
+            throw new SqlFailure(
+                    SqlState.NOT_ALLOWED, "COPY reads from STDIN only", "psql's \\copy reads a file on the client.");
+        }
+        Tokens name = new Tokens(table);
+        name.skipSchema();
+        String target = name.name();
+        name.expectEnd();
+        return new CopyIn(
+                session,
+                writes,
+                target,
+                columns.stream().filter(token -> !token.is(",")).toList(),
+                options(tokens, true));
+    }
+
+    private static Prepared out(List<Token> query, Tokens rest, Session session) {
+        if (!rest.take("to", "stdout")) {
+            throw new SqlFailure(
+                    SqlState.NOT_ALLOWED, "COPY writes to STDOUT only", "psql's \\copy writes a file on the client.");
+        }
+        Prepared prepared = session.query(query, List.of());
+        if (!prepared.givesRows()) {
+            throw new SqlFailure(SqlState.NOT_SUPPORTED, "COPY takes a query, or a write with RETURNING");
+        }
+        return new CopyOut(prepared, options(rest, false));
+    }
+
+    private static CopyOptions options(Tokens tokens, boolean isInput) {
+        tokens.take("with");
+        return CopyOptions.read(tokens.isAtBracket() ? new Tokens(tokens.inBrackets()) : tokens, isInput);
+    }
+}

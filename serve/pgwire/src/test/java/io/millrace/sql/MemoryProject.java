@@ -1,0 +1,81 @@
+package io.millrace.sql;
+
+import io.millrace.serve.http.HttpAddress;
+import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.ServedTables;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.serve.table.TableMoment;
+import io.millrace.serve.table.TableRecord;
+import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.table.SqlTables;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A project whose served tables are all editable, and take their commits in memory. */
+final class MemoryProject implements ProjectEdits, AutoCloseable {
+
+    final ServedTables tables = Shop.tables();
+    final AtomicInteger commits = new AtomicInteger();
+    private final SqlEndpoint endpoint =
+            new SqlEndpoint(HttpAddress.onThisMachine(0), tables, 128 << 20, socket -> true, this, null);
+    private long offset;
+
+    Connection connect(String options) throws SQLException {
+        return Shop.connect(endpoint, options);
+    }
+
+    String url() {
+        return "postgresql://ann@127.0.0.1:" + endpoint.port() + "/millrace";
+    }
+
+    @Override
+    public EditableTable table(String name) {
+        ServedTable table = tables.find(name).orElseThrow(() -> SqlTables.unknown(name, tables.names(), -1));
+        return new EditableTable() {
+            @Override
+            public TableDescriptor descriptor() {
+                return table.descriptor();
+            }
+
+            @Override
+            public TableMoment present() {
+                return table.moment();
+            }
+        };
+    }
+
+    @Override
+    public synchronized void commit(List<TableChanges> all, Runnable validate, Runnable checkCanceled) {
+        validate.run();
+        tables.all().get(0).atOnce(() -> all.forEach(this::apply));
+        commits.incrementAndGet();
+    }
+
+    private void apply(TableChanges changes) {
+        ServedTable table = tables.find(changes.descriptor().name()).orElseThrow();
+        for (Change change : changes.changes()) {
+            byte[] row = change.row() == null ? null : change.row().getBytes(StandardCharsets.UTF_8);
+            table.apply(new TableRecord(change.key().getBytes(StandardCharsets.UTF_8), row, 0, 0, offset++, 0));
+        }
+    }
+
+    @Override
+    public Defined define(String text, Runnable checkCanceled) {
+        throw new SqlFailure(SqlState.UNKNOWN_TABLE, "no view");
+    }
+
+    @Override
+    public boolean allowsAnonymousDdl() {
+        return true;
+    }
+
+    @Override
+    public void close() {
+        endpoint.close();
+    }
+}
