@@ -12,6 +12,11 @@ public final class SecretOptions {
                     + "|account\\.key|private-?key|token|authorization|auth-params|basic-auth|user-info|service-key).*");
 
     private static final Pattern IN_SQL = Pattern.compile("'((?:[^'\\n]|'')+)'\\s*=\\s*'((?:[^']|'')*)'");
+
+    /** PostgreSQL's dialect needs no quotes around a key. */
+    private static final Pattern BARE_IN_SQL =
+            Pattern.compile("(?m)(?:^|[(,])\\s*\"?([\\w.-]++)\"?\\s*=\\s*[Ee]?'((?:[^']|'')*)'");
+
     private static final Pattern IN_HINTS = Pattern.compile("(?<=[{ ])([\\w.-]+)=(?!\\[\\[)([^,}]*)");
     private static final Pattern IN_URLS = Pattern.compile(
             "://[^/\\s:@'\"]*:([^/\\s@'\"]+)@|(?i)[?&;](?:password|passwd|secret|token|api_?key)=([^&;\\s'\"]+)");
@@ -30,7 +35,8 @@ public final class SecretOptions {
 
     /** SQL with stars in place of passwords, one for each letter: what stands behind them stays in its column. */
     public static String hideInSql(String sql) {
-        return hideInUrls(hide(sql, IN_SQL, SecretOptions::isSecretOption));
+        return hideInUrls(
+                hide(hide(sql, IN_SQL, SecretOptions::isSecretOption), BARE_IN_SQL, SecretOptions::isSecretOption));
     }
 
     /** The text of a plan's node, which has the options of hints: {@code {password=…, topic=orders}}. */

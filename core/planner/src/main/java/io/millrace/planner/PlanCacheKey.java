@@ -54,6 +54,7 @@ final class PlanCacheKey {
         }
         // A pipeline of a project has only some statements of its files.
         script.statements().forEach(statement -> key.add(statement.position().toString()));
+        key.add(script.statements().stream().map(SqlStatement::dialect).toList().toString());
         namedFiles.forEach(key::add);
         for (Path library : options.libraries()) {
             key.add(library);

@@ -52,6 +52,7 @@ final class PlanningEnvironment {
     private final ErrorTranslation errors;
     private final TemporaryFunctions functions;
     private final NamedFiles files;
+    private final Dialects dialects;
     private final ExtraAggregateModule extraAggregates;
     private final ServedCatalog served;
     private final TableAsQuery tablesAsQueries;
@@ -72,6 +73,7 @@ final class PlanningEnvironment {
         this.errors = new ErrorTranslation(new Names(environment), declarations, models);
         this.functions = new TemporaryFunctions(environment);
         this.files = new NamedFiles(environment, options.files());
+        this.dialects = new Dialects(environment);
         this.extraAggregates = new ExtraAggregateModule(environment);
         this.served = new ServedCatalog(environment);
         this.analysis =
@@ -100,6 +102,10 @@ final class PlanningEnvironment {
         return environment;
     }
 
+    Dialects dialects() {
+        return dialects;
+    }
+
     Names names() {
         return errors.names();
     }
@@ -108,8 +114,14 @@ final class PlanningEnvironment {
         return settings.effective();
     }
 
-    /** The statement as the planner takes it, with tables for the files that it names, and aggregates in its own syntax. */
-    SqlStatement withFiles(SqlStatement statement) {
+    /** The statement as the planner takes it, in its dialect, with tables for the files that it names, and aggregates in its own syntax. */
+    SqlStatement withFiles(SqlStatement given) {
+        if (InlineFunctions.isDefinition(given)) {
+            return given;
+        }
+        // The translation of a query needs the columns of its files; a table gets its columns in Flink's dialect.
+        boolean readsFiles = given.dialect() == SqlDialect.POSTGRES && given.kind() != StatementKind.CREATE_TABLE;
+        SqlStatement statement = dialects.inFlink(readsFiles ? files.declare(given) : given);
         if (!hasGroupingSets && GroupingSetKeys.isNeededFor(statement)) {
             hasGroupingSets = true;
             GroupingSetKeys.correct(environment);
@@ -134,6 +146,13 @@ final class PlanningEnvironment {
 
     /** Runs a statement that changes catalogs. */
     void define(SqlStatement given) {
+        try {
+            if (dialects.define(given)) {
+                return;
+            }
+        } catch (RuntimeException e) {
+            throw errors.translate(e, given);
+        }
         SqlStatement statement = MaterializedSyntax.asDropTable(given);
         served.forgetDropped();
         List<SqlStatement> templates = editableTemplates(statement);
@@ -166,7 +185,8 @@ final class PlanningEnvironment {
     }
 
     /** Defines an editable table as the served table that queries read. */
-    void defineEditable(SqlStatement statement) {
+    void defineEditable(SqlStatement given) {
+        SqlStatement statement = dialects.inFlink(given);
         declareServed(statement, EditableSyntax.asServed(statement));
         StatementNames.Name name =
                 StatementNames.subject(statement).orElseThrow().name();

@@ -34,7 +34,7 @@ final class SameText {
     static boolean of(SqlStatement one, SqlStatement other) {
         List<SqlToken> a = one.tokens();
         List<SqlToken> b = other.tokens();
-        boolean isSame = a.size() == b.size();
+        boolean isSame = a.size() == b.size() && one.dialect() == other.dialect();
         for (int i = 0; isSame && i < a.size(); i++) {
             isSame = a.get(i).text().equals(b.get(i).text())
                     || (a.get(i).kind() == SqlToken.Kind.WORD

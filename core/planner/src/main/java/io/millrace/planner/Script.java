@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
  * SQL files cut into statements, in the order they run.
  *
  * @param files the files as given
- * @param variables the values for {@code ${NAME}}
+ * @param variables the values for {@code ${NAME}}, and under {@link SqlDialect#KEY} the dialect in which each file begins
  * @param statements every statement of every file
  */
 public record Script(List<SqlFile> files, Map<String, String> variables, List<SqlStatement> statements) {
@@ -29,7 +29,7 @@ public record Script(List<SqlFile> files, Map<String, String> variables, List<Sq
         List<SqlStatement> statements = new ArrayList<>();
         for (SqlFile file : files) {
             SourceText source = VariableSubstitution.apply(file, variables);
-            statements.addAll(new StatementSplitter(source).split());
+            statements.addAll(new StatementSplitter(source, SqlDialect.of(variables)).split());
         }
         return new Script(files, new TreeMap<>(variables), statements);
     }
@@ -55,15 +55,17 @@ public record Script(List<SqlFile> files, Map<String, String> variables, List<Sq
      * statement set.
      */
     public static boolean isComplete(String text) {
+        return isComplete(text, SqlDialect.FLINK);
+    }
+
+    /** The same for a text that begins in a dialect. */
+    public static boolean isComplete(String text, SqlDialect dialect) {
         SqlFile file = new SqlFile("statement", text);
         try {
-            List<SqlToken> tokens = SqlLexer.tokens(text);
-            boolean ends = !tokens.isEmpty() && tokens.get(tokens.size() - 1).isSymbol(";");
-            if (ends) {
-                new StatementSplitter(new SourceText(file, text, List.of())).split();
-            }
-            return ends;
-        } catch (SqlLexer.UnclosedException | SqlError e) {
+            StatementSplitter splitter = new StatementSplitter(new SourceText(file, text, List.of()), dialect);
+            var unused = splitter.split();
+            return splitter.isTerminated();
+        } catch (SqlError e) {
             return false;
         }
     }

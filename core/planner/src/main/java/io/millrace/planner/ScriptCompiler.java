@@ -42,10 +42,14 @@ final class ScriptCompiler {
 
     private PlannedScript run() {
         for (SqlStatement statement : script.statements()) {
-            if (editable.contains(statement)) {
-                environment.defineEditable(statement);
-            } else {
-                apply(environment.withFiles(statement));
+            try {
+                if (editable.contains(statement)) {
+                    environment.defineEditable(statement);
+                } else {
+                    apply(environment.withFiles(statement));
+                }
+            } catch (SqlError e) {
+                throw environment.dialects().withSwitch(e, statement);
             }
         }
         if (inserts.isEmpty()) {

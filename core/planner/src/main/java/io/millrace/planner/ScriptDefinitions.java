@@ -132,7 +132,9 @@ final class ScriptDefinitions {
 
     private void drop(Name name, PlanningEnvironment environment) {
         Definition definition = created.remove(name);
-        if (definition == null) {
+        if (definition == null
+                || (name.kind() == StatementNames.Kind.FUNCTION
+                        && environment.dialects().dropFunction(name.text()))) {
             return;
         }
         SqlStatement create = definition.create();

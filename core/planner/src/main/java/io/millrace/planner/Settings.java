@@ -81,6 +81,17 @@ final class Settings {
         }
         String key = tokens.get(1).value();
         String value = tokens.get(3).value();
+        if (key.equals(SqlDialect.KEY) && !value.equalsIgnoreCase("default") && !value.equalsIgnoreCase("hive")) {
+            // The statements were read in their dialect, and Flink gets them in its own.
+            if (SqlDialect.named(value).isEmpty()) {
+                throw error(
+                        statement,
+                        3,
+                        "There is no dialect '" + value + "'",
+                        "The dialects are 'flink' and 'postgres'.");
+            }
+            return;
+        }
         check(statement, key, value);
         environment.getConfig().set(key, value);
         effective.put(key, value);

@@ -31,6 +31,17 @@ public final class SqlError extends MillraceException {
         return at(statement.file(), statement.position(place), reason, hint);
     }
 
+    private SqlError(SqlError error, String hint) {
+        super(error.code(), String.valueOf(error.getMessage()), hint, error.getCause());
+        this.position = error.position;
+        this.sourceLine = error.sourceLine;
+    }
+
+    /** The same error with one more sentence in its hint. */
+    SqlError withHint(String sentence) {
+        return new SqlError(this, hint() == null ? sentence : (hint() + " " + sentence).strip());
+    }
+
     public SqlPosition position() {
         return position;
     }

@@ -34,7 +34,15 @@ public final class SqlLexer {
 
     public static List<SqlToken> tokens(String text) throws UnclosedException {
         SqlLexer lexer = new SqlLexer(text);
-        lexer.run();
+        lexer.run(false);
+        return lexer.tokens;
+    }
+
+    /** The tokens from an offset up to and including the next semicolon. */
+    static List<SqlToken> statement(String text, int from) throws UnclosedException {
+        SqlLexer lexer = new SqlLexer(text);
+        lexer.at = from;
+        lexer.run(true);
         return lexer.tokens;
     }
 
@@ -49,7 +57,7 @@ public final class SqlLexer {
         }
     }
 
-    private void run() throws UnclosedException {
+    private void run(boolean endsAtSemicolon) throws UnclosedException {
         while (at < text.length()) {
             char c = text.charAt(at);
             if (Character.isWhitespace(c)) {
@@ -75,6 +83,9 @@ public final class SqlLexer {
                 add(SqlToken.Kind.WORD, endOfWord());
             } else {
                 add(SqlToken.Kind.SYMBOL, at + 1);
+                if (c == ';' && endsAtSemicolon) {
+                    return;
+                }
             }
         }
     }

@@ -243,7 +243,7 @@ public final class SqlSession {
                     isSorted ? outer.order() : List.of(),
                     outer.limit());
         } catch (Exception | LinkageError e) { // Flink lets a checked exception of its JSON library through.
-            throw environment.translate(e, statement);
+            throw environment.dialects().withSwitch(environment.translate(e, statement), given);
         } finally {
             flink.dropTable(path, true);
         }

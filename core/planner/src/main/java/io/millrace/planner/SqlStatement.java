@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -19,6 +20,7 @@ public final class SqlStatement {
             List.of("OR", "REPLACE", "ALTER", "TEMPORARY", "SYSTEM", "MATERIALIZED");
 
     private final StatementKind kind;
+    private final SqlDialect dialect;
     private final SourceText source;
     private final List<SqlToken> tokens;
     private final List<SqlStatement> members;
@@ -28,7 +30,17 @@ public final class SqlStatement {
      * @param members the inserts of a statement set; empty for every other kind
      */
     SqlStatement(StatementKind kind, SourceText source, List<SqlToken> tokens, List<SqlStatement> members) {
+        this(kind, SqlDialect.FLINK, source, tokens, members);
+    }
+
+    SqlStatement(
+            StatementKind kind,
+            SqlDialect dialect,
+            SourceText source,
+            List<SqlToken> tokens,
+            List<SqlStatement> members) {
         this.kind = kind;
+        this.dialect = dialect;
         this.source = source;
         this.tokens = List.copyOf(tokens);
         this.members = List.copyOf(members);
@@ -36,6 +48,14 @@ public final class SqlStatement {
 
     public StatementKind kind() {
         return kind;
+    }
+
+    public SqlDialect dialect() {
+        return dialect;
+    }
+
+    SourceText source() {
+        return source;
     }
 
     /** Whether it is a {@code CREATE MATERIALIZED TABLE} or a {@code CREATE MATERIALIZED VIEW}. */
@@ -74,9 +94,13 @@ public final class SqlStatement {
         return source.text().substring(start(), end());
     }
 
-    /** The statement without comments and line ends. */
+    /** The statement without comments and line ends. One in PostgreSQL's dialect is marked, so that it is read as such again. */
     public String words() {
-        return tokens.stream().map(SqlToken::text).collect(Collectors.joining(" "));
+        String mark = dialect == SqlDialect.POSTGRES ? SqlDialect.MARK + " " : "";
+        return tokens.stream()
+                .map(token -> token.isSymbol(";") ? "; " + mark : token.text() + " ")
+                .collect(Collectors.joining("", mark, ""))
+                .stripTrailing();
     }
 
     /** The inserts of a statement set; empty for every other kind. */
@@ -103,11 +127,13 @@ public final class SqlStatement {
             if (word == null) {
                 newTokens.add(token);
             } else {
-                newTokens.addAll(SqlLexer.tokens(word, token.start()));
+                boolean folds = dialect == SqlDialect.POSTGRES && !word.contains("`");
+                newTokens.addAll(SqlLexer.tokens(folds ? word.toLowerCase(Locale.ROOT) : word, token.start()));
             }
         }
         return new SqlStatement(
                 kind,
+                dialect,
                 newSource,
                 newTokens,
                 members.stream().map(member -> member.with(words, newSource)).toList());
@@ -138,11 +164,11 @@ public final class SqlStatement {
     }
 
     SqlStatement withMembers(List<SqlStatement> others) {
-        return new SqlStatement(kind, source, tokens, others);
+        return new SqlStatement(kind, dialect, source, tokens, others);
     }
 
     private SqlStatement withKind(StatementKind other) {
-        return new SqlStatement(other, source, tokens, members);
+        return new SqlStatement(other, dialect, source, tokens, members);
     }
 
     public SqlFile file() {
@@ -156,6 +182,14 @@ public final class SqlStatement {
     /** The same with more text at an offset; everything else keeps its place in the file. */
     SqlStatement withInserted(int offset, String added) {
         SourceText longer = source.withInserted(offset, added);
+        if (dialect == SqlDialect.POSTGRES) {
+            return new SqlStatement(
+                    kind,
+                    dialect,
+                    longer,
+                    SqlDialect.postgresTokens(longer.text().substring(0, end() + added.length()), start()),
+                    members);
+        }
         return new SqlStatement(
                 kind,
                 longer,

@@ -1,5 +1,7 @@
 package io.millrace.planner;
 
+import io.millrace.planner.postgres.syntax.Token;
+
 /**
  * A word, literal or symbol of SQL text. Comments are no tokens; a hint ({@code /*+ ... *}{@code /}) is.
  *
@@ -12,11 +14,11 @@ public record SqlToken(Kind kind, String text, int start) {
     public enum Kind {
         /** A keyword, a plain identifier or a number. */
         WORD,
-        /** An identifier in backquotes. */
+        /** An identifier in backquotes, or in the double quotes of PostgreSQL. */
         QUOTED_IDENTIFIER,
         /** A string literal. */
         STRING,
-        /** Anything else, one character long, or the brackets of a hint. */
+        /** Anything else: one character, the brackets of a hint, or an operator of PostgreSQL. */
         SYMBOL
     }
 
@@ -48,15 +50,6 @@ public record SqlToken(Kind kind, String text, int start) {
 
     /** The value: quotes taken off, doubled quotes made single. */
     public String value() {
-        return switch (kind) {
-            case STRING -> unquote('\'');
-            case QUOTED_IDENTIFIER -> unquote('`');
-            case WORD, SYMBOL -> text;
-        };
-    }
-
-    private String unquote(char quote) {
-        String one = String.valueOf(quote);
-        return text.substring(1, text.length() - 1).replace(one + one, one);
+        return kind == Kind.STRING || kind == Kind.QUOTED_IDENTIFIER ? Token.unquoted(text) : text;
     }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StatementNames {
     private static final List<String> DEFAULT_PATH = List.of("default_catalog", "default_database");
+    private static final Set<List<String>> PUBLIC = Set.of(List.of("public"), List.of("millrace", "public"));
     private static final Set<String> ENDS_FROM =
             Set.of("WHERE", "GROUP", "HAVING", "WINDOW", "QUALIFY", "ORDER", "LIMIT", "UNION", "INTERSECT", "EXCEPT");
     private static final Set<String> NOT_A_RELATION = Set.of("SELECT", "WITH", "VALUES", "TABLE", "LATERAL");
@@ -152,7 +153,7 @@ public final class StatementNames {
     private void open(int at, boolean expectsRelation) {
         Scope inner = new Scope();
         inner.inFrom = expectsRelation; // a join in parentheses, unless a query begins
-        if (scope().inWith && is(at - 1, "AS")) {
+        if (scope().inWith && (is(at - 1, "AS") || is(at - 1, "MATERIALIZED"))) {
             inner.defines = scope().nextCommonTable;
         }
         scopes.push(inner);
@@ -218,6 +219,10 @@ public final class StatementNames {
     private int relationOrCall(int at) {
         boolean hasColumnList = is(at - 1, "INTO") || is(at - 1, "OVERWRITE") || is(at - 1, "LIKE");
         if (isSymbol(endOfPath(at) + 1, "(") && !hasColumnList) {
+            boolean isWindow = statement.dialect() == SqlDialect.POSTGRES && (is(at, "TUMBLE") || is(at, "HOP"));
+            if (isWindow && at + 2 < tokens.size() && tokens.get(at + 2).isIdentifier()) {
+                var unused = relationOrCall(at + 2);
+            }
             return add(Kind.FUNCTION, at);
         }
         String name = tokens.get(at).value();
@@ -247,7 +252,8 @@ public final class StatementNames {
 
     private static Optional<Mention> mention(SqlStatement statement, Kind kind, List<String> path, SqlToken last) {
         List<String> prefix = path.subList(0, path.size() - 1);
-        if (prefix.size() > 2 || !prefix.equals(DEFAULT_PATH.subList(2 - prefix.size(), 2))) {
+        boolean isPublic = statement.dialect() == SqlDialect.POSTGRES && PUBLIC.contains(prefix);
+        if (!isPublic && (prefix.size() > 2 || !prefix.equals(DEFAULT_PATH.subList(2 - prefix.size(), 2)))) {
             return Optional.empty();
         }
         return Optional.of(new Mention(Name.of(kind, last.value()), statement, statement.position(last)));

@@ -1,18 +1,26 @@
 package io.millrace.planner;
 
+import io.millrace.planner.postgres.syntax.Refusal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Cuts one source text at the semicolons that end statements, keeping statement sets whole. */
 final class StatementSplitter {
     private final SourceText source;
-    private final List<SqlToken> tokens;
+    private final List<SqlToken> tokens = new ArrayList<>();
+
+    /** That of each token. */
+    private final List<SqlDialect> dialects = new ArrayList<>();
+
     private int at;
 
-    StatementSplitter(SourceText source) {
+    StatementSplitter(SourceText source, SqlDialect initial) {
         this.source = source;
         try {
-            this.tokens = SqlLexer.tokens(source.text());
+            lex(initial);
+        } catch (Refusal e) {
+            throw PostgresStatements.error(source, e);
         } catch (SqlLexer.UnclosedException e) {
             throw SqlError.at(
                     source.file(),
@@ -22,6 +30,42 @@ final class StatementSplitter {
                             ? "Close it with */."
                             : "Close it with the same quote; a quote inside is written twice.");
         }
+    }
+
+    /** One statement at a time, since each can change the dialect of the next. */
+    private void lex(SqlDialect initial) throws SqlLexer.UnclosedException {
+        String text = source.text();
+        // Stored SQL marks each statement, whatever a SET before it says.
+        boolean isStored = text.startsWith(SqlDialect.MARK) || text.contains(";\n" + SqlDialect.MARK);
+        SqlDialect current = isStored ? SqlDialect.FLINK : initial;
+        int from = 0;
+        while (from < text.length()) {
+            if (Character.isWhitespace(text.charAt(from))) {
+                from++;
+                continue;
+            }
+            SqlDialect dialect = isStored && text.startsWith(SqlDialect.MARK, from) ? SqlDialect.POSTGRES : current;
+            List<SqlToken> next = dialect.tokensOfStatement(text, from);
+            tokens.addAll(next);
+            dialects.addAll(Collections.nCopies(next.size(), dialect));
+            boolean hasEnd = !next.isEmpty() && next.get(next.size() - 1).isSymbol(";");
+            from = hasEnd ? next.get(next.size() - 1).end() : text.length();
+            if (hasEnd && !isStored) {
+                current = current.after(next.subList(0, next.size() - 1), initial);
+            }
+        }
+    }
+
+    /** Whether the text ends with a semicolon. */
+    boolean isTerminated() {
+        return !tokens.isEmpty() && tokens.get(tokens.size() - 1).isSymbol(";");
+    }
+
+    /** The statement of the tokens that were read last. */
+    private SqlStatement statement(StatementKind kind, List<SqlToken> own, List<SqlStatement> members) {
+        SqlDialect dialect = dialects.get(at - 1);
+        boolean isQuery = dialect == SqlDialect.POSTGRES && own.get(0).isWord("TABLE");
+        return new SqlStatement(isQuery ? StatementKind.QUERY : kind, dialect, source, own, members);
     }
 
     List<SqlStatement> split() {
@@ -41,13 +85,13 @@ final class StatementSplitter {
         int setBegins = beginOfSet();
         if (setBegins < 0) {
             List<SqlToken> own = untilSemicolon();
-            return new SqlStatement(StatementKind.of(own), source, own, List.of());
+            return statement(StatementKind.of(own), own, List.of());
         }
         at = setBegins;
         List<SqlStatement> members = membersUntilEnd(first);
         List<SqlToken> own = tokens.subList(first, at);
         boolean runs = tokens.get(first).isWord("EXECUTE") || tokens.get(first).isWord("BEGIN");
-        return new SqlStatement(runs ? StatementKind.STATEMENT_SET : StatementKind.of(own), source, own, members);
+        return statement(runs ? StatementKind.STATEMENT_SET : StatementKind.of(own), own, members);
     }
 
     private List<SqlToken> untilSemicolon() {
@@ -90,7 +134,7 @@ final class StatementSplitter {
                 return members;
             } else {
                 List<SqlToken> own = untilSemicolon();
-                members.add(new SqlStatement(StatementKind.of(own), source, own, List.of()));
+                members.add(statement(StatementKind.of(own), own, List.of()));
             }
         }
         SqlToken begin = tokens.get(first);

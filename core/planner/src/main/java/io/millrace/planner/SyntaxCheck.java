@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import java.util.List;
 import org.apache.flink.table.api.SqlParserException;
 
 /** Parses the statements of a script without running them. Loads Flink's planner. */
@@ -13,7 +14,10 @@ final class SyntaxCheck {
                 environment.set(statement);
             } else if (statement.kind() == StatementKind.RESET) {
                 environment.reset(statement);
-            } else if (!statement.kind().givesRows()) {
+            } else if (statement.dialect() == SqlDialect.POSTGRES) {
+                (statement.members().isEmpty() ? List.of(statement) : statement.members())
+                        .forEach(PostgresStatements::parse);
+            } else if (!statement.kind().givesRows() && !InlineFunctions.isDefinition(statement)) {
                 parse(environment, statement);
             }
         }
@@ -29,7 +33,7 @@ final class SyntaxCheck {
         try {
             environment.flink().getParser().parse(statement.text());
         } catch (SqlParserException e) {
-            throw environment.translate(e, statement);
+            throw environment.dialects().withSwitch(environment.translate(e, statement), given);
         } catch (Exception e) { // Flink lets a checked exception of its parser through.
             // The syntax is right. The parser also resolves names, which may be defined in other files.
         }

@@ -2,6 +2,8 @@ package io.millrace.planner;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.postgres.Kernel;
+import io.millrace.plan.postgres.KernelFunction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +76,8 @@ final class TemporaryFunctions {
                     FunctionIdentifier.normalizeName(json.get("systemName").asText());
             if (declared.containsKey(name)) {
                 called.put(name, declared.get(name));
+            } else if (Kernel.parse(name).isPresent()) {
+                called.put(name, KernelFunction.class.getName());
             }
         } else if (json.has("catalogName") && !json.has("class")) {
             ObjectIdentifier identifier = identifier(json.get("catalogName").asText());

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class VariableSubstitution {
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{([A-Za-z_][A-Za-z0-9_.-]*?)(:-([^}]*))?}");
 
+    /** The options of PostgreSQL's dialect, up to the equals sign after a key without quotes. */
+    private static final Pattern BARE_KEY =
+            Pattern.compile("(?i)\\bWITH\\s*\\((?:[^')-]++|'[^']*+'|--.*+|-)*+(?<==)\\z");
+
     private final SqlFile file;
     private final Map<String, String> variables;
     private final StringBuilder out = new StringBuilder();
@@ -59,7 +63,7 @@ final class VariableSubstitution {
                     at = substitute(at, quote);
                 }
             } else {
-                if (quote == 0 ? c == '\'' || c == '`' : c == quote) {
+                if (quote == 0 ? c == '\'' || c == '`' || c == '"' : c == quote) {
                     quote = quote == 0 ? c : 0;
                     literalStart = at;
                 }
@@ -74,7 +78,8 @@ final class VariableSubstitution {
         String before = file.text().substring(0, literalStart).stripTrailing();
         boolean isValue = quote == '\''
                 && before.endsWith("=")
-                && before.substring(0, before.length() - 1).stripTrailing().endsWith("'");
+                && (before.substring(0, before.length() - 1).stripTrailing().endsWith("'")
+                        || BARE_KEY.matcher(before).find());
         if (!isValue) {
             throw SqlError.at(
                     file,

@@ -1,7 +1,6 @@
 package io.millrace.planner;
 
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
@@ -30,18 +29,24 @@ public record ViewStatement(Action action, String name, boolean isConditional, S
                 || has(tokens, 0, "DROP", "MATERIALIZED", "VIEW");
     }
 
-    /** @throws SqlError if the text is not exactly one such statement, or uses what a client may not */
-    public static ViewStatement parse(String text) {
+    /**
+     * @param dialect that of the project, in which the file will be read: the other one may see the end of a string elsewhere
+     * @throws SqlError if the text is not exactly one such statement, or uses what a client may not
+     */
+    public static ViewStatement parse(String text, SqlDialect dialect) {
         SqlFile file = new SqlFile("statement", text);
         // On the text, not on tokens: Flink's parser knows kinds of comment that could hide these from a lexer.
         refuse(file, "${", "Variables and secrets");
         refuse(file, "/*+", "Hints");
-        List<SqlStatement> statements = Script.read(List.of(file), Map.of()).statements();
+        refuse(file, SqlDialect.MARK, "The marks of stored SQL");
+        List<SqlStatement> statements =
+                Script.read(List.of(file), dialect.asVariables()).statements();
         if (statements.size() != 1 || !matches(statements.get(0))) {
             throw SqlError.at(
                     file,
                     SourceText.positionInFile(file, 0, 1),
-                    "In Flink SQL, this text is not one CREATE or DROP MATERIALIZED VIEW statement",
+                    (dialect == SqlDialect.FLINK ? "In Flink SQL, this" : "This")
+                            + " text is not one CREATE or DROP MATERIALIZED VIEW statement",
                     "Send one statement at a time.");
         }
         SqlStatement statement = statements.get(0);

@@ -24,6 +24,7 @@ class DeterminismTest {
     private static final String[] DETERMINISTIC = {
         "io.millrace.operators..",
         "io.millrace.expression..",
+        "io.millrace.plan.postgres..",
         "io.millrace.state..",
         "io.millrace.engine.epoch..",
         "io.millrace.engine.graph.."

@@ -85,6 +85,25 @@ class FlinkRunTest {
     }
 
     @Test
+    void runsTheFunctionsOfPostgresDialect() throws Exception {
+        Files.writeString(directory.resolve("in.csv"), "2.68,2026-03-08 23:59:00.000001,a;b\n");
+        PlannedScript plan = plan("""
+                SET 'table.sql-dialect' = 'postgres';
+                CREATE TABLE sales (value numeric(10, 2), timestamp timestamp, tags text, day AS timestamp::date)
+                  WITH (connector = 'filesystem', path = '${DIR}/in.csv', format = 'csv');
+                CREATE TABLE lines (line text) WITH (connector = 'filesystem', path = '${DIR}/out', format = 'raw');
+                INSERT INTO lines
+                SELECT concat_ws(' ', value::int, round(value / 3, 4), timestamp + interval '1 month', extract(dow FROM day), NULL, tag)
+                FROM sales, unnest(string_to_array(tags, ';')) AS tag;
+                """);
+
+        assertThat(start(plan).await()).isEqualTo(FlinkRun.End.FINISHED);
+        assertThat(linesUnder(directory.resolve("out")))
+                .containsExactlyInAnyOrder(
+                        "3 0.8933 2026-04-08 23:59:00.000001 0 a", "3 0.8933 2026-04-08 23:59:00.000001 0 b");
+    }
+
+    @Test
     void saysThatFlinkCannotLoadVariant() {
         PlannedScript plan = plan("""
                 CREATE TABLE texts (text STRING) WITH ('connector' = 'datagen');

@@ -2,6 +2,7 @@ package io.millrace.app.command;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.planner.SqlDialect;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -10,7 +11,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code millrace init}: a small project to start from. */
@@ -22,12 +25,26 @@ final class InitCommand implements Callable<Integer> {
     private static final List<String> FILES =
             List.of("sources.sql", "paid_orders.sql", "revenue.sql", "tests/revenue.sql");
 
+    private static final String SETTINGS = "millrace.yaml";
+
+    /** The other files are valid in both dialects. */
+    private static final List<String> OF_POSTGRES = List.of(SETTINGS, "sources.sql");
+
     @Parameters(paramLabel = "FOLDER", arity = "0..1", description = "Where to create it. Default: the current folder.")
     private Path folder = Path.of(".");
 
+    @Option(
+            names = "--dialect",
+            paramLabel = "flink|postgres",
+            description = "The project's SQL dialect. Default: flink.")
+    private SqlDialect dialect = SqlDialect.FLINK;
+
     @Override
     public Integer call() {
-        List<String> existing = FILES.stream()
+        List<String> files = dialect == SqlDialect.FLINK
+                ? FILES
+                : Stream.concat(Stream.of(SETTINGS), FILES.stream()).toList();
+        List<String> existing = files.stream()
                 .filter(name -> Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS))
                 .toList();
         if (!existing.isEmpty()) {
@@ -39,8 +56,10 @@ final class InitCommand implements Callable<Integer> {
         }
         try {
             Files.createDirectories(folder.resolve("tests"));
-            for (String name : FILES) {
-                try (InputStream template = InitCommand.class.getResourceAsStream("init/" + name)) {
+            for (String name : files) {
+                boolean isOwn = dialect == SqlDialect.POSTGRES && OF_POSTGRES.contains(name);
+                try (InputStream template =
+                        InitCommand.class.getResourceAsStream((isOwn ? "init/postgres/" : "init/") + name)) {
                     Files.copy(Objects.requireNonNull(template, name), folder.resolve(name));
                 }
                 System.out.println(folder.resolve(name).normalize());

@@ -3,6 +3,7 @@ package io.millrace.app.command;
 import io.millrace.app.check.OfflineProject;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
+import io.millrace.planner.SqlDialect;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +44,7 @@ final class ProjectOptions {
         all.put(LogOptions.VARIABLE, BROKER);
         all.put(LogOptions.REGISTRY_VARIABLE, REGISTRY);
         all.put("DATA", folder.toAbsolutePath().normalize().toString());
+        all.putAll(up.matchedOptionValue("--dialect", SqlDialect.FLINK).asVariables());
         all.putAll(up.matchedOptionValue("--set", Map.<String, String>of()));
         all.putAll(variables);
         List<String> runFolders = up.matchedOptionValue("--run-folders", List.of());

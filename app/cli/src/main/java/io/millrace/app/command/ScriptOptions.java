@@ -4,6 +4,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlFile;
+import io.millrace.planner.catalog.StandaloneScript;
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
 import java.nio.file.AccessDeniedException;
@@ -36,6 +37,10 @@ final class ScriptOptions {
     /** The values of {@code ${NAME}}: those given, the defaults, and {@code ${DATA}}, the folder of the first file. */
     Map<String, String> variables(Map<String, String> defaults) {
         Map<String, String> all = new LinkedHashMap<>(folderOf(files));
+        if (!files.isEmpty()) {
+            all.putAll(ServiceSettings.dialect(StandaloneScript.projectOf(files.get(0)))
+                    .asVariables());
+        }
         all.putAll(defaults);
         all.putAll(variables);
         return all;

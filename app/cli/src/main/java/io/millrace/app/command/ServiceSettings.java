@@ -1,6 +1,12 @@
 package io.millrace.app.command;
 
 import io.millrace.app.settings.Settings;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.planner.SqlDialect;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -42,6 +48,21 @@ public final class ServiceSettings {
         return fresh.get()
                 .parseArgs(into(fresh, COMMAND, folder.toAbsolutePath().toString()))
                 .subcommand();
+    }
+
+    /** The dialect of a project, for commands that take none of its other settings. */
+    static SqlDialect dialect(Path folder) {
+        try {
+            Path file = folder.resolve("millrace.yaml");
+            boolean mayBeSet = System.getenv("MILLRACE_DIALECT") != null
+                    || (Files.isRegularFile(file)
+                            && Files.readString(file, StandardCharsets.ISO_8859_1)
+                                    .contains("dialect"));
+            return mayBeSet ? parsed(folder).matchedOptionValue("--dialect", SqlDialect.FLINK) : SqlDialect.FLINK;
+        } catch (IOException e) {
+            throw new MillraceException(
+                    ErrorCode.USAGE, "The settings in " + folder + " cannot be read: " + e, null, e);
+        }
     }
 
     /** {@code millrace up} with a folder's settings; it is not run. */

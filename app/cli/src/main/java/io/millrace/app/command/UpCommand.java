@@ -24,6 +24,7 @@ import io.millrace.app.service.RemotePipelines;
 import io.millrace.app.service.Service;
 import io.millrace.app.verify.Verifications;
 import io.millrace.connect.kafka.ProjectFeeds;
+import io.millrace.planner.SqlDialect;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.serve.http.HttpAddress;
@@ -72,6 +73,12 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "NAME=VALUE",
             description = "Value of the variable $${NAME} in the SQL. $${DATA} is the folder unless defined.")
     private Map<String, String> variables = new LinkedHashMap<>();
+
+    @Option(
+            names = "--dialect",
+            paramLabel = "flink|postgres",
+            description = "The SQL dialect of the project's files, tests and 'millrace sql'. Default: flink.")
+    private SqlDialect dialect = SqlDialect.FLINK;
 
     @Option(
             names = "--run-folders",
@@ -379,6 +386,7 @@ final class UpCommand implements Callable<Integer> {
         all.put(LogOptions.VARIABLE, addresses.log());
         all.put(LogOptions.REGISTRY_VARIABLE, addresses.registry());
         all.put("DATA", folder.toAbsolutePath().normalize().toString());
+        all.putAll(dialect.asVariables());
         all.putAll(variables);
         Path states = (ownLog == null ? writable.resolve(".millrace") : ownLog).resolve("pipelines");
         return new Project(

@@ -1,6 +1,5 @@
 package io.millrace.app.sql;
 
-import io.millrace.planner.Script;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -118,7 +117,7 @@ public final class Prompt {
     }
 
     /** Takes a line as finished when its last statement is. */
-    private static final class StatementParser extends DefaultParser {
+    private final class StatementParser extends DefaultParser {
         StatementParser() {
             // Not null, with which a completion of two words, such as GROUP BY, would come quoted.
             setEscapeChars(new char[0]);
@@ -133,7 +132,7 @@ public final class Prompt {
                         || LEAVE.contains(word)
                         || HELP.contains(word)
                         || Shortcuts.statement(line).isPresent();
-                if (!isCommand && !Script.isComplete(line)) {
+                if (!isCommand && !runner.isComplete(line)) {
                     throw new EOFError(-1, cursor, "the statement goes on");
                 }
             }

@@ -14,6 +14,7 @@ import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.planner.QueryCache;
 import io.millrace.planner.Script;
+import io.millrace.planner.SqlDialect;
 import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlFile;
 import io.millrace.planner.SqlResult;
@@ -24,6 +25,7 @@ import io.millrace.planner.collect.CollectedRows;
 import java.io.PrintStream;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -55,6 +57,9 @@ public final class StatementRunner implements AutoCloseable {
 
     /** Whether the planner has seen a statement, which may have defined or set something. */
     private boolean hasSession;
+
+    /** That of the next text. */
+    private SqlDialect dialect;
 
     private volatile boolean isCanceled;
     private volatile RunningTables running;
@@ -88,6 +93,7 @@ public final class StatementRunner implements AutoCloseable {
         this.runtime = runtime;
         this.beforeStart = beforeStart;
         this.options = options;
+        this.dialect = SqlDialect.of(options.variables());
         this.out = out;
         this.terminal = terminal;
         this.project = project;
@@ -119,8 +125,7 @@ public final class StatementRunner implements AutoCloseable {
      */
     public boolean run(String name, String text) throws InterruptedException {
         isCanceled = false;
-        for (SqlStatement statement : Script.read(List.of(new SqlFile(name, text)), options.variables())
-                .statements()) {
+        for (SqlStatement statement : read(name, text)) {
             run(statement);
             if (isCanceled) {
                 return false;
@@ -155,7 +160,19 @@ public final class StatementRunner implements AutoCloseable {
         }
     }
 
+    private List<SqlStatement> read(String name, String text) {
+        Map<String, String> variables = new HashMap<>(options.variables());
+        variables.put(SqlDialect.KEY, dialect.toString());
+        return Script.read(List.of(new SqlFile(name, text)), variables).statements();
+    }
+
+    /** Whether a text that is being typed can run. */
+    boolean isComplete(String text) {
+        return Script.isComplete(text, dialect);
+    }
+
     private void run(SqlStatement statement) throws InterruptedException {
+        dialect = dialect.after(statement.tokens(), SqlDialect.of(options.variables()));
         if (running.answer(statement)) {
             return;
         }
@@ -244,8 +261,7 @@ public final class StatementRunner implements AutoCloseable {
      */
     public List<Map<String, @Nullable Object>> rows(String text) throws InterruptedException {
         isCanceled = false;
-        List<SqlStatement> statements = Script.read(List.of(new SqlFile("query", text)), options.variables())
-                .statements();
+        List<SqlStatement> statements = read("query", text);
         if (statements.size() != 1 || statements.get(0).kind() != StatementKind.QUERY) {
             throw new MillraceException(ErrorCode.USAGE, "This is not one SELECT: " + text, null, null);
         }

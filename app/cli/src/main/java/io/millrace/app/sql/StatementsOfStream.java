@@ -1,6 +1,5 @@
 package io.millrace.app.sql;
 
-import io.millrace.planner.Script;
 import java.io.BufferedReader;
 import java.io.IOException;
 
@@ -22,7 +21,7 @@ public final class StatementsOfStream {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             linesRead++;
             text.append(line).append('\n');
-            if (Script.isComplete(text.toString())) {
+            if (runner.isComplete(text.toString())) {
                 if (!runAt(linesBefore, name, text, runner)) {
                     return;
                 }

@@ -5,6 +5,7 @@ import io.millrace.expression.code.FunctionGenerator;
 import io.millrace.expression.code.FunctionResolver;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.FunctionIdentifier;
+import io.millrace.plan.postgres.Kernel;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +47,8 @@ public final class FunctionTable implements FunctionResolver {
 
     private @Nullable FunctionGenerator find(FunctionIdentifier function) {
         if (!(function instanceof FunctionIdentifier.BuiltIn builtIn)) {
-            return UserFunctions::generate;
+            Kernel kernel = Kernel.of(function).orElse(null);
+            return kernel == null ? UserFunctions::generate : site -> KernelFunctions.generate(site, kernel);
         }
         FunctionGenerator generator = byName.get(builtIn.name());
         return generator == null ? LibraryFunctions.find(builtIn) : generator;

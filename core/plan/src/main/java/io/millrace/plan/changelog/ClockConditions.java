@@ -6,6 +6,7 @@ import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.expression.SearchRanges;
+import io.millrace.plan.postgres.Kernel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -131,7 +132,7 @@ public record ClockConditions(List<Expression> others, List<Expression> rising, 
             return Trend.CONSTANT;
         }
         if (!(expression instanceof Call call && call.function() instanceof FunctionIdentifier.BuiltIn function)) {
-            return Trend.UNKNOWN;
+            return expression instanceof Call other ? trendOfKernel(other) : Trend.UNKNOWN;
         }
         if (isClock(call)) {
             return CLOCKS.contains(function.name()) ? Trend.UP : Trend.UNKNOWN;
@@ -155,6 +156,19 @@ public record ClockConditions(List<Expression> others, List<Expression> rising, 
                         : Trend.UNKNOWN;
             default -> Trend.UNKNOWN;
         };
+    }
+
+    private static Trend trendOfKernel(Call call) {
+        Kernel kernel = Kernel.of(call.function()).orElse(null);
+        Trend all = kernel == null ? Trend.UNKNOWN : Trend.CONSTANT;
+        for (int i = 0; kernel != null && i < call.operands().size(); i++) {
+            Trend operand = trend(call.operands().get(i));
+            if (operand != Trend.CONSTANT) {
+                int direction = kernel.direction(i);
+                all = all.and(direction > 0 ? operand : direction < 0 ? operand.reversed() : Trend.UNKNOWN);
+            }
+        }
+        return all;
     }
 
     private static Trend scaled(Trend trend, Expression factor) {

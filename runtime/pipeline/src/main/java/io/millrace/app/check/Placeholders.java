@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +85,7 @@ final class Placeholders {
                                 || statement.get(i - 1).isWord("OPTIONS"));
             }
             if (isInOptions && !isCatalog && isOptionValue(statement, i)) {
-                addOption(statement.get(i - 2).value(), token.value(), connector(statement));
+                addOption(key(statement, i), token.value(), connector(statement));
             } else {
                 rest.append(token.text());
             }
@@ -97,12 +98,28 @@ final class Placeholders {
         return index >= 2
                 && tokens.get(index).kind() == SqlToken.Kind.STRING
                 && tokens.get(index - 1).isSymbol("=")
-                && tokens.get(index - 2).kind() == SqlToken.Kind.STRING;
+                && (tokens.get(index - 2).kind() != SqlToken.Kind.SYMBOL
+                        || tokens.get(index - 2).isSymbol("\""));
+    }
+
+    /** The key before a value. In PostgreSQL's dialect it needs no quotes, and is then several tokens. */
+    private static String key(List<SqlToken> tokens, int value) {
+        int first = value - 2;
+        while (first > 0
+                && tokens.get(first).kind() != SqlToken.Kind.STRING
+                && !tokens.get(first - 1).isSymbol("(")
+                && !tokens.get(first - 1).isSymbol(",")) {
+            first--;
+        }
+        return tokens.subList(first, value - 1).stream()
+                .filter(token -> !token.isSymbol("\""))
+                .map(SqlToken::value)
+                .collect(Collectors.joining());
     }
 
     private @Nullable Connector connector(List<SqlToken> statement) {
         for (int i = 0; i < statement.size(); i++) {
-            if (isOptionValue(statement, i) && statement.get(i - 2).value().equals(FactoryUtil.CONNECTOR.key())) {
+            if (isOptionValue(statement, i) && key(statement, i).equals(FactoryUtil.CONNECTOR.key())) {
                 return connectors.find(statement.get(i).value());
             }
         }

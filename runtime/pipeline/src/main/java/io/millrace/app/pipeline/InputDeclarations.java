@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 /** The statements of a script that declare the served tables it reads. They change with the writers of those tables. */
 public final class InputDeclarations {
     /** Quoted text, or an operator whose two characters the stored SQL has as two tokens. */
-    private static final Pattern SPLIT_OPERATOR = Pattern.compile("('[^']*+'|`[^`]*+`)|< >|[<>!] =|= >|\\| \\|");
+    private static final Pattern SPLIT_OPERATOR =
+            Pattern.compile("('[^']*+'|`[^`]*+`|\"[^\"]*+\")|< >|[<>!] =|= >|\\| \\|");
 
     private InputDeclarations() {}
 

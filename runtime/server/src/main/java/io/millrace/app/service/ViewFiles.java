@@ -7,6 +7,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.Definitions.Definition;
 import io.millrace.planner.PlannedScript;
+import io.millrace.planner.SqlDialect;
 import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlFile;
 import io.millrace.planner.StatementNames;
@@ -87,9 +88,9 @@ final class ViewFiles {
         }
     }
 
-    private static ViewStatement parse(String text) {
+    private ViewStatement parse(String text) {
         try {
-            return ViewStatement.parse(text);
+            return ViewStatement.parse(text, SqlDialect.of(factory.project().variables()));
         } catch (SqlError e) {
             throw located(e, text, 0);
         }

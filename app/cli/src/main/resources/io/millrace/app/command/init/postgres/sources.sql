@@ -1,0 +1,13 @@
+-- Where events come from. Every table of a project is known by its name in all other files.
+CREATE TABLE orders (
+  id      bigint NOT NULL,
+  country text,
+  amount  numeric(10, 2),
+  status  text
+) WITH (
+  connector = 'kafka',
+  topic = 'orders',
+  properties.bootstrap.servers = '${BROKER}',
+  scan.startup.mode = 'earliest-offset',
+  format = 'json'
+);

@@ -1,0 +1,54 @@
+package io.millrace.planner;
+
+import io.millrace.planner.postgres.InlineFunction;
+import org.apache.flink.table.api.internal.TableEnvironmentInternal;
+
+/** Brings statements of either dialect into plain Flink SQL: it translates PostgreSQL's, and inlines the functions that are written in SQL. */
+final class Dialects {
+    private final TableEnvironmentInternal flink;
+    private final InlineFunctions functions;
+    private final PostgresStatements postgres;
+    private final KernelModule kernels = new KernelModule();
+
+    Dialects(TableEnvironmentInternal flink) {
+        this.flink = flink;
+        this.functions = new InlineFunctions(flink);
+        this.postgres = new PostgresStatements(new FlinkCatalog(flink, functions));
+    }
+
+    /** @param given any statement but the definition of a function in SQL */
+    SqlStatement inFlink(SqlStatement given) {
+        SqlStatement statement =
+                given.dialect() == SqlDialect.POSTGRES ? postgres.translate(given) : functions.expand(given);
+        kernels.declare(statement.tokens(), flink);
+        statement.members().forEach(member -> kernels.declare(member.tokens(), flink));
+        return statement;
+    }
+
+    /** Runs a statement if it creates or drops a function in SQL; returns whether it did. */
+    boolean define(SqlStatement statement) {
+        if (InlineFunctions.isDefinition(statement)) {
+            InlineFunction function = statement.dialect() == SqlDialect.POSTGRES
+                    ? postgres.function(statement)
+                    : functions.read(statement);
+            kernels.declare(SqlLexer.tokens(function.body(), 0), flink);
+            functions.add(statement, function);
+            return true;
+        }
+        return statement.kind() == StatementKind.DROP
+                && StatementNames.subject(statement)
+                        .filter(subject -> subject.name().kind() == StatementNames.Kind.FUNCTION)
+                        .map(subject -> dropFunction(subject.name().text()))
+                        .orElse(false);
+    }
+
+    /** Returns whether it was a function in SQL. */
+    boolean dropFunction(String name) {
+        return functions.drop(name);
+    }
+
+    /** The error of a statement, which names the other dialect if the statement is valid there. */
+    SqlError withSwitch(SqlError error, SqlStatement statement) {
+        return postgres.withSwitch(error, statement);
+    }
+}

@@ -1,0 +1,102 @@
+package io.millrace.planner;
+
+import io.millrace.planner.postgres.Catalog;
+import io.millrace.planner.postgres.InlineFunction;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.table.api.internal.TableEnvironmentImpl;
+import org.apache.flink.table.api.internal.TableEnvironmentInternal;
+import org.apache.flink.table.catalog.CatalogManager;
+import org.apache.flink.table.catalog.ContextResolvedTable;
+import org.apache.flink.table.catalog.FunctionCatalog;
+import org.apache.flink.table.catalog.UniqueConstraint;
+import org.apache.flink.table.catalog.UnresolvedIdentifier;
+import org.apache.flink.table.functions.FunctionKind;
+import org.apache.flink.table.types.DataType;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
+
+/** What a table environment defines, for the translation of PostgreSQL's dialect. */
+final class FlinkCatalog implements Catalog {
+    private final TableEnvironmentInternal flink;
+    private final InlineFunctions inlineFunctions;
+
+    FlinkCatalog(TableEnvironmentInternal flink, InlineFunctions inlineFunctions) {
+        this.flink = flink;
+        this.inlineFunctions = inlineFunctions;
+    }
+
+    @Override
+    public Optional<Table> table(List<String> path) {
+        if (path.size() > 3) {
+            return Optional.empty();
+        }
+        CatalogManager catalogs = flink.getCatalogManager();
+        return catalogs.getTable(catalogs.qualifyIdentifier(UnresolvedIdentifier.of(path)))
+                .map(ContextResolvedTable::getResolvedSchema)
+                .map(schema -> new Table(
+                        RowType.of(
+                                schema.getColumnDataTypes().stream()
+                                        .map(DataType::getLogicalType)
+                                        .toArray(LogicalType[]::new),
+                                schema.getColumnNames().toArray(String[]::new)),
+                        schema.getPrimaryKey().map(UniqueConstraint::getColumns).orElse(List.of()),
+                        LogicalTypeChecks.getFieldNames(
+                                schema.toSinkRowDataType().getLogicalType())));
+    }
+
+    @Override
+    public List<String> tableNames() {
+        return List.of(flink.listTables());
+    }
+
+    @Override
+    public Optional<InlineFunction> inlineFunction(String name) {
+        return inlineFunctions.find(name);
+    }
+
+    @Override
+    public Optional<FunctionKind> javaFunction(String name) {
+        if (Stream.of(flink.listUserDefinedFunctions()).noneMatch(name::equalsIgnoreCase)) {
+            return Optional.empty();
+        }
+        try {
+            Object planner = ((TableEnvironmentImpl) flink).getPlanner();
+            FunctionCatalog functions = (FunctionCatalog)
+                    planner.getClass().getMethod("functionCatalog").invoke(planner);
+            return functions.lookupFunction(UnresolvedIdentifier.of(name)).map(function -> function.getDefinition()
+                    .getKind());
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Flink's planner is not that of Flink 2.3", e);
+        } catch (ValidationException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public LogicalType resultType(String javaFunction, List<LogicalType> arguments) {
+        String values = arguments.stream()
+                .map(type -> "CAST(NULL AS " + type.asSerializableString() + ")")
+                .collect(Collectors.joining(", "));
+        try {
+            return flink.sqlQuery("SELECT " + SqlToken.quoted(javaFunction) + "(" + values + ")")
+                    .getResolvedSchema()
+                    .getColumnDataTypes()
+                    .get(0)
+                    .getLogicalType();
+        } catch (ValidationException e) {
+            throw new IllegalArgumentException(
+                    "function '" + javaFunction + "' does not take arguments of the types " + arguments, e);
+        }
+    }
+
+    @Override
+    public ZoneId zone() {
+        return flink.getConfig().getLocalTimeZone();
+    }
+}

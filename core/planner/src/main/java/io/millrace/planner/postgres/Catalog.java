@@ -1,0 +1,35 @@
+package io.millrace.planner.postgres;
+
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Optional;
+import org.apache.flink.table.functions.FunctionKind;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.RowType;
+
+/** What the statements before have defined and set. */
+public interface Catalog {
+    /**
+     * A table or view.
+     *
+     * @param type its columns; time attributes are marked
+     * @param written the columns that an INSERT fills
+     */
+    record Table(RowType type, List<String> key, List<String> written) {}
+
+    /** @param path as Flink reads it: a name, with its database and catalog if they are written */
+    Optional<Table> table(List<String> path);
+
+    List<String> tableNames();
+
+    Optional<InlineFunction> inlineFunction(String name);
+
+    /** Empty unless a function in Java is declared under this name. */
+    Optional<FunctionKind> javaFunction(String name);
+
+    /** @throws IllegalArgumentException if the function does not take these arguments */
+    LogicalType resultType(String javaFunction, List<LogicalType> arguments);
+
+    /** The session's time zone. */
+    ZoneId zone();
+}

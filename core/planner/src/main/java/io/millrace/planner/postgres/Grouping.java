@@ -1,0 +1,122 @@
+package io.millrace.planner.postgres;
+
+import io.millrace.planner.postgres.syntax.Span;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys and aggregates of a grouped query. They become a subquery of their own, and the select list and HAVING read its columns, so Flink
+ * never has to recognize a key within an expression.
+ */
+final class Grouping {
+    private final Casts casts;
+    private final String alias;
+
+    /** The columns of the subquery, by the text of their expressions. */
+    private final Map<String, Column> selected = new LinkedHashMap<>();
+
+    private final Map<String, Value> keys = new LinkedHashMap<>();
+    private final List<Set<String>> sets = new ArrayList<>();
+    private final Set<String> names = new HashSet<>();
+
+    Grouping(Translation translation) {
+        this.casts = translation.casts;
+        this.alias = translation.alias("groups");
+    }
+
+    /** @throws Invalid if the set is there already */
+    void addSet(List<Column> columns) {
+        Set<String> set = new LinkedHashSet<>();
+        columns.forEach(column -> set.add(addKey(column)));
+        if (sets.contains(set)) {
+            throw Invalid.unsupported("A grouping set that occurs twice", "Remove one, or use UNION ALL.");
+        }
+        sets.add(set);
+    }
+
+    private String addKey(Column column) {
+        Value value = casts.resolved(column.value());
+        Value grouped = casts.groupable(value);
+        keys.put(value.sql(), select(column.name(), grouped));
+        return grouped.sql();
+    }
+
+    private Value select(String name, Value value) {
+        Column column = selected.computeIfAbsent(value.sql(), sql -> new Column(FlinkText.unique(name, names), value));
+        return value.asColumn(alias + "." + FlinkText.quoted(column.name()));
+    }
+
+    /** The column for an aggregate over the rows before the grouping. */
+    Value aggregate(String name, Value call) {
+        return select(name, call);
+    }
+
+    /** The column for a value of the rows before the grouping; null unless it is a key. */
+    @Nullable
+    Value key(Value value) {
+        return keys.get(casts.resolved(value).sql());
+    }
+
+    /** A key, or another column of a table whose primary key is grouped by. */
+    Value column(Column column, List<Scope.Table> tables, Span at) {
+        boolean dependsOnKey = sets.size() == 1
+                && tables.stream()
+                        .anyMatch(table -> !table.key().isEmpty()
+                                && table.key().stream().allMatch(part -> key(part) != null)
+                                && table.columns().stream()
+                                        .anyMatch(other -> other.value().equals(column.value())));
+        if (key(column.value()) == null && dependsOnKey) {
+            sets.get(0).add(column.value().sql());
+            keys.put(column.value().sql(), select(column.name(), column.value()));
+        }
+        Value key = key(column.value());
+        if (key == null) {
+            throw at.error(
+                    "Column '" + column.name() + "' must appear in GROUP BY or be used in an aggregate function", null);
+        }
+        return key;
+    }
+
+    /** {@code GROUPING(…)}. */
+    Value mask(List<Value> values) {
+        if (values.isEmpty() || values.stream().anyMatch(value -> key(value) == null)) {
+            throw new Invalid("The arguments of GROUPING must be expressions of GROUP BY", null);
+        }
+        String arguments = FlinkText.list(
+                values.stream().map(value -> casts.groupable(value).sql()));
+        return sets.size() == 1
+                ? Literals.integer(0)
+                : aggregate("grouping", Value.of("GROUPING(" + arguments + ")", Type.INT8))
+                        .cast(Type.INT4);
+    }
+
+    /** A column that the groups can be ordered by. */
+    Value anyColumn() {
+        return keys.values().stream()
+                .filter(key -> Operators.isPlain(key.kind()))
+                .findFirst()
+                .orElseGet(this::count);
+    }
+
+    private Value count() {
+        return aggregate("count", Value.of("COUNT(*)", Type.INT8));
+    }
+
+    /** @param rest the FROM and WHERE clauses of the rows before the grouping */
+    String from(String rest) {
+        if (selected.isEmpty()) {
+            var unused = count();
+        }
+        String clause = sets.size() > 1
+                ? " GROUP BY GROUPING SETS ("
+                        + FlinkText.list(sets.stream().map(set -> "(" + String.join(", ", set) + ")")) + ")"
+                : keys.isEmpty() ? "" : " GROUP BY " + String.join(", ", sets.get(0));
+        return " FROM (" + new Block(List.copyOf(selected.values()), rest + clause).sql() + ") AS " + alias;
+    }
+}

@@ -1,0 +1,87 @@
+package io.millrace.planner.postgres;
+
+import static io.millrace.planner.postgres.Value.kernel;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The functions that return rows. Each is an array, which the query unnests. */
+final class SetFunctions {
+    private static final List<Overload> OVERLOADS = overloads();
+
+    private SetFunctions() {}
+
+    private static List<Overload> overloads() {
+        List<Overload> all = new ArrayList<>();
+        """
+        generate_series(int4, int4) int4[] = integerSeries($0, $1, 1)
+        generate_series(int4, int4, int4) int4[] = integerSeries
+        generate_series(int8, int8) int8[] = integerSeries($0, $1, 1)
+        generate_series(int8, int8, int8) int8[] = integerSeries
+        generate_series(timestamp, timestamp, interval) timestamp[] = timestampSeries($0, $1, $2, '')
+        generate_series(timestamptz, timestamptz, interval) timestamptz[] = timestampSeries($0, $1, $2, zone)
+        string_to_table(text, text) text[] = stringToArray($0, $1, null)
+        regexp_split_to_table(text, text) text[] = regexpSplit(?0, $1, '')
+        regexp_split_to_table(text, text, text) text[] = regexpSplit(?0, $1, $2)
+        regexp_matches(text, text) text[][] = regexpMatches(?0, $1, '')
+        regexp_matches(text, text, text) text[][] = regexpMatches(?0, $1, $2)
+        json_array_elements(json) json[] = jsonElements($0, false, false)
+        json_array_elements_text(json) text[] = jsonElements($0, false, true)
+        jsonb_array_elements(jsonb) jsonb[] = jsonElements($0, true, false)
+        jsonb_array_elements_text(jsonb) text[] = jsonElements($0, true, true)
+        json_object_keys(json) text[] = jsonKeys($0, false)
+        jsonb_object_keys(jsonb) text[] = jsonKeys($0, true)
+        json_each(json) text[][] = jsonMembers($0, false, false)
+        json_each_text(json) text[][] = jsonMembers($0, false, true)
+        jsonb_each(jsonb) text[][] = jsonMembers($0, true, false)
+        jsonb_each_text(jsonb) text[][] = jsonMembers($0, true, true)
+        """.lines().map(Overload::ofKernel).forEach(all::add);
+        all.add(Overload.of("generate_series(numeric, numeric, numeric)", (casts, a) -> {
+            Type element = Type.withDigits(
+                    Math.max(a.get(0).type().whole(), a.get(1).type().whole()),
+                    Math.max(a.get(0).type().scale(), a.get(2).type().scale()));
+            return kernel("numericSeries", element.array(), a.get(0), a.get(1), a.get(2));
+        }));
+        return all;
+    }
+
+    static Set<String> names() {
+        return Stream.concat(Stream.of("unnest"), OVERLOADS.stream().map(Overload::name))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    static boolean has(String name) {
+        return name.equals("unnest")
+                || OVERLOADS.stream().anyMatch(overload -> overload.name().equals(name));
+    }
+
+    /** The array of a call's rows. */
+    static Value array(Casts casts, String name, List<Value> arguments) {
+        List<Overload> overloads = OVERLOADS.stream()
+                .filter(overload -> overload.name().equals(name))
+                .toList();
+        return name.equals("unnest") && arguments.size() == 1
+                ? Operators.array(arguments.get(0))
+                : Overload.call(overloads, casts, arguments)
+                        .orElseThrow(() -> Functions.noSuchForm(name, arguments, overloads));
+    }
+
+    /**
+     * The columns of a call in a FROM clause.
+     *
+     * @param alias the name of the column of a function that does not name it
+     */
+    static List<Column> columns(String name, String alias, Value element) {
+        if (!name.contains("_each")) {
+            return List.of(new Column(name.contains("_array_elements") ? "value" : alias, element));
+        }
+        Type type = name.endsWith("_text") ? Type.TEXT : Type.of(name.startsWith("jsonb") ? Kind.JSONB : Kind.JSON);
+        return List.of(
+                new Column("key", kernel("arrayElement", Type.TEXT, element, Literals.integer(1))),
+                new Column("value", kernel("arrayElement", type, element, Literals.integer(2))));
+    }
+}

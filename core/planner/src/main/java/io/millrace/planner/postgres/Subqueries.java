@@ -1,0 +1,100 @@
+package io.millrace.planner.postgres;
+
+import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.syntax.Query;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** Subqueries within expressions. */
+final class Subqueries {
+    private final Translation translation;
+    private final Scope scope;
+
+    Subqueries(Translation translation, Scope scope) {
+        this.translation = translation;
+        this.scope = scope;
+    }
+
+    private Block translate(Query query) {
+        return new QueryTranslator(translation, scope).resolved(query);
+    }
+
+    Value value(Expr.Subquery subquery) {
+        Block block = translate(subquery.query());
+        if (subquery.use() == Expr.Subquery.Use.EXISTS) {
+            return Value.of("(EXISTS (" + block.sql() + "))", Type.BOOL);
+        } else if (block.columns().size() != 1) {
+            throw new Invalid("A subquery that is used as a value must have one column", null);
+        }
+        return subquery.use() == Expr.Subquery.Use.ARRAY
+                ? array(block)
+                : Value.of("(" + block.sql() + ")", block.values().get(0).type());
+    }
+
+    private Value array(Block block) {
+        Value element = block.values().get(0);
+        List<Column> columns = new ArrayList<>(block.columns());
+        block.order().forEach(key -> columns.add(new Column("order", key.value())));
+        Block rows = block.withColumns(columns).nested(translation.alias("rows"));
+        List<Block.Order> order = IntStream.range(0, block.order().size())
+                .mapToObj(i -> new Block.Order(
+                        rows.values().get(i + 1),
+                        -1,
+                        block.order().get(i).isDescending(),
+                        block.order().get(i).isNullFirst()))
+                .toList();
+        Value array = new Aggregates(
+                        translation,
+                        Expr.Modifiers.NONE,
+                        order,
+                        null,
+                        call -> Value.of("(SELECT " + call.sql() + rows.rest() + ")", call.type()))
+                .call("array_agg", rows.values().subList(0, 1));
+        return translation.generic.call(
+                "coalesce", List.of(array, Literals.of(List.of(), element.type().array())));
+    }
+
+    /** {@code IN}, {@code ANY} and {@code ALL}. */
+    Value quantified(Expr.Quantified test, List<Value> left, Query query) {
+        Block block = translate(query);
+        if (block.columns().size() != left.size()) {
+            throw new Invalid(
+                    "The subquery must have " + left.size() + (left.size() == 1 ? " column" : " columns"), null);
+        }
+        List<Value> outer = new ArrayList<>();
+        List<Value> inner = new ArrayList<>();
+        for (int i = 0; i < left.size(); i++) {
+            List<Value> pair = translation.casts.unified(
+                    translation.operators.comparable(left.get(i), block.values().get(i)));
+            outer.add(translation.casts.sortable(pair.get(0)));
+            inner.add(translation.casts.sortable(pair.get(1)));
+        }
+        if (test.symbol().equals(test.isAll() ? "<>" : "=")) {
+            String row = FlinkText.list(outer.stream().map(Value::sql));
+            return Value.of(
+                    "((" + row + (test.isAll() ? ") NOT IN (" : ") IN (")
+                            + block.withValues(inner).sql() + "))",
+                    Type.BOOL);
+        } else if (left.size() > 1 || !Set.of("<", "<=", ">", ">=").contains(test.symbol())) {
+            throw Invalid.unsupported(
+                    "This operator with " + (test.isAll() ? "ALL" : "ANY") + " and a subquery", "Use EXISTS.");
+        }
+        return byExtreme(test, outer.get(0), block.withValues(inner).nested(translation.alias("rows")));
+    }
+
+    /** The smallest or the greatest value decides, unless there is none or a NULL might. */
+    private static Value byExtreme(Expr.Quantified test, Value value, Block rows) {
+        String column = rows.values().get(0).sql();
+        String function = test.symbol().startsWith("<") == test.isAll() ? "MIN" : "MAX";
+        String holds = "(" + value.sql() + " " + test.symbol() + " (SELECT " + function + "(" + column + ")"
+                + rows.rest() + "))";
+        String state = "(SELECT CASE WHEN COUNT(*) = 0 THEN 0 WHEN COUNT(*) > COUNT(" + column + ") THEN 1 ELSE 2 END"
+                + rows.rest() + ")";
+        return Value.of(
+                "(CASE " + state + " WHEN 0 THEN " + test.isAll() + " WHEN 1 THEN " + holds
+                        + (test.isAll() ? " AND " : " OR ") + "CAST(NULL AS BOOLEAN) ELSE " + holds + " END)",
+                Type.BOOL);
+    }
+}

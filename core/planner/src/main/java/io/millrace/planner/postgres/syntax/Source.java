@@ -1,0 +1,29 @@
+package io.millrace.planner.postgres.syntax;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** An item of a {@code FROM} clause. */
+public sealed interface Source {
+    Span at();
+
+    /** @param name null if there is none */
+    record Alias(@Nullable String name, List<String> columns) {}
+
+    /** @param asOf the time of {@code FOR SYSTEM_TIME AS OF} */
+    record Table(Span at, List<String> path, @Nullable Expr asOf, Alias alias) implements Source {}
+
+    record Derived(Span at, Query query, boolean isLateral, Alias alias) implements Source {}
+
+    record Function(Span at, Expr.Call call, boolean hasOrdinality, Alias alias) implements Source {}
+
+    /** @param type {@code CROSS}, {@code INNER}, {@code LEFT}, {@code RIGHT} or {@code FULL} */
+    record Join(
+            Span at,
+            String type,
+            Source left,
+            Source right,
+            @Nullable Expr on,
+            List<String> using,
+            boolean isNatural) implements Source {}
+}

@@ -1,0 +1,57 @@
+package io.millrace.planner.postgres.syntax;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A statement that contains expressions or types, or one that is passed on word by word. */
+public sealed interface Statement {
+    /** @param verb the words before the name, such as {@code CREATE TABLE IF NOT EXISTS} */
+    record CreateTable(
+            String verb,
+            List<String> path,
+            List<Column> columns,
+            List<String> key,
+            @Nullable Watermark watermark,
+            Map<String, String> options)
+            implements Statement {}
+
+    /**
+     * @param type null if it is that of the expression
+     * @param metadata the clause {@code METADATA}, in Flink's syntax; empty if there is none
+     */
+    record Column(
+            Span at,
+            String name,
+            @Nullable TypeName type,
+            boolean isNotNull,
+            @Nullable Expr computed,
+            String metadata) {}
+
+    record Watermark(Span at, String column, Expr value) {}
+
+    /** A view, a materialized view, or {@code CREATE TABLE … AS}. */
+    record CreateAs(
+            Span at, String verb, List<String> path, List<String> columns, Map<String, String> options, Query query)
+            implements Statement {}
+
+    /** @param names empty for a parameter without one */
+    record CreateFunction(
+            Span at,
+            String name,
+            boolean replaces,
+            List<String> names,
+            List<TypeName> types,
+            TypeName result,
+            boolean isStrict,
+            Expr body)
+            implements Statement {}
+
+    record Insert(Span at, List<String> path, List<String> columns, Query query) implements Statement {}
+
+    /** @param prefix empty, or {@code EXPLAIN} */
+    record Select(String prefix, Query query) implements Statement {}
+
+    /** One that means the same in both dialects, apart from the quotes and the case of names. */
+    record Words(List<Token> tokens) implements Statement {}
+}

@@ -1,0 +1,289 @@
+package io.millrace.planner.postgres.syntax;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Parses one statement. */
+public final class StatementParser {
+    private static final Set<String> COMMON =
+            Set.of("set", "reset", "use", "show", "describe", "desc", "load", "unload", "add", "remove", "drop");
+    private static final String IN_FLINK =
+            "Write it after SET 'table.sql-dialect' = 'flink', if Flink's dialect has it.";
+
+    private final List<Token> tokens;
+    private final Tokens in;
+    private final QueryParser queries;
+
+    private StatementParser(List<Token> tokens) {
+        this.tokens = tokens;
+        this.in = new Tokens(tokens);
+        this.queries = new QueryParser(in);
+    }
+
+    /**
+     * @param tokens at least one, without the semicolon
+     * @throws Refusal at a syntax error
+     */
+    public static Statement parse(List<Token> tokens) {
+        StatementParser parser = new StatementParser(tokens);
+        Statement statement = parser.statement();
+        if (!(statement instanceof Statement.Words) && !parser.in.isAtEnd()) {
+            throw parser.in.unexpected("the end of the statement");
+        }
+        return statement;
+    }
+
+    private Statement statement() {
+        if (in.accept("create")) {
+            return create();
+        } else if (in.accept("insert")) {
+            return insert();
+        } else if (in.is("explain") && in.peek(1).is("insert")) {
+            throw in.peek().at().unsupported("EXPLAIN INSERT", "Explain its query, or use 'millrace explain'.");
+        } else if (in.accept("explain")) {
+            return new Statement.Select("EXPLAIN ", queries.query());
+        } else if (in.isAny("select", "with", "values", "table", "(")) {
+            return new Statement.Select("", queries.query());
+        } else if (COMMON.stream().anyMatch(in::is)
+                || (in.is("alter")
+                        && tokens.stream()
+                                .noneMatch(token -> token.is("add") || token.is("modify") || token.is("as")))) {
+            return new Statement.Words(tokens);
+        }
+        throw in.peek()
+                .at()
+                .unsupported(
+                        "This statement",
+                        "A file has CREATE TABLE, VIEW, MATERIALIZED VIEW and FUNCTION, INSERT INTO, DROP and SET.");
+    }
+
+    private Statement create() {
+        boolean replaces = in.accept("or", "replace");
+        String temporary = in.accept("temporary") ? "TEMPORARY " : "";
+        if (in.accept("materialized", "view")) {
+            return createAs(
+                    "CREATE " + (replaces ? "OR REPLACE " : "") + temporary + "MATERIALIZED VIEW" + existence());
+        } else if (in.accept("view")) {
+            // A name has one definition in a project, so there is nothing to replace.
+            return createAs("CREATE " + temporary + "VIEW" + existence());
+        } else if (!replaces && in.accept("table")) {
+            return table("CREATE " + temporary + "TABLE" + existence());
+        } else if (in.is("system", "function") || in.isAny("catalog", "database")) {
+            return new Statement.Words(tokens);
+        } else if (in.accept("function")) {
+            return function(replaces);
+        }
+        in.refuse("index", "CREATE INDEX", "Give a view an index with WITH (indexes = 'column').");
+        in.refuse("source", "CREATE SOURCE", "Write CREATE TABLE name (…) WITH (connector = 'kafka', …).");
+        in.refuse("sink", "CREATE SINK", "Declare a table with a connector, and write INSERT INTO name SELECT ….");
+        in.refuse("model", "CREATE MODEL in PostgreSQL's dialect", IN_FLINK);
+        throw in.unexpected("TABLE, VIEW, MATERIALIZED VIEW or FUNCTION");
+    }
+
+    private String existence() {
+        return in.accept("if", "not", "exists") ? " IF NOT EXISTS" : "";
+    }
+
+    private Statement createAs(String verb) {
+        Span at = in.peek().at();
+        List<String> path = in.path();
+        List<String> columns = in.optionalNames();
+        return rest(at, verb, path, columns, options());
+    }
+
+    private Statement rest(Span at, String verb, List<String> path, List<String> columns, Map<String, String> options) {
+        in.expect("as");
+        Query query = queries.query();
+        if (in.is("with", "no", "data")) {
+            throw in.peek().at().unsupported("WITH NO DATA", "Remove it: the view is always maintained.");
+        }
+        in.refuse(
+                "emit",
+                "EMIT ON WINDOW CLOSE",
+                "Remove it: a query that groups by window_start and window_end of an event time emits each window when it closes.");
+        var unused = in.accept("with", "data");
+        return new Statement.CreateAs(at, verb, path, columns, options, query);
+    }
+
+    private Map<String, String> options() {
+        Map<String, String> options = new LinkedHashMap<>();
+        if (in.accept("with", "(")) {
+            do {
+                Span at = in.peek().at();
+                String key = in.string();
+                in.expect("=");
+                if (options.put(key, in.string()) != null) {
+                    throw at.error("Option '" + key + "' is given twice", null);
+                }
+            } while (in.accept(","));
+            in.expect(")");
+        }
+        return options;
+    }
+
+    private Statement table(String verb) {
+        Span at = in.peek().at();
+        List<String> path = in.path();
+        List<Statement.Column> columns = new ArrayList<>();
+        List<String> key = new ArrayList<>();
+        Statement.Watermark watermark = null;
+        boolean hasList = in.accept("(");
+        for (boolean hasMore = hasList; hasMore; hasMore = in.accept(",")) {
+            if (watermark == null && in.accept("watermark", "for")) {
+                Span place = in.peek().at();
+                String column = in.identifier();
+                in.expect("as");
+                watermark = new Statement.Watermark(
+                        place, column, queries.expressions().expression());
+            } else if (in.isAny("constraint", "primary", "unique", "check", "foreign", "like")) {
+                primaryKey(key, null);
+            } else {
+                columns.add(column(key));
+            }
+        }
+        if (hasList) {
+            in.expect(")");
+        }
+        Map<String, String> options = options();
+        return !hasList && in.is("as")
+                ? rest(at, verb, path, List.of(), options)
+                : new Statement.CreateTable(verb, path, columns, key, watermark, options);
+    }
+
+    /** The only constraint besides NOT NULL. */
+    private void primaryKey(List<String> key, @Nullable String column) {
+        if (in.accept("constraint")) {
+            var unused = in.identifier();
+        }
+        Token first = in.peek();
+        if (!in.accept("primary", "key")) {
+            throw first.at()
+                    .unsupported(
+                            first.text().toUpperCase(Locale.ROOT) + " in a table",
+                            "A table has columns, NOT NULL, a PRIMARY KEY and a WATERMARK. Remove this clause.");
+        } else if (!key.isEmpty()) {
+            throw first.at().error("A table has only one primary key", null);
+        }
+        key.addAll(column != null ? List.of(column) : in.inParentheses(() -> in.list(in::identifier)));
+        var unused = in.accept("not", "enforced");
+    }
+
+    private Statement.Column column(List<String> key) {
+        Span at = in.peek().at();
+        String name = in.identifier();
+        TypeName type = in.is("as") ? null : TypeName.parse(in);
+        Expr computed = null;
+        String metadata = "";
+        boolean isNotNull = false;
+        while (!in.isAny(",", ")")) {
+            if (in.accept("as")) {
+                computed = queries.expressions().expression();
+            } else if (in.accept("generated", "always", "as")) {
+                computed = in.inParentheses(queries.expressions()::expression);
+                var unused = in.accept("stored") || in.accept("virtual");
+            } else if (in.accept("metadata")) {
+                metadata = " METADATA"
+                        + (in.accept("from") ? " FROM '" + in.string().replace("'", "''") + "'" : "")
+                        + (in.accept("virtual") ? " VIRTUAL" : "");
+            } else if (in.accept("not", "null")) {
+                isNotNull = true;
+            } else if (in.isAny(
+                    "constraint", "primary", "unique", "check", "references", "default", "generated", "collate")) {
+                primaryKey(key, name);
+            } else if (!in.accept("null")) {
+                throw in.unexpected("',' or ')'");
+            }
+        }
+        return new Statement.Column(at, name, type, isNotNull, computed, metadata);
+    }
+
+    private Statement insert() {
+        in.expect("into");
+        Span at = in.peek().at();
+        List<String> path = in.path();
+        List<String> columns =
+                Tokens.isIdentifier(in.peek(1)) && !in.peek(1).is("values") ? in.optionalNames() : List.of();
+        Query query = queries.query();
+        in.refuse("on", "ON CONFLICT in a pipeline", "A table with a primary key takes the newest row of each key.");
+        return new Statement.Insert(at, path, columns, query);
+    }
+
+    private Statement function(boolean replaces) {
+        var unused = existence();
+        Span at = in.peek().at();
+        List<String> path = in.path();
+        if (!in.accept("(")) {
+            return new Statement.Words(tokens); // a Java class
+        }
+        List<String> names = new ArrayList<>();
+        List<TypeName> types = in.is(")") ? List.of() : in.list(() -> parameter(names));
+        in.expect(")", "returns");
+        if (in.isAny("table", "setof")) {
+            throw in.peek().at().unsupported("A function that returns rows", "Write a view.");
+        }
+        TypeName result = TypeName.parse(in);
+        boolean isStrict = false;
+        Expr body = null;
+        while (!in.isAtEnd() || body == null) {
+            if (in.accept("strict") || in.accept("returns", "null", "on", "null", "input")) {
+                isStrict = true;
+            } else if (in.accept("language")) {
+                Token language = in.take();
+                if (!language.value().equalsIgnoreCase("sql")) {
+                    throw language.at()
+                            .unsupported(
+                                    "This language",
+                                    "Write a function in SQL, or in Java: CREATE FUNCTION name AS 'class'.");
+                }
+            } else if (body == null && in.isAny("return", "as")) {
+                body = in.take().is("return") ? queries.expressions().expression() : quotedBody();
+            } else if (!(in.accept("immutable")
+                    || in.accept("stable")
+                    || in.accept("parallel", "safe")
+                    || in.accept("called", "on", "null", "input"))) {
+                throw in.unexpected("RETURN and an expression");
+            }
+        }
+        return new Statement.CreateFunction(
+                at, path.get(path.size() - 1), replaces, names, types, result, isStrict, body);
+    }
+
+    private TypeName parameter(List<String> names) {
+        var unused = in.accept("in");
+        int position = in.position();
+        TypeName type = TypeName.parse(in);
+        if (in.isAny(",", ")")) {
+            names.add("");
+            return type;
+        }
+        in.rewind(position);
+        names.add(in.identifier());
+        return TypeName.parse(in);
+    }
+
+    /** {@code AS $$ SELECT expression $$}. */
+    private Expr quotedBody() {
+        Token quoted = in.peek();
+        String text = in.string();
+        int offset =
+                quoted.start() + (quoted.text().startsWith("$") ? quoted.text().indexOf('$', 1) : 0) + 1;
+        List<Token> body = Lexer.statement(" ".repeat(offset) + text, offset).stream()
+                .filter(token -> !token.is(";"))
+                .toList();
+        Tokens inner = new Tokens(body.isEmpty() ? List.of(quoted) : body);
+        inner.expect("select");
+        Expr value = new QueryParser(inner).expressions().expression();
+        if (!inner.isAtEnd()
+                || !text.substring(body.get(body.size() - 1).at().end() - offset)
+                        .matches("[;\\s]*")) {
+            throw quoted.at()
+                    .unsupported("A function with more than one expression", "Write RETURN and the expression.");
+        }
+        return value;
+    }
+}

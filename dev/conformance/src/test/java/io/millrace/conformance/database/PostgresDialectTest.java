@@ -1,0 +1,300 @@
+package io.millrace.conformance.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.millrace.planner.PlannedQuery;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
+import io.millrace.planner.Planner;
+import io.millrace.planner.PlannerOptions;
+import io.millrace.planner.Script;
+import io.millrace.planner.SqlDialect;
+import io.millrace.planner.SqlError;
+import io.millrace.planner.SqlFile;
+import io.millrace.planner.SqlSession;
+import io.millrace.planner.SqlStatement;
+import io.millrace.planner.SqlWarning;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectPlanner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.flink.table.functions.ScalarFunction;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The switch, definitions, the streaming extensions and errors. Other tests compare results with PostgreSQL. */
+@Tag("slow")
+class PostgresDialectTest {
+    private static final String SWITCH = "SET 'table.sql-dialect' = 'postgres';\n";
+    private static final String TABLES = """
+            CREATE TABLE t (id int, "Name" text, n numeric, doc jsonb, r struct<a int, b text[]>, ts timestamp, at timestamptz,
+              twice AS id * 2, WATERMARK FOR ts AS ts - interval '5 seconds') WITH (connector = 'datagen', rows-per-second = 5);
+            CREATE TABLE rates (id int PRIMARY KEY, rate float8, ts timestamp, WATERMARK FOR ts AS ts) WITH (connector = 'datagen');
+            CREATE VIEW plain AS SELECT id, ts FROM t;
+            """;
+
+    private static final PlannerOptions OPTIONS = PlannerOptions.defaults().withCacheDirectory(null);
+    private static final SqlSession SESSION = new SqlSession(OPTIONS);
+
+    @BeforeAll
+    static void defineTables() {
+        read(TABLES).statements().forEach(SESSION::execute);
+    }
+
+    /** A function in Java. */
+    public static final class Shout extends ScalarFunction {
+        public String eval(String text) {
+            return text + "!";
+        }
+    }
+
+    private static Script read(String text) {
+        return Script.read(List.of(new SqlFile("test.sql", text)), SqlDialect.POSTGRES.asVariables());
+    }
+
+    private static PlannedQuery query(String text) {
+        return SESSION.planQuery(read(text).statements().get(0), true);
+    }
+
+    private static List<String> columns(PlannedQuery query) {
+        return query.columns().stream()
+                .map(column -> column.name() + " " + column.type().replace(" NOT NULL", ""))
+                .toList();
+    }
+
+    @Test
+    void eachStatementIsReadInTheDialectThatWasSetBeforeIt() {
+        Script script = Script.of(
+                "test.sql",
+                "SELECT `a;b`;" + SWITCH
+                        + "SELECT \"it's;\", $$;$$, E'\\';' /* /* ; */ ; */; RESET 'table.sql-dialect'; SELECT `c`");
+
+        assertThat(script.statements())
+                .extracting(SqlStatement::dialect)
+                .containsExactly(
+                        SqlDialect.FLINK, SqlDialect.FLINK, SqlDialect.POSTGRES, SqlDialect.POSTGRES, SqlDialect.FLINK);
+        assertThat(Script.isComplete("SELECT $$;", SqlDialect.POSTGRES)).isFalse();
+    }
+
+    @Test
+    void storedSqlIsReadInTheDialectsOfItsStatements() {
+        List<SqlStatement> statements =
+                new ArrayList<>(Script.of("a.sql", SWITCH + "SELECT a->>'b', 1.5e-3, \"X\"::Text")
+                        .statements());
+        statements.addAll(Script.of("b.sql", "SELECT `Y`").statements());
+
+        List<SqlStatement> again = Script.of(
+                        "stored", statements.stream().map(SqlStatement::words).collect(Collectors.joining(";\n")))
+                .statements();
+
+        assertThat(again)
+                .extracting(SqlStatement::words)
+                .isEqualTo(statements.stream().map(SqlStatement::words).toList());
+        assertThat(again)
+                .extracting(SqlStatement::dialect)
+                .containsExactly(SqlDialect.FLINK, SqlDialect.POSTGRES, SqlDialect.FLINK);
+    }
+
+    /** Stored plans and the topics of served tables have these types. */
+    @Test
+    void typesKeepTheirStoredForms() {
+        assertThat(
+                        columns(
+                                query(
+                                        "SELECT n, doc, doc::json AS j, md5('')::uuid AS u, ts, at, (r).b[1], twice, id / 2.0 AS half FROM t")))
+                .containsExactly(
+                        "n DECIMAL(38, 18)",
+                        "doc VARCHAR(2147483646)",
+                        "j VARCHAR(2147483645)",
+                        "u VARCHAR(2147483644)",
+                        "ts TIMESTAMP(3)",
+                        "at TIMESTAMP_LTZ(6)",
+                        "b STRING",
+                        "twice INT",
+                        "half DECIMAL(38, 18)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            window-aggregate | SELECT window_start, avg(id) FROM TUMBLE(plain, ts, interval '1 minute') GROUP BY window_start, window_end
+            window-aggregate | SELECT w.window_end, count(*) FROM HOP(t, ts, interval '1 minute', '1 hour') AS w GROUP BY window_start, 1
+            group-aggregate  | SELECT window_start, count(*) FROM HOP(t, at, interval '1 minute', interval '1 hour') GROUP BY window_start, window_end
+            interval-join    | SELECT a.id FROM t a JOIN plain b ON a.id = b.id AND a.ts >= b.ts AND a.ts - b.ts < interval '5 minutes'
+            temporal-join    | SELECT rate FROM t JOIN rates FOR SYSTEM_TIME AS OF t.ts AS r USING (id)
+            temporal-join    | SELECT rate FROM t LEFT JOIN rates FOR SYSTEM_TIME AS OF proctime() ON rates.id = t.id
+            rank             | SELECT DISTINCT ON (id) id, n FROM t ORDER BY id, n DESC
+            """)
+    void streamingQueriesGetFlinksNodes(String node, String sql) {
+        assertThat(query(sql).script().planJson()).contains(node + "_");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "at > now() - interval '1 month'",
+                "now() - ts < interval '1 hour'",
+                "ts >= date_trunc('week', now())",
+                "extract(epoch FROM now() - at) < 60",
+                "ts::date > current_date - 7"
+            })
+    void conditionsOnTheClockAreTemporalFilters(String condition) {
+        PlannedScript planned = SESSION.planInserts(
+                read("CREATE OR REPLACE MATERIALIZED VIEW recent AS SELECT id FROM t WHERE " + condition)
+                        .statements());
+
+        assertThat(planned.planJson()).contains("millrace.temporal-filters");
+        assertThat(planned.warnings()).extracting(SqlWarning::message).noneMatch(message -> message.contains("once"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
+            name         | Write "Name"                                | SELECT name FROM t
+            `            | double quotes                               | SELECT `id` FROM t
+            order        | it is written "order"                       | SELECT order FROM t
+            n            | must appear in GROUP BY                     | SELECT id, n FROM t GROUP BY 1
+            3            | position of a selected column               | SELECT id FROM t ORDER BY 3
+            id = "Name"  | cannot be compared                          | SELECT id = "Name" FROM t
+            round(1::float8, 2) | round(numeric, integer)              | SELECT round(1::float8, 2)
+            lenght(n)    | Did you mean 'length'                       | SELECT lenght(n) FROM t
+            'x'::int     | Invalid input syntax for type integer       | SELECT 'x'::int
+            2147483647 + 1 | does not fit integer                      | SELECT 2147483647 + 1
+            to_char(ts, 'RM') | pattern RM is not supported            | SELECT to_char(ts, 'RM') FROM t
+            "Name" !~* '(' | regular expression                        | SELECT "Name" !~* '(' FROM t
+            char(3)      | Use text or varchar(n)                      | SELECT id::char(3) FROM t
+            numeric(50)  | from 1 to 38                                | SELECT id::numeric(50) FROM t
+            minutes      | INTERVAL '5 minutes'                        | SELECT ts + interval '5' minutes FROM t
+            sum(id)      | Use HAVING                                  | SELECT 1 FROM t WHERE sum(id) > 1
+            doc          | Ordering by a value of type jsonb           | SELECT id FROM t ORDER BY doc LIMIT 1
+            SELECT       | order of a subquery                         | SELECT array_agg(id) FROM (SELECT id FROM t ORDER BY n) x
+            v            | interval, which a table cannot store        | CREATE MATERIALIZED VIEW v AS SELECT at - ts AS gap FROM t
+            v            | selected twice                              | CREATE VIEW v AS SELECT count(*), count(id) FROM t
+            DEFAULT      | DEFAULT in a table                          | CREATE TABLE x (id int PRIMARY KEY DEFAULT 1)
+            rates        | does not fit column 'ts'                    | INSERT INTO rates SELECT id, n, id FROM t
+            nothing      | Connector 'nothing'                         | CREATE MATERIALIZED VIEW v WITH (connector = nothing) AS SELECT id FROM t
+            """)
+    void errorsPointIntoTheText(String place, String words, String sql) {
+        SqlStatement statement = read(sql).statements().get(0);
+
+        SqlError error = catchThrowableOfType(SqlError.class, () -> {
+            switch (statement.kind()) {
+                case QUERY -> SESSION.planQuery(statement, true);
+                case INSERT, CREATE_TABLE_AS -> SESSION.planInserts(List.of(statement));
+                default -> SESSION.execute(statement);
+            }
+        });
+
+        assertThat(error.render()).containsIgnoringCase(words);
+        assertThat(sql.substring(
+                        error.position().offset(),
+                        error.position().offset() + error.position().length()))
+                .isEqualTo(place);
+    }
+
+    @Test
+    void anErrorInFlinksDialectNamesTheSwitchOnlyForValidPostgres() {
+        assertThatThrownBy(() -> SESSION.planQuery(
+                        Script.of("test.sql", "SELECT id::text FROM t")
+                                .statements()
+                                .get(0),
+                        true))
+                .isInstanceOfSatisfying(
+                        SqlError.class, error -> assertThat(error.hint()).contains(SWITCH.strip()));
+        assertThatThrownBy(() -> SESSION.planQuery(
+                        Script.of("test.sql", "SELECT nope::text FROM t")
+                                .statements()
+                                .get(0),
+                        true))
+                .isInstanceOfSatisfying(
+                        SqlError.class, error -> assertThat(error.render()).doesNotContain("postgres"));
+    }
+
+    @Test
+    void secretsStayInOptionsAndOutOfMessages() {
+        assertThat(read("CREATE TABLE s (id int) WITH (connector = 'x', -- it's\n sasl.pass-word = '${env:P}')")
+                        .statements())
+                .hasSize(1);
+        assertThatThrownBy(() -> read("WITH x AS (SELECT 1) SELECT * FROM x WHERE (a = '${env:P}')"))
+                .hasMessageContaining("only in the value of an option");
+        assertThat(catchThrowableOfType(
+                                SqlError.class,
+                                () -> SESSION.execute(read("CREATE TABLE s (id nope) WITH (password = 'hunter2')")
+                                        .statements()
+                                        .get(0)))
+                        .render())
+                .doesNotContain("hunter2");
+    }
+
+    @Test
+    void functionsAreCalledFromBothDialects() {
+        read("CREATE FUNCTION domain(mail text) RETURNS text LANGUAGE sql IMMUTABLE AS $$ SELECT split_part($1, '@', 2) $$; CREATE FUNCTION shout AS '"
+                        + Shout.class.getName() + "'")
+                .statements()
+                .forEach(SESSION::execute);
+        SESSION.execute(Script.of(
+                        "f.sql",
+                        "CREATE FUNCTION label(s STRING, n INT) RETURNS STRING RETURN domain(s) || ' ' || CAST(n + 1 AS STRING)")
+                .statements()
+                .get(0));
+
+        assertThat(query("SELECT shout(label('a@b', 1)), domain(\"Name\") FROM t")
+                        .script()
+                        .planJson())
+                .contains("\"b 2!\"", "pg$splitpart$text");
+        assertThat(SESSION.planQuery(
+                                Script.of("q.sql", "SELECT label(label('a@b@c', 1) || '@d', 2)")
+                                        .statements()
+                                        .get(0),
+                                true)
+                        .script()
+                        .planJson())
+                .contains("\"d 3\"");
+        assertThatThrownBy(
+                        () -> SESSION.execute(Script.of("f.sql", "CREATE FUNCTION bad(n INT) RETURNS INT\nRETURN m + 1")
+                                .statements()
+                                .get(0)))
+                .hasMessageStartingWith("f.sql:2:8: Column 'm'");
+        assertThatThrownBy(() -> SESSION.execute(read("CREATE FUNCTION domain(n int) RETURNS int RETURN n")
+                        .statements()
+                        .get(0)))
+                .hasMessageContaining("defined twice");
+    }
+
+    @Test
+    void filesOfBothDialectsShareOneCatalog() {
+        Map<String, String> files = new TreeMap<>(
+                Map.of(
+                        "a.sql",
+                                SWITCH
+                                        + "CREATE TABLE Notes (id int PRIMARY KEY, doc jsonb); CREATE FUNCTION inc(n int) RETURNS int RETURN n + 1;",
+                        "b.sql", "CREATE MATERIALIZED VIEW `Copied` AS SELECT inc(id) AS id, doc FROM notes;",
+                        "c.sql",
+                                SWITCH
+                                        + "CREATE MATERIALIZED VIEW public.kinds AS SELECT doc ->> 'kind' AS kind, sum(inc(id)) FROM public.\"Copied\" GROUP BY 1 ORDER BY 2 DESC;"));
+        List<ProjectFile> read = files.entrySet().stream()
+                .map(file ->
+                        ProjectFile.read(file.getKey(), () -> new SqlFile(file.getKey(), file.getValue()), Map.of()))
+                .toList();
+        ProjectCatalog catalog = new ProjectCatalog(read, Map.of(), ProjectCatalog.Options.DEFAULT);
+
+        PlannedScript planned = new ProjectPlanner(catalog, script -> Planner.plan(script, OPTIONS))
+                .plan(catalog.pipeline("kinds").orElseThrow());
+
+        assertThat(planned.sinks().get(0).columns())
+                .extracting(PlannedTable.Column::type)
+                .containsExactly("STRING", "BIGINT NOT NULL");
+        assertThat(planned.sinks().get(0).options()).containsEntry("default-order", "-sum");
+        assertThat(planned.configuration()).doesNotContainKey(SqlDialect.KEY);
+        assertThat(Planner.plan(Script.of("stored", planned.sql()), OPTIONS).planJson())
+                .isEqualTo(planned.planJson());
+    }
+}

@@ -1,0 +1,111 @@
+package io.millrace.conformance.database;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import org.apache.flink.types.RowKind;
+import org.jspecify.annotations.Nullable;
+
+/** Tables with PostgreSQL's types, whose columns take their values from lists, and changes to them. */
+final class PostgresTables {
+    /** @param values as text; NULL is added */
+    record Column(String name, String type, List<String> values) {
+        Column(String name, String type, String values) {
+            this(name, type, List.of(values.split("\\|", -1)));
+        }
+
+        @Nullable
+        Object value(int index) {
+            return PostgresValues.parse(type, index < values.size() ? values.get(index) : null);
+        }
+
+        @Nullable
+        Object any(Random random) {
+            return value(random.nextInt(values.size() + 1));
+        }
+    }
+
+    static final List<Column> COLUMNS = List.of(
+            new Column("k", "int", "1|2|3|4"),
+            new Column("n", "int", "-7|0|1|2|2|5|10|1000"),
+            new Column("big", "bigint", "-5000000000|0|3|3|7|9000000000"),
+            new Column("price", "numeric(10, 2)", "-2.50|0.00|0.25|2.68|2.68|10.00|99.99"),
+            new Column("ratio", "float8", "-1.5|0|0.25|0.5|2.5|100"),
+            new Column("name", "text", "|a|a|Ab|b c|north|South|é"),
+            new Column("flag", "boolean", "true|false"),
+            new Column("day", "date", "2024-02-29|2025-12-31|2026-01-31|2026-03-08"),
+            new Column(
+                    "timestamp",
+                    "timestamp",
+                    "2024-02-29T12:00:00|2026-01-31T23:59:59.999999|2026-03-08T23:59:00|2026-03-09T00:01:00|2026-03-09T00:07:30.5"),
+            new Column(
+                    "doc",
+                    "jsonb",
+                    "{}|{\"a\": 1, \"tags\": [\"x\", \"y\"]}|{\"a\": 2, \"b\": {\"c\": \"d\"}, \"tags\": []}|{\"a\": null, \"tags\": [\"x\", null]}"),
+            new Column("tags", "text[]", "|x|x,y|y,NULL,z"));
+
+    /** The same columns, with each kind of changes. */
+    static final List<InputTable> TABLES = List.of(
+            table("t", COLUMNS, InputTable.Stream.CHANGELOG),
+            table("u", COLUMNS, InputTable.Stream.UPSERT),
+            table("e", COLUMNS, InputTable.Stream.APPEND));
+
+    private PostgresTables() {}
+
+    /** Its first column is the key {@code id}. */
+    static InputTable table(String name, List<Column> columns, InputTable.Stream stream) {
+        List<Field> fields = new ArrayList<>(List.of(new Field("id", "int", false)));
+        columns.forEach(column -> fields.add(new Field(column.name, column.type, true)));
+        return new InputTable(name, fields, stream == InputTable.Stream.APPEND ? 0 : 1, stream, -1);
+    }
+
+    static List<TableData> data(long seed) {
+        Random random = new Random(seed);
+        return TABLES.stream()
+                .map(table -> new TableData(table, changes(table.stream(), random)))
+                .toList();
+    }
+
+    private static List<Change> changes(InputTable.Stream stream, Random random) {
+        List<Change> changes = new ArrayList<>();
+        Map<Integer, List<@Nullable Object>> present = new HashMap<>();
+        boolean isLog = stream == InputTable.Stream.CHANGELOG;
+        for (int step = 0; step < (stream == InputTable.Stream.APPEND ? 12 : 30); step++) {
+            int id = stream == InputTable.Stream.APPEND ? step : random.nextInt(14);
+            List<@Nullable Object> old = present.remove(id);
+            if (old != null && random.nextInt(4) == 0) {
+                changes.add(new Change(id, RowKind.DELETE, old));
+                continue;
+            } else if (old != null && isLog) {
+                changes.add(new Change(id, RowKind.UPDATE_BEFORE, old));
+            }
+            List<@Nullable Object> row = new ArrayList<>(List.of(id));
+            COLUMNS.forEach(column -> row.add(column.any(random)));
+            present.put(id, row);
+            changes.add(new Change(
+                    id,
+                    old == null && stream != InputTable.Stream.UPSERT ? RowKind.INSERT : RowKind.UPDATE_AFTER,
+                    row));
+        }
+        return changes;
+    }
+
+    /** The lines of a file of this package's tests, without comments. */
+    static List<String> lines(String resource) {
+        try (InputStream in = PostgresTables.class.getResourceAsStream("/postgres/" + resource)) {
+            return new String(Objects.requireNonNull(in, resource).readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank() && !line.startsWith("--"))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

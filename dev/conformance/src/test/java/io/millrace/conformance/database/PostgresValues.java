@@ -1,0 +1,158 @@
+package io.millrace.conformance.database;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The engine's values and types beside PostgreSQL's, which come as JSON. */
+final class PostgresValues {
+    /** The one type whose last digits may differ: {@code numeric} without a scale. */
+    private static final String FREE = "DECIMAL(38, 18)";
+
+    private PostgresValues() {}
+
+    /** The engine's value for the text of a value of PostgreSQL's type. */
+    static @Nullable Object parse(String type, @Nullable String text) {
+        if (text == null) {
+            return null;
+        } else if (type.endsWith("[]")) {
+            Stream<String> elements = text.isEmpty()
+                    ? Stream.of()
+                    : Stream.of(text.split(",", -1)).map(each -> each.equals("NULL") ? null : each);
+            return type.startsWith("int")
+                    ? elements.map(each -> parse("int", each)).toArray(Integer[]::new)
+                    : elements.toArray(String[]::new);
+        }
+        return switch (type.replaceFirst("\\(.*", "")) {
+            case "boolean" -> Boolean.valueOf(text);
+            case "smallint" -> Short.valueOf(text);
+            case "int" -> Integer.valueOf(text);
+            case "bigint" -> Long.valueOf(text);
+            case "numeric" ->
+                new BigDecimal(text)
+                        .setScale(
+                                type.contains(",") ? Integer.parseInt(type.replaceAll(".*, *|\\)", "")) : 18,
+                                RoundingMode.UNNECESSARY);
+            case "real" -> Float.valueOf(text);
+            case "float8" -> Double.valueOf(text);
+            case "date" -> LocalDate.parse(text);
+            case "time" -> LocalTime.parse(text);
+            case "timestamp" -> LocalDateTime.parse(text);
+            case "timestamptz" -> LocalDateTime.parse(text).toInstant(ZoneOffset.UTC);
+            case "bytea" -> HexFormat.of().parseHex(text);
+            default -> text;
+        };
+    }
+
+    /** A literal without a type. */
+    static String literal(@Nullable Object value) {
+        if (value == null) {
+            return "NULL";
+        }
+        String text = value instanceof Object[] array
+                ? Stream.of(array)
+                        .map(each ->
+                                each == null ? "NULL" : '"' + each.toString().replaceAll("[\"\\\\]", "\\\\$0") + '"')
+                        .collect(Collectors.joining(",", "{", "}"))
+                : value instanceof byte[] bytes
+                        ? "\\x" + HexFormat.of().formatHex(bytes)
+                        : value instanceof BigDecimal number ? number.toPlainString() : value.toString();
+        // The way to the server need not keep characters beyond ASCII.
+        String escaped = text.replace("\\", "\\\\")
+                .replace("'", "''")
+                .codePoints()
+                .mapToObj(code -> code < 128 ? Character.toString(code) : String.format(Locale.ROOT, "\\U%08X", code))
+                .collect(Collectors.joining());
+        return "E'" + escaped + "'";
+    }
+
+    /** The name that PostgreSQL has for a type of a planned column. */
+    static String typeName(String flinkType) {
+        String type = flinkType.replace(" NOT NULL", "");
+        if (type.startsWith("ARRAY<")) {
+            return typeName(type.substring("ARRAY<".length(), type.length() - 1)) + "[]";
+        }
+        return switch (type) {
+            case "VARCHAR(2147483646)" -> "jsonb";
+            case "VARCHAR(2147483645)" -> "json";
+            case "VARCHAR(2147483644)" -> "uuid";
+            default ->
+                switch (type.replaceAll("\\(.*?\\)", "")) {
+                    case "INT" -> "integer";
+                    case "DECIMAL" -> "numeric";
+                    case "FLOAT" -> "real";
+                    case "DOUBLE" -> "double precision";
+                    case "STRING", "VARCHAR" -> "text";
+                    case "BYTES", "VARBINARY" -> "bytea";
+                    case "TIME" -> "time without time zone";
+                    case "TIMESTAMP" -> "timestamp without time zone";
+                    case "TIMESTAMP_LTZ", "TIMESTAMP WITH LOCAL TIME ZONE" -> "timestamp with time zone";
+                    default -> type.toLowerCase(Locale.ROOT);
+                };
+        };
+    }
+
+    /** The SQL port reports all text as {@code text}. */
+    static String typeName(JsonNode postgresType) {
+        return postgresType.asText().replace("character varying", "text");
+    }
+
+    /** @param tolerance the relative difference that floating-point numbers and a {@code numeric} without a scale may have */
+    static boolean agree(@Nullable Object value, String flinkType, JsonNode expected, double tolerance) {
+        if (value == null || expected.isNull()) {
+            return value == null && expected.isNull();
+        } else if (value instanceof Object[] array) {
+            return expected.size() == array.length
+                    && IntStream.range(0, array.length)
+                            .allMatch(i -> agree(array[i], flinkType, expected.get(i), tolerance));
+        } else if (value instanceof Float real) {
+            return real == (float) expected.asDouble()
+                    || Math.abs(real - expected.asDouble()) <= 1e-6 * Math.abs(real)
+                    || real.toString().equals(expected.asText());
+        } else if (value instanceof Double number) {
+            return number.toString().equals(expected.asText())
+                    || Math.abs(number - expected.asDouble()) <= tolerance * Math.abs(expected.asDouble());
+        } else if (value instanceof Number) {
+            BigDecimal difference = new BigDecimal(value.toString())
+                    .subtract(expected.decimalValue())
+                    .abs();
+            double allowed = flinkType.contains(FREE) ? tolerance * Math.max(1, Math.abs(expected.asDouble())) : 0;
+            return expected.isNumber() && difference.doubleValue() <= allowed;
+        }
+        return shown(value)
+                .equals(
+                        expected.isBoolean() || !(value instanceof Instant)
+                                ? expected.asText()
+                                : instant(expected.asText()));
+    }
+
+    private static String instant(String text) {
+        return text.matches("\\d{4}-.*\\d")
+                ? OffsetDateTime.parse(text).toInstant().toString()
+                : text;
+    }
+
+    /** As PostgreSQL's JSON has it. */
+    static String shown(@Nullable Object value) {
+        if (value instanceof LocalDateTime timestamp) {
+            return timestamp.toLocalDate() + "T" + shown(timestamp.toLocalTime());
+        } else if (value instanceof LocalTime time) {
+            return java.time.format.DateTimeFormatter.ISO_LOCAL_TIME.format(time);
+        } else if (value instanceof Object[] array) {
+            return Stream.of(array).map(PostgresValues::shown).toList().toString();
+        }
+        return value instanceof byte[] bytes ? "\\x" + HexFormat.of().formatHex(bytes) : String.valueOf(value);
+    }
+}

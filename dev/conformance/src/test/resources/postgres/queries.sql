@@ -1,0 +1,99 @@
+-- One query a line, over the tables of PostgresTables.
+
+-- Names
+SELECT ID, T.Name AS "Full Name", timestamp, day, n value, k AS select FROM public.T
+SELECT n + 1, n::text, 'a'::text, upper(name), CASE WHEN flag THEN 1 END, (SELECT max(k) FROM u), EXISTS (SELECT FROM e), ARRAY[k], tags[1], extract(year FROM day), trim(name), 1.5::real FROM t
+SELECT x.*, 'text' AS a, NULL AS b, true FROM t AS x (key, kind)
+TABLE u
+SELECT 1 AS one, 'a' AS a
+VALUES (1, 'a'), (2.5, NULL)
+SELECT v.label, count(*) FROM t JOIN (VALUES (1, 'one'), (2, 'two')) AS v (k, label) USING (k) GROUP BY 1
+
+-- Groups
+SELECT date_trunc('day', timestamp) AS day, count(*), sum(n) FROM t GROUP BY 1 ORDER BY 1
+SELECT upper(name) AS town, round(avg(n)::numeric, 2) AS mean, var_samp(id) AS spread FROM t GROUP BY town
+SELECT k + 1 AS next, (k + 1) * 2 AS twice, sum(big), avg(big), sum(price) AS total, avg(ratio) AS mean, min(name), max(day) FROM u GROUP BY k + 1 HAVING count(*) > 1
+SELECT t.id, t.name, count(u.id) FROM t LEFT JOIN u ON u.k = t.k GROUP BY t.id
+SELECT count(*), sum(n), avg(price), max(name) FROM t WHERE id < 0
+SELECT 1 AS one FROM t HAVING count(*) > 3
+SELECT 'all' AS label, count(*) FROM t GROUP BY 1
+SELECT k, flag, grouping(k, flag), count(*) FROM t GROUP BY CUBE (k, flag)
+SELECT k, upper(name), sum(price) FROM t GROUP BY GROUPING SETS ((k), (2), ())
+SELECT k, count(DISTINCT name) AS a, sum(DISTINCT n), avg(DISTINCT n), count(*) FILTER (WHERE flag), bool_and(flag), bool_or(n > 1), every(n < 9) FROM t GROUP BY k
+SELECT k, variance(n), var_pop(price), stddev(price), stddev_samp(ratio), stddev_pop(n), var_samp(ratio) FROM t GROUP BY k
+SELECT corr(n, id), covar_pop(n, id), covar_samp(price, id), regr_slope(n, id), regr_intercept(n, id), regr_count(n, id), regr_r2(n, id), regr_avgx(n, id), regr_avgy(n, id), regr_sxx(n, id), regr_sxy(n, id), regr_syy(n, id) FROM t
+SELECT k, percentile_cont(0.5) WITHIN GROUP (ORDER BY price), percentile_disc(0.25) WITHIN GROUP (ORDER BY name DESC), mode() WITHIN GROUP (ORDER BY n) FROM t GROUP BY k
+SELECT k, string_agg(name, ',' ORDER BY id DESC), array_agg(n ORDER BY price, id), string_agg(DISTINCT name, '/') AS names, array_agg(DISTINCT n) AS numbers, array_agg(id ORDER BY id) FILTER (WHERE n > 2) AS some_ids FROM t GROUP BY k
+SELECT k, cardinality(array_agg(n)), length(string_agg(name, ', ')) FROM t GROUP BY k
+SELECT k, json_agg(n ORDER BY id), jsonb_agg(doc ORDER BY id), json_object_agg(id, name ORDER BY id), jsonb_object_agg(id, price) FROM t GROUP BY k
+SELECT k, (max(timestamp) - min(timestamp))::text AS span, sum(timestamp - day)::text, avg(timestamp - day)::text, max(timestamp - day)::text FROM t GROUP BY k
+SELECT doc -> 'b' AS b, doc ->> 'a' AS a, count(*) FROM t GROUP BY 1, 2
+SELECT tags, count(*) FROM t GROUP BY tags
+SELECT CASE WHEN n IN (1, 2) THEN 'low' WHEN n BETWEEN 3 AND 10 THEN 'mid' ELSE 'other' END AS size, coalesce(name, '?') AS name, count(*) FROM t GROUP BY size, 2
+SELECT k, (SELECT count(*) FROM u WHERE u.k = t.k) AS others FROM t GROUP BY k HAVING sum(n) > (SELECT min(n) FROM e)
+
+-- Order, limits and DISTINCT
+SELECT id FROM t ORDER BY price, id LIMIT 4
+SELECT id, name FROM t ORDER BY name DESC, 1 OFFSET 2 FETCH FIRST 3 ROWS ONLY
+SELECT k, count(*) AS n FROM t GROUP BY k ORDER BY sum(price) DESC NULLS LAST, n, k LIMIT 2
+SELECT id FROM t ORDER BY timestamp - day DESC, id LIMIT 3
+SELECT DISTINCT k, flag FROM t ORDER BY flag, k LIMIT 5
+SELECT DISTINCT ON (k) k, id FROM t ORDER BY k, timestamp DESC, id
+SELECT DISTINCT ON (upper(name), flag) id FROM u ORDER BY flag, upper(name), price, id LIMIT 5
+SELECT DISTINCT ON (k) k FROM e
+SELECT * FROM (SELECT id, row_number() OVER (PARTITION BY k ORDER BY price DESC, id) AS place FROM t) ranked WHERE place <= 2
+SELECT count(*) FROM (SELECT id FROM t LIMIT 3) some_rows
+
+-- Windows
+SELECT id, price / nullif(sum(price) OVER (PARTITION BY k), 0) AS share, ntile(2) OVER (ORDER BY id) AS half FROM t
+SELECT id, avg(price) OVER (ORDER BY id ROWS BETWEEN 1 PRECEDING AND 1 FOLLOWING), sum(n) OVER (ORDER BY id ROWS 2 PRECEDING) FROM t
+SELECT id, rank() OVER w, dense_rank() OVER w, percent_rank() OVER w, cume_dist() OVER w, count(*) OVER w FROM t WINDOW w AS (PARTITION BY flag ORDER BY n)
+SELECT id, lag(name) OVER w, lead(n, 2, 0) OVER w, lag(price, -1, 1) OVER w AS next, lag(n, 1, k) OVER w AS fallback FROM t WINDOW p AS (PARTITION BY k), w AS (p ORDER BY id)
+SELECT id, first_value(n) OVER w, last_value(n) OVER w, nth_value(name, 2) OVER w, last_value(name) OVER (w ROWS BETWEEN UNBOUNDED PRECEDING AND UNBOUNDED FOLLOWING) AS final FROM t WINDOW w AS (PARTITION BY k ORDER BY id)
+SELECT id, sum(n) OVER (ORDER BY timestamp RANGE BETWEEN interval '1 day' PRECEDING AND CURRENT ROW), count(*) OVER (ORDER BY n RANGE BETWEEN 2 PRECEDING AND 3 FOLLOWING), max(n) OVER (ORDER BY day RANGE '40 days' PRECEDING) FROM t
+SELECT k, sum(count(*)) OVER (), rank() OVER (ORDER BY max(price) DESC) FROM t GROUP BY k
+SELECT id, count(*) FILTER (WHERE flag) OVER (PARTITION BY k), stddev(n) OVER (), array_agg(n) OVER (ORDER BY id), string_agg(name, ',') OVER (ORDER BY id) FROM t
+SELECT row_number() OVER () FROM t
+SELECT id, extract(epoch FROM timestamp - lag(timestamp) OVER (ORDER BY id)) AS gap FROM e
+
+-- Joins and subqueries
+SELECT k, t.id, u.id AS other FROM t FULL JOIN u USING (k)
+SELECT * FROM (SELECT id, k FROM t) a NATURAL LEFT JOIN (SELECT id::bigint, name FROM u) b
+SELECT a.id, b.id AS b, c.id AS c FROM e a, t b RIGHT JOIN u c ON b.id = c.id WHERE a.id = 1
+SELECT a.id, c.name FROM t a LEFT JOIN (u b JOIN e c ON b.k = c.id) ON a.id = b.id
+SELECT t.id, u.id AS other FROM t JOIN u ON t.name IS NOT DISTINCT FROM u.name AND t.price = u.price
+SELECT id FROM t WHERE (k, n) IN (SELECT k, n FROM u) OR n > ALL (SELECT n FROM e WHERE n < 5)
+SELECT id, n = ANY (SELECT big FROM u) AS a, n < ALL (SELECT n FROM u) AS b, n >= ANY (SELECT n FROM u WHERE id < 0) AS c FROM t
+SELECT id FROM t WHERE k <= ALL (SELECT k FROM u WHERE flag)
+SELECT id FROM t WHERE n NOT IN (SELECT price FROM u WHERE price IS NOT NULL)
+SELECT id, (SELECT avg(price) FROM u WHERE u.k = t.k), ARRAY(SELECT e.id FROM e WHERE e.k = t.k ORDER BY e.id DESC) FROM t
+SELECT t.id, c.n FROM t, LATERAL (SELECT count(*) AS n FROM u WHERE u.k = t.k) c
+SELECT s.id, b.id AS best FROM t s, LATERAL (SELECT id FROM u WHERE u.id >= s.id ORDER BY n DESC, id LIMIT 1) b
+SELECT s.id, b.name FROM t s LEFT JOIN LATERAL (SELECT name FROM u WHERE u.k = s.k ORDER BY price, id LIMIT 2) b ON true
+SELECT id, (SELECT name FROM u WHERE u.k = t.k ORDER BY timestamp DESC, id LIMIT 1) FROM t
+
+-- Set operations and WITH
+SELECT k, NULL AS a, 'x' AS b FROM t UNION SELECT price, day, name FROM u
+SELECT k FROM t UNION ALL SELECT n FROM u INTERSECT SELECT id FROM e ORDER BY 1 DESC LIMIT 7
+SELECT name FROM t EXCEPT ALL SELECT name FROM e
+WITH t AS (SELECT k, n FROM u), sums (k, total) AS MATERIALIZED (SELECT k, sum(n) FROM t GROUP BY k) SELECT * FROM sums JOIN t USING (k)
+WITH RECURSIVE below AS (SELECT id, 0 AS depth FROM t WHERE id < 3 UNION ALL SELECT s.id, depth + 1 FROM t s JOIN below b ON s.k = b.id AND s.id > b.id) SELECT name, depth FROM below JOIN t USING (id)
+WITH RECURSIVE reach (id) AS (SELECT 1 UNION SELECT t.k FROM t JOIN reach ON t.id = reach.id) SELECT * FROM reach
+
+-- Functions that return rows
+SELECT id, unnest(tags) FROM t
+SELECT tag, count(*) FROM t, unnest(tags) AS tag GROUP BY tag
+SELECT id, x.* FROM t LEFT JOIN LATERAL unnest(tags) WITH ORDINALITY AS x (tag, place) ON true
+SELECT * FROM generate_series(1, 5) AS n
+SELECT id, generate_series(1, k) FROM t
+SELECT s, count(t.id) FROM generate_series(0.5, 3, 0.75) s LEFT JOIN t ON t.price > s GROUP BY s
+SELECT d::date, count(t.id) FROM generate_series(date '2026-03-07', date '2026-03-10', interval '1 day') d LEFT JOIN t ON t.timestamp::date = d GROUP BY 1
+SELECT id, value, jsonb_array_elements_text(doc -> 'tags') FROM t, jsonb_array_elements(doc -> 'tags')
+SELECT id, x, y FROM t, json_array_elements(doc::json -> 'tags') x, json_array_elements_text(doc::json -> 'tags') y
+SELECT id, a.key, a.value, b.value AS text FROM t, jsonb_each(doc) a JOIN jsonb_each_text(doc) b USING (key)
+SELECT id, a.value::text, b.key FROM t CROSS JOIN json_each(doc::json) a, json_each_text(doc::json) b
+SELECT id, jsonb_object_keys(doc), key FROM t, json_object_keys(doc::json) key
+SELECT id, word, regexp_matches(name, '([a-z])(.)', 'g') FROM t, regexp_split_to_table(name, '\s+') word
+SELECT id, unnest(regexp_matches(name, '(.)(.)', 'g')) FROM t
+SELECT id, string_to_table(name, 'o') FROM t
+SELECT k, unnest(array_agg(n)) FROM t GROUP BY k

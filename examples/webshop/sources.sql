@@ -1,0 +1,19 @@
+-- One event for each order. 'details' keeps whatever else the shop sends.
+CREATE TABLE checkouts (
+  id        bigint NOT NULL,
+  email     text,
+  cents     integer,
+  details   jsonb,
+  timestamp timestamp,
+  WATERMARK FOR timestamp AS timestamp - interval '5 seconds'
+) WITH (
+  connector = 'kafka',
+  topic = 'checkouts',
+  properties.bootstrap.servers = '${BROKER}',
+  scan.startup.mode = 'earliest-offset',
+  format = 'json'
+);
+
+-- Inlined wherever it is called, so every view rounds in the same way.
+CREATE FUNCTION euros(cents numeric) RETURNS numeric
+RETURN round(cents / 100, 2);
