@@ -29,6 +29,30 @@ class CheckCommandTest {
     }
 
     @Test
+    void whatNeitherEngineCanRunIsAnErrorAtItsClause() throws IOException {
+        CommandRun run = project.with("a.sql", """
+                CREATE TABLE e (id INT, parent INT, ts TIMESTAMP(3), WATERMARK FOR ts AS ts) WITH (KAFKA);
+                CREATE VIEW tree AS WITH RECURSIVE r (id) AS (SELECT 0 UNION SELECT e.id FROM e JOIN r ON e.parent = r.id) SELECT * FROM r;
+                CREATE MATERIALIZED VIEW fine AS SELECT COUNT(*) AS n FROM tree;
+                CREATE MATERIALIZED VIEW either AS SELECT * FROM e
+                MATCH_RECOGNIZE (ORDER BY ts MEASURES A.id AS a PATTERN (A | B) DEFINE A AS A.id > 1);
+                CREATE MATERIALIZED VIEW total AS
+                WITH RECURSIVE r (id) AS (SELECT id FROM e UNION SELECT MAX(id) FROM r) SELECT * FROM r;
+                """).run("check");
+
+        assertThat(run.out().lines().filter(line -> line.contains(": error: ")))
+                .as(run.out())
+                .satisfiesExactly(
+                        line -> assertThat(line)
+                                .startsWith("a.sql:5:1: error: Neither engine")
+                                .contains("alternatives", "Flink refuses MATCH_RECOGNIZE"),
+                        line -> assertThat(line)
+                                .startsWith("a.sql:7:6: error: Neither engine")
+                                .contains("an aggregate without GROUP BY", "Flink has no WITH RECURSIVE"));
+        assertThat(run.out()).doesNotContain("runs on Flink");
+    }
+
+    @Test
     void printsEveryErrorAndNoneThatOnlyFollowsFromAnother() throws IOException {
         CommandRun run = project.with("a.sql", """
                         CREATE TABLE a1 AS SELECT y FROM t;
@@ -92,6 +116,23 @@ class CheckCommandTest {
                         line -> assertThat(line).contains("e.sql:2:1: warning", "(localhost)"),
                         line -> assertThat(line).contains("e.sql:2:1: warning", "copies can get rows twice"));
         assertThat(run.exitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void whatFlinkRefusesOnlyAtTheStartIsNamedBefore() throws IOException {
+        CommandRun run = project.with(
+                        "a.sql", "CREATE MATERIALIZED VIEW a AS SELECT x FROM t QUALIFY RANK() OVER (ORDER BY x) <= 3;")
+                .with(
+                        "b.sql",
+                        "CREATE MATERIALIZED VIEW b AS SELECT x FROM t QUALIFY ROW_NUMBER() OVER (ORDER BY x) <= 3;")
+                .run("check", "--for", "flink");
+
+        assertThat(run.out().lines().filter(line -> line.contains(": error: ")))
+                .as(run.out())
+                .singleElement()
+                .asString()
+                .startsWith("a.sql:1:1")
+                .contains("Flink refuses a top-N", "RANK");
     }
 
     @Test

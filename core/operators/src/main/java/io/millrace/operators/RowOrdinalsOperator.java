@@ -9,6 +9,7 @@ import io.millrace.dataflow.OperatorFactory;
 import io.millrace.dataflow.Output;
 import io.millrace.dataflow.Spillable;
 import io.millrace.plan.RowOrdinals;
+import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.plan.spec.Columns;
 import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
@@ -66,7 +67,7 @@ public final class RowOrdinalsOperator implements Spillable {
     /** The columns by which rows are sent to shards: those whose hash is the same for all equal values. */
     public static int[] shardKey(RowOrdinals node, RowType inputType) {
         return node.columns().stream()
-                .filter(column -> !WholeRowHashes.isStructured(inputType.getTypeAt(column)))
+                .filter(column -> !StructuredKeys.isStructured(inputType.getTypeAt(column)))
                 .mapToInt(Integer::intValue)
                 .toArray();
     }

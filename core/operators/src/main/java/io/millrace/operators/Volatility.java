@@ -30,11 +30,18 @@ public final class Volatility {
     /** Whether it gives the same value whenever it is evaluated for a row. That is not assumed of user-defined functions. */
     public static boolean isImmutable(@Nullable Expression expression) {
         return !hasCall(
-                expression,
-                call -> !(call.function() instanceof FunctionIdentifier.BuiltIn function)
-                        || OF_ARRIVAL.contains(function.name())
-                        || OF_CLOCK_OR_CHANCE.contains(function.name())
-                        || (call.calls("UNIX_TIMESTAMP") && call.operands().isEmpty()));
+                expression, call -> !(call.function() instanceof FunctionIdentifier.BuiltIn) || isVolatile(call));
+    }
+
+    /** Whether it calls a built-in function whose value differs from one evaluation to the next. */
+    public static boolean readsClockOrChance(@Nullable Expression expression) {
+        return hasCall(expression, Volatility::isVolatile);
+    }
+
+    private static boolean isVolatile(Call call) {
+        return OF_ARRIVAL.stream().anyMatch(call::calls)
+                || OF_CLOCK_OR_CHANCE.stream().anyMatch(call::calls)
+                || (call.calls("UNIX_TIMESTAMP") && call.operands().isEmpty());
     }
 
     /** Whether any of them reads the watermark, or the time at which its row arrived. */

@@ -5,6 +5,7 @@ import io.millrace.data.Column;
 import io.millrace.data.Hashing;
 import io.millrace.data.IntColumn;
 import io.millrace.data.ObjectColumn;
+import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.state.KeyTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,6 @@ import org.apache.flink.table.runtime.typeutils.InternalSerializers;
 import org.apache.flink.table.runtime.typeutils.MapDataSerializer;
 import org.apache.flink.table.runtime.typeutils.RowDataSerializer;
 import org.apache.flink.table.types.logical.LogicalType;
-import org.apache.flink.table.types.logical.LogicalTypeFamily;
-import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +33,7 @@ public final class WholeRowHashes {
     /** @param types of the key columns */
     public WholeRowHashes(int[] columns, List<LogicalType> types) {
         this.columns = columns;
-        types.forEach(type -> hashers.add(isStructured(type) ? hasher(type) : null));
-    }
-
-    public static boolean isStructured(LogicalType type) {
-        return type.is(LogicalTypeFamily.CONSTRUCTED) || type.is(LogicalTypeRoot.STRUCTURED_TYPE);
+        types.forEach(type -> hashers.add(StructuredKeys.isStructured(type) ? hasher(type) : null));
     }
 
     private static ToIntFunction<Object> hasher(LogicalType type) {

@@ -52,6 +52,8 @@ public sealed interface PlanNode
                 Match,
                 ProcessTableFunction,
                 RowOrdinals,
+                Recursion,
+                WorkingTable,
                 TemporalFilter,
                 Sink,
                 UnknownNode {

@@ -3,15 +3,11 @@ package io.millrace.planner;
 import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.plan.spec.SortField;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.flink.table.api.TableEnvironment;
 
@@ -37,6 +33,7 @@ final class AggregateSyntax {
             "ELSE",
             "HAVING",
             "QUALIFY",
+            "MEASURES",
             "BY",
             "BETWEEN",
             "LIKE",
@@ -50,13 +47,13 @@ final class AggregateSyntax {
     private final SqlStatement statement;
     private final List<SqlToken> tokens;
 
-    private final Map<SqlToken, String> blanked = new HashMap<>();
-    private final TreeMap<Integer, String> inserted = new TreeMap<>();
+    private final StatementEdits edits;
 
     private AggregateSyntax(SqlStatement statement, ExtraAggregateModule module) {
         this.module = module;
         this.statement = statement;
         this.tokens = statement.tokens();
+        this.edits = new StatementEdits(statement);
     }
 
     /** A function that the user has declared under one of these names takes precedence. */
@@ -72,16 +69,14 @@ final class AggregateSyntax {
             }
             isInQuery |= token.isWord("SELECT");
         }
-        if (syntax.inserted.isEmpty()) {
+        if (!syntax.edits.hasInsertions()) {
             return statement;
         }
-        SqlStatement result = statement.with(syntax.blanked);
-        for (Map.Entry<Integer, String> text : syntax.inserted.descendingMap().entrySet()) {
-            result = result.withInserted(text.getKey(), text.getValue());
-        }
-        return result.withMembers(statement.members().stream()
-                .map(member -> rewrite(environment, module, member))
-                .toList());
+        return syntax.edits
+                .result()
+                .withMembers(statement.members().stream()
+                        .map(member -> rewrite(environment, module, member))
+                        .toList());
     }
 
     private boolean isCall(int at) {
@@ -106,17 +101,17 @@ final class AggregateSyntax {
         int close = find(first, token -> false);
         switch (name(at)) {
             case "BOOL_AND", "EVERY", "BOOL_OR" -> {
-                replace(at, name(at).equals("BOOL_OR") ? "MAX" : "MIN");
-                insertBefore(first, " TRUE AND (");
-                insertBefore(close, ")");
+                edits.replace(at, name(at).equals("BOOL_OR") ? "MAX" : "MIN");
+                edits.insertBefore(first, " TRUE AND (");
+                edits.insertBefore(close, ")");
             }
             case "APPROX_COUNT_DISTINCT" -> {
-                replace(at, "COUNT");
-                insertBefore(first, first == at + 2 ? "DISTINCT " : "");
+                edits.replace(at, "COUNT");
+                edits.insertBefore(first, first == at + 2 ? "DISTINCT " : "");
             }
             case "MEDIAN" -> {
                 rename(at, ExtraAggregate.Kind.PERCENTILE_CONT, List.of(new SortField(0, true, false)));
-                insertBefore(first, " 0.5, ");
+                edits.insertBefore(first, " 0.5, ");
             }
             case "STRING_AGG" -> rewriteOrdered(at, ExtraAggregate.Kind.LISTAGG, first, close);
             default -> rewriteOrdered(at, ExtraAggregate.Kind.valueOf(name(at)), first, close);
@@ -131,10 +126,8 @@ final class AggregateSyntax {
         boolean isPercentile =
                 kind == ExtraAggregate.Kind.PERCENTILE_CONT || kind == ExtraAggregate.Kind.PERCENTILE_DISC;
         if (isOrdered && (collects || isPercentile || kind == ExtraAggregate.Kind.MODE)) {
-            for (int i = isWithinGroup ? close : order; i <= order + 1; i++) {
-                blank(i);
-            }
-            insertBefore(order, first == close ? "" : ",");
+            edits.blank(isWithinGroup ? close : order, order + 2);
+            edits.insertBefore(order, first == close ? "" : ",");
             rename(at, kind, sortKeys(at, first, order + 2));
         } else if (isPercentile) {
             throw SqlError.in(
@@ -147,7 +140,7 @@ final class AggregateSyntax {
         } else if (!collects) {
             rename(at, kind, List.of());
         } else if (name(at).equals("STRING_AGG")) {
-            replace(at, "LISTAGG");
+            edits.replace(at, "LISTAGG");
         }
     }
 
@@ -160,7 +153,7 @@ final class AggregateSyntax {
             int end = placesNulls ? next - 2 : next;
             boolean isDescending = isWord(end - 1, "DESC");
             end -= isDescending || isWord(end - 1, "ASC") ? 1 : 0;
-            IntStream.range(end, next).forEach(this::blank);
+            edits.blank(Math.min(end, next), next);
             if (isWord(call + 2, "DISTINCT") && start < end) {
                 checkDistinctKey(firstArgument, start, end);
             }
@@ -202,22 +195,7 @@ final class AggregateSyntax {
     }
 
     private void rename(int at, ExtraAggregate.Kind kind, List<SortField> order) {
-        replace(at, SqlToken.quoted(module.declare(new ExtraAggregate(kind, order))));
-    }
-
-    private void replace(int at, String text) {
-        blank(at);
-        insertBefore(at, text);
-    }
-
-    private void blank(int at) {
-        blanked.put(tokens.get(at), " ".repeat(tokens.get(at).text().length()));
-    }
-
-    private void insertBefore(int at, String text) {
-        if (!text.isEmpty()) {
-            inserted.merge(tokens.get(at).start(), text, String::concat);
-        }
+        edits.replace(at, SqlToken.quoted(module.declare(new ExtraAggregate(kind, order))));
     }
 
     private String name(int at) {

@@ -2,33 +2,57 @@ package io.millrace.planner;
 
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Executable;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.Arrays;
-import java.util.function.Predicate;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Calls the classes of Flink's planner by reflection, since they are in a class loader of their own. */
 final class Calcite {
+    private static final Method[] NONE = {};
+
+    /** The public methods of a class by name. Reflection copies all of them for each request. */
+    private static final ClassValue<Map<String, Method[]>> METHODS = new ClassValue<>() {
+        @Override
+        protected Map<String, Method[]> computeValue(Class<?> type) {
+            return Stream.of(type.getMethods())
+                    .collect(Collectors.groupingBy(
+                            Method::getName,
+                            Collectors.collectingAndThen(Collectors.toList(), same -> same.toArray(NONE))));
+        }
+    };
+
     private final ClassLoader loader;
+    private final Map<String, Class<?>> types = new HashMap<>();
 
     Calcite(ClassLoader loader) {
         this.loader = loader;
     }
 
     Class<?> type(String name) throws ClassNotFoundException {
-        return loader.loadClass(name);
+        Class<?> type = types.get(name);
+        if (type == null) {
+            type = loader.loadClass(name);
+            types.put(name, type);
+        }
+        return type;
     }
 
     Object create(String type, Object... arguments) throws ReflectiveOperationException {
-        return find(type(type).getConstructors(), any -> true, arguments).newInstance(arguments);
+        return find(type(type).getConstructors(), arguments).newInstance(arguments);
     }
 
     Object callStatic(String type, String method, Object... arguments) throws ReflectiveOperationException {
-        return find(type(type).getMethods(), method::equals, arguments).invoke(null, arguments);
+        return find(METHODS.get(type(type)).getOrDefault(method, NONE), arguments)
+                .invoke(null, arguments);
     }
 
     static Object call(Object target, String method, Object... arguments) throws ReflectiveOperationException {
-        Method found = find(target.getClass().getMethods(), method::equals, arguments);
+        Method found = find(METHODS.get(target.getClass()).getOrDefault(method, NONE), arguments);
         found.setAccessible(true); // The class of the target may not be public.
         return found.invoke(target, arguments);
     }
@@ -37,12 +61,16 @@ final class Calcite {
         return target.getClass().getField(name).get(target);
     }
 
-    private static <T extends Executable> T find(T[] candidates, Predicate<String> name, Object[] arguments)
-            throws NoSuchMethodException {
+    static Object privateField(Object target, String name) throws ReflectiveOperationException {
+        Field field = target.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(target);
+    }
+
+    private static <T extends Executable> T find(T[] candidates, Object[] arguments) throws NoSuchMethodException {
         for (T candidate : candidates) {
             Class<?>[] types = candidate.getParameterTypes();
-            if (name.test(candidate.getName())
-                    && types.length == arguments.length
+            if (types.length == arguments.length
                     && IntStream.range(0, types.length).allMatch(i -> MethodType.methodType(types[i])
                             .wrap()
                             .returnType()

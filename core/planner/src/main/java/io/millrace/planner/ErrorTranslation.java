@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns what Flink and Calcite throw into a {@link SqlError}: the real message first, at its place in the file, with
- * the nearest valid name. The forms it knows are those of Flink 2.3; an unknown one keeps its own words and points at
- * its statement.
+ * the nearest valid name. The forms it knows are those of Flink 2.3; an unknown one keeps its own words, unless
+ * these are the planner's internals, and points at its statement.
  */
 final class ErrorTranslation {
     /** Flink's names for the catalog and database that nobody named. */
@@ -49,9 +49,11 @@ final class ErrorTranslation {
 
     private final Names names;
     private final OptionErrors options;
+    private final Map<String, SqlStatement> declarations;
 
     ErrorTranslation(Names names, Map<String, SqlStatement> declarations, Map<String, SqlStatement> models) {
         this.names = names;
+        this.declarations = declarations;
         this.options = new OptionErrors(declarations, models);
     }
 
@@ -69,9 +71,9 @@ final class ErrorTranslation {
                 .or(() -> options.translate(messages, statement, failure))
                 .or(() -> inserted(messages, statement, failure))
                 .or(() -> extraAggregate(messages, statement, failure))
+                .or(() -> PlannerErrors.translate(messages, new QueryText(statement, declarations.values()), failure))
                 .or(() -> placed(messages, statement, failure))
                 .or(() -> TimeErrors.translate(messages, statement, failure))
-                .or(() -> correlated(messages, statement, failure))
                 .orElseGet(() -> unplaced(failure, messages, statement));
     }
 
@@ -89,19 +91,6 @@ final class ErrorTranslation {
             }
         }
         return messages;
-    }
-
-    /** Flink takes a subquery apart from the query around it, but not over the rows of a VALUES clause. */
-    private static Optional<SqlError> correlated(List<String> messages, SqlStatement statement, Throwable failure) {
-        return messages.stream()
-                .filter(message -> message.contains("unexpected correlate variable"))
-                .findFirst()
-                .map(message -> at(
-                        statement,
-                        statement.tokens().get(0),
-                        "The planner cannot decorrelate this correlated subquery",
-                        "Write it as a join. Correlated subqueries over VALUES are not supported: put the rows into a file or a topic.",
-                        failure));
     }
 
     /** Wrong arguments of an {@link ExtraAggregate}, without the name that the planner knows it by. */
@@ -243,6 +232,10 @@ final class ErrorTranslation {
     private SqlError unplaced(Throwable failure, List<String> messages, SqlStatement statement) {
         Throwable root = Causes.root(failure);
         String deepest = describe(root, messages);
+        boolean isQuery = statement.tokens().stream().anyMatch(token -> token.isWord("SELECT"));
+        if (isQuery && PlannerErrors.isFault(root, deepest.lines().findFirst().orElse(""))) {
+            return PlannerErrors.fault(new QueryText(statement, declarations.values()), failure);
+        }
         Optional<SqlToken> named = Stream.concat(Stream.of(deepest), messages.stream())
                 .flatMap(message -> NAMED.matcher(message).results())
                 .map(result -> firstGroup(result))
@@ -302,7 +295,7 @@ final class ErrorTranslation {
             String reason,
             @Nullable String hint,
             Throwable failure) {
-        String words = hint == null || hint.isBlank() ? null : hint.strip();
+        String words = hint == null || hint.isBlank() || PlannerErrors.isInternal(hint) ? null : hint.strip();
         return new SqlError(code, statement.file(), position, reason, words, failure);
     }
 

@@ -8,6 +8,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Steps of the planner's program that get two kinds of {@code OVER} windows past Flink's checks: several windows in one {@code SELECT},
@@ -35,7 +36,29 @@ final class OverWindows {
 
     /** Replaces each logical node with several windows by a chain of nodes with one. */
     Object split(Object tree) throws ReflectiveOperationException {
-        return bottomUp(tree, LOGICAL, node -> groups(node).size() > 1 ? chain(node) : node);
+        return bottomUp(
+                tree, LOGICAL, node -> groups(node).size() > 1 ? chain(withUniqueNames(node)) : withUniqueNames(node));
+    }
+
+    /** Each window names its results alike, and those of a subquery may reach it under these names. */
+    private Object withUniqueNames(Object window) throws ReflectiveOperationException {
+        List<?> names = (List<?>) call(call(window, "getRowType"), "getFieldNames");
+        if (Set.copyOf(names).size() == names.size()) {
+            return window;
+        }
+        Object type = call(
+                call(call(window, "getCluster"), "getTypeFactory"),
+                "createStructType",
+                Relations.map(fields(window), field -> call(field, "getType")),
+                calcite.callStatic("org.apache.calcite.sql.validate.SqlValidatorUtil", "uniquify", names, true));
+        return calcite.create(
+                LOGICAL,
+                call(window, "getCluster"),
+                call(window, "getTraitSet"),
+                call(window, "getInput"),
+                call(window, "getConstants"),
+                type,
+                groups(window));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.millrace.plan.PlanException;
 import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.spec.CatalogTable;
 import java.util.HashMap;
@@ -50,6 +51,15 @@ final class PlanAnalysis {
             return sound(read(planJson), sink -> true).map(SoundPlan::plan);
         } catch (PlanException e) {
             return Optional.empty();
+        }
+    }
+
+    /** See {@link StructuredKeys#matterIn}. */
+    boolean hasStructuredKeys(String planJson) {
+        try {
+            return StructuredKeys.matterIn(read(planJson));
+        } catch (PlanException e) {
+            return false;
         }
     }
 

@@ -21,6 +21,7 @@ import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.TemporalJoin;
 import io.millrace.plan.WindowJoin;
 import io.millrace.plan.changelog.ClockConditions;
+import io.millrace.plan.changelog.Recursions;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputColumns;
@@ -184,7 +185,9 @@ final class PlanWarnings {
                     node,
                     () -> text.find(Set.of("JOIN", "EXISTS", "IN", "INTERSECT", "EXCEPT"), keys),
                     "This join keeps every row of",
-                    "Use an interval, window, temporal or lookup join, or " + TTL);
+                    new Recursions(plan).isInLoop(node)
+                            ? "The state of WITH RECURSIVE has no time to live: read a table with a key instead."
+                            : "Use an interval, window, temporal or lookup join, or " + TTL);
         }
         List<Integer> partition = node instanceof Deduplicate deduplicate
                 ? deduplicate.uniqueKeys()

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The steps by which Flink plans streams, and two more, before and after the one that computes subqueries by joins. There the planner
  * takes a table that is read twice for one, so that a join is by another column where it is read for the second time; and it gives up
- * where a temporal join stands beside a subquery, since the time of that join refers to a row as well. Further steps are those of {@link OverWindows}.
+ * where a temporal join stands beside a subquery, since the time of that join refers to a row as well. Further steps are those of {@link OverWindows}
+ * and {@link SubquerySteps}.
  */
 final class PlannerProgram {
     private static final String PROGRAMS = "org.apache.flink.table.planner.plan.optimize.program.";
@@ -58,8 +59,24 @@ final class PlannerProgram {
                 adjust(call(rules, "get"), without, sums);
             }
         }
+        if (without != null && without.matcher(PlannerRules.ANY_RANK_AS_TOP_N).find()) {
+            for (Object member :
+                    (List<?>) Calcite.privateField(call(call(program, "get", "logical_rewrite"), "get"), "programs")) {
+                if (loader.loadClass(PROGRAMS + "FlinkRuleSetProgram").isInstance(call(member, "_1"))) {
+                    adjust(call(member, "_1"), Pattern.compile(PlannerRules.ANY_RANK_AS_TOP_N), sums);
+                }
+            }
+        }
         Method addBefore = chain.getMethod("addBefore", String.class, String.class, step);
         addBefore.invoke(program, SUBQUERIES_AS_JOINS, "marked", step(step, (tree, context) -> trees.marked(tree)));
+        SubquerySteps subqueries = new SubquerySteps(loader);
+        addBefore.invoke(program, "subquery_rewrite", "prepared_subqueries", step(step, subqueries::prepared));
+        Object flinks = call(chain.getMethod("remove", String.class).invoke(program, SUBQUERIES_AS_JOINS), "get");
+        addBefore.invoke(
+                program,
+                AFTER_IT,
+                SUBQUERIES_AS_JOINS,
+                step(step, (tree, context) -> subqueries.decorrelated(flinks, tree, context)));
         addBefore.invoke(program, AFTER_IT, "unmarked", step(step, (tree, context) -> trees.unmarked(tree)));
         OverWindows windows = new OverWindows(loader);
         addBefore.invoke(program, "physical", "split", step(step, (tree, context) -> windows.split(tree)));

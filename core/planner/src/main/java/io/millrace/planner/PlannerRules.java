@@ -2,10 +2,12 @@ package io.millrace.planner;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.plan.json.CompiledPlanJson;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,30 +30,51 @@ final class PlannerRules {
     private static final String COLUMNS_BEFORE_COMPARISON = "ProjectSetOpTransposeRule";
     /** Drops the aggregate of grouping sets over unique rows. The grand total of no rows then goes missing, or to the next aggregate. */
     private static final String REDUNDANT_GROUPS = "AggregateRemoveRule";
+    /** Takes any filter on a rank for a top-N, and fails if it has no upper bound. */
+    static final String ANY_RANK_AS_TOP_N = "FlinkLogicalRankRuleForRangeEnd";
+
     /** How {@code GROUPING SETS}, {@code ROLLUP} and {@code CUBE} appear in a plan. */
     private static final String GROUPING_SETS = "\"stream-exec-expand_";
     /** How {@code INTERSECT ALL} and {@code EXCEPT ALL} appear in a plan. */
     private static final String COMPARES_ROWS = "$REPLICATE_ROWS$";
 
-    /** How planning fails if the cast of a time attribute was moved into {@code INTERSECT ALL} or {@code EXCEPT ALL}. */
-    private static final Pattern FAILED_COMPARISON = Pattern.compile("Rewrite(Minus|Intersect)AllRule");
+    /**
+     * By how planning fails, the rule that is to blame. The first moves the cast of a time attribute into {@code INTERSECT ALL} or
+     * {@code EXCEPT ALL}.
+     */
+    private static final Map<String, String> FAILING = Map.of(
+            "(?s).*Rewrite(Minus|Intersect)AllRule.*", COLUMNS_BEFORE_COMPARISON,
+            "(?s).*Rank end is not specified.*", ANY_RANK_AS_TOP_N);
 
     private PlannerRules() {}
 
     /** The plan of statements as JSON; throws what Flink's planner throws. */
     static String plan(TableEnvironment environment, Supplier<CompiledPlan> compile) {
+        return planWithout(environment, new TreeSet<>(), compile);
+    }
+
+    private static String planWithout(TableEnvironment environment, Set<String> rules, Supplier<CompiledPlan> compile) {
         String plan;
         try {
-            plan = plan(environment, null, compile);
+            plan = plan(environment, pattern(rules), compile);
         } catch (RuntimeException e) {
-            if (!FAILED_COMPARISON.matcher(String.valueOf(e.getMessage())).find()) {
+            int before = rules.size();
+            FAILING.forEach((message, rule) -> {
+                if (String.valueOf(e.getMessage()).matches(message)) {
+                    rules.add(rule);
+                }
+            });
+            if (rules.size() == before) {
                 throw e;
             }
-            plan = plan(environment, Pattern.compile(COLUMNS_BEFORE_COMPARISON), compile);
+            return planWithout(environment, rules, compile);
         }
-        Pattern rules = doubtful(plan);
-        plan = rules == null ? plan : plan(environment, rules, compile);
-        return sharesGroupingSets(plan) ? withoutReuse(environment, rules, compile) : plan;
+        plan = rules.addAll(doubtful(plan)) ? plan(environment, pattern(rules), compile) : plan;
+        return sharesGroupingSets(plan) ? withoutReuse(environment, pattern(rules), compile) : plan;
+    }
+
+    private static @Nullable Pattern pattern(Set<String> rules) {
+        return rules.isEmpty() ? null : Pattern.compile(String.join("|", rules));
     }
 
     /** Whether several aggregates read the same copies of rows. The engine cannot then give each its grand total of no rows. */
@@ -101,9 +124,9 @@ final class PlannerRules {
         }
     }
 
-    /** What matches the rules without which a plan has to be made; null if it is right. */
-    private static @Nullable Pattern doubtful(String planJson) {
-        StringJoiner rules = new StringJoiner("|").setEmptyValue("");
+    /** The rules without which a plan has to be made; none if it is right. */
+    private static List<String> doubtful(String planJson) {
+        List<String> rules = new ArrayList<>();
         if (planJson.contains(COMPARES_ROWS)) {
             rules.add(COLUMNS_BEFORE_COMPARISON);
         }
@@ -113,7 +136,7 @@ final class PlannerRules {
         if (joinsTotal(planJson)) {
             rules.add(TOTAL_BEFORE_JOIN);
         }
-        return rules.length() == 0 ? null : Pattern.compile(rules.toString());
+        return rules;
     }
 
     /** Whether an aggregate that has no groups is joined with anything. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.WorkFolder;
 import io.millrace.data.Secrets;
 import io.millrace.plan.changelog.KeyedChangelogs;
+import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,6 +28,7 @@ import org.apache.flink.table.catalog.GenericInMemoryCatalog;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.UnresolvedIdentifier;
 import org.apache.flink.table.operations.ddl.CreateTableOperation;
+import org.apache.flink.table.types.logical.RowType;
 
 /**
  * Flink's table environment in streaming mode, statement by statement. Whatever Flink throws leaves here as a
@@ -54,6 +56,7 @@ final class PlanningEnvironment {
     private final NamedFiles files;
     private final Dialects dialects;
     private final ExtraAggregateModule extraAggregates;
+    private final RecursionModule recursions;
     private final ServedCatalog served;
     private final TableAsQuery tablesAsQueries;
     /** The tables that {@link #inserts} create. */
@@ -75,6 +78,7 @@ final class PlanningEnvironment {
         this.files = new NamedFiles(environment, options.files());
         this.dialects = new Dialects(environment);
         this.extraAggregates = new ExtraAggregateModule(environment);
+        this.recursions = new RecursionModule(environment);
         this.served = new ServedCatalog(environment);
         this.analysis =
                 new PlanAnalysis(environment, served, () -> PlannedScript.classLoader(List.copyOf(jars), loader));
@@ -114,7 +118,7 @@ final class PlanningEnvironment {
         return settings.effective();
     }
 
-    /** The statement as the planner takes it, in its dialect, with tables for the files that it names, and aggregates in its own syntax. */
+    /** The statement as the planner takes it, in its dialect, with tables for the files that it names, and aggregates and recursion in its own syntax. */
     SqlStatement withFiles(SqlStatement given) {
         if (InlineFunctions.isDefinition(given)) {
             return given;
@@ -127,7 +131,22 @@ final class PlanningEnvironment {
             GroupingSetKeys.correct(environment);
             EmptyGroupingSets.correct(environment);
         }
-        return AggregateSyntax.rewrite(environment, extraAggregates, files.declare(statement));
+        return RecursiveSyntax.rewrite(
+                recursions,
+                this::typeOf,
+                AggregateSyntax.rewrite(environment, extraAggregates, files.declare(statement)));
+    }
+
+    private RowType typeOf(SqlStatement query) {
+        try {
+            return (RowType) environment
+                    .sqlQuery(StatementText.of(environment, query))
+                    .getResolvedSchema()
+                    .toSourceRowDataType()
+                    .getLogicalType();
+        } catch (Exception | LinkageError | AssertionError e) { // Flink lets a checked exception of its parser through.
+            throw errors.translate(e, query);
+        }
     }
 
     /** What a file is that a statement names. */
@@ -221,7 +240,7 @@ final class PlanningEnvironment {
     private void declareServed(SqlStatement statement, String text) {
         try {
             served.declare(statement, text);
-        } catch (Exception | LinkageError e) { // Flink lets a checked exception of its parser through.
+        } catch (Exception | LinkageError | AssertionError e) { // Flink lets a checked exception of its parser through.
             throw errors.translate(e, statement);
         }
     }
@@ -275,7 +294,7 @@ final class PlanningEnvironment {
                 return environment.executeInternal(TransactionPrefix.addTo(create));
             }
             return environment.executeSql(text);
-        } catch (Exception | LinkageError e) { // Flink lets a checked exception of its parser through.
+        } catch (Exception | LinkageError | AssertionError e) { // Flink lets a checked exception of its parser through.
             throw errors.translate(e, statement);
         }
     }
@@ -329,7 +348,7 @@ final class PlanningEnvironment {
             } else {
                 inserts.addInsertSql(StatementText.of(environment, statement));
             }
-        } catch (Exception | LinkageError e) { // As above.
+        } catch (Exception | LinkageError | AssertionError e) { // As above.
             throw errors.translate(e, statement);
         }
     }
@@ -338,7 +357,7 @@ final class PlanningEnvironment {
     void defineTable(SqlStatement statement) {
         try {
             createTable(statement);
-        } catch (Exception | LinkageError e) { // As above.
+        } catch (Exception | LinkageError | AssertionError e) { // As above.
             throw errors.translate(e, statement);
         }
     }
@@ -364,7 +383,9 @@ final class PlanningEnvironment {
         String json;
         try {
             json = PlanNumbering.fromOne(adjusted(WindowKeys.compile(environment, configuration(), inserts)));
-        } catch (Exception | LinkageError e) { // Flink lets a checked exception of its JSON library through.
+        } catch (Exception
+                | LinkageError
+                | AssertionError e) { // Flink lets a checked exception of its JSON library through.
             throw blame(statements, e);
         }
         List<PlannedScript.Insert> places = new ArrayList<>();
@@ -425,6 +446,9 @@ final class PlanningEnvironment {
         if (!RepeatedEvents.isDecided(options) && RepeatedEvents.matterIn(compiled, showsRows, analysis)) {
             options.put(KeyedChangelogs.OPTION.key(), "true");
         }
+        if (analysis.hasStructuredKeys(compiled)) {
+            options.put(StructuredKeys.EVERYWHERE.key(), "true");
+        }
         return new PlannedScript(
                 json, options, tables, List.copyOf(places), List.copyOf(jars), functions.calledBy(json), files, "");
     }
@@ -443,7 +467,7 @@ final class PlanningEnvironment {
                 StatementSet alone = environment.createStatementSet();
                 alone.addInsertSql(StatementText.of(environment, statement));
                 WindowKeys.compile(environment, configuration(), alone);
-            } catch (Exception | LinkageError e) { // As above.
+            } catch (Exception | LinkageError | AssertionError e) { // As above.
                 return errors.translate(e, statement);
             }
         }

@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import io.millrace.data.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -42,6 +43,7 @@ final class QueryText {
     /**
      * The place of one of some words; that of the statement if none is there.
      *
+     * @param words in upper case
      * @param names the columns and functions that the node uses
      */
     SqlPosition find(Set<String> words, Collection<String> names) {
@@ -51,7 +53,7 @@ final class QueryText {
         for (SqlStatement statement : statements) {
             List<SqlToken> tokens = statement.tokens();
             for (int at = 0; at < tokens.size(); at++) {
-                if (words.stream().anyMatch(tokens.get(at)::isWord)) {
+                if (words.contains(upper(tokens.get(at).text()))) {
                     long score =
                             around(tokens, at).stream().filter(wanted::contains).count();
                     if (score > bestScore) {
@@ -62,6 +64,22 @@ final class QueryText {
             }
         }
         return best;
+    }
+
+    boolean hasAny(Set<String> words) {
+        return statements.stream()
+                .flatMap(statement -> statement.tokens().stream())
+                .anyMatch(token -> words.contains(upper(token.text())));
+    }
+
+    /** An error at the first of some words. */
+    SqlError error(Set<String> words, String reason, String hint, Throwable failure) {
+        SqlPosition place = find(words, List.of());
+        SqlStatement statement = statements.stream()
+                .filter(each -> each.file().name().equals(place.file()))
+                .findFirst()
+                .orElseThrow();
+        return ErrorTranslation.error(ErrorCode.SQL, statement, place, reason, hint, failure);
     }
 
     /** The words of the expression or clause that a token is in. */

@@ -3,10 +3,12 @@ package io.millrace.planner;
 import io.millrace.data.NearestName;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Errors of Calcite's validator: names that do not exist, arguments that do not fit. */
@@ -52,6 +54,26 @@ final class SemanticErrors {
             "RAW",
             "VARIANT");
 
+    private static final Map<String, String> OTHER_TYPE_NAMES = Map.of(
+            "TEXT",
+            "STRING",
+            "TIMESTAMPTZ",
+            "TIMESTAMP_LTZ",
+            "INT2",
+            "SMALLINT",
+            "INT4",
+            "INT",
+            "INT8",
+            "BIGINT",
+            "FLOAT4",
+            "FLOAT",
+            "FLOAT8",
+            "DOUBLE",
+            "BOOL",
+            "BOOLEAN",
+            "BYTEA",
+            "BYTES");
+
     /** What is wrong, and what to do about it. */
     record Explanation(String reason, @Nullable String hint) {}
 
@@ -77,18 +99,27 @@ final class SemanticErrors {
                     NearestName.sentence(table.group(1), candidates));
         }
         Matcher column = NO_COLUMN.matcher(message);
-        if (column.matches()) {
+        if (column.matches() && column.group(2).equals("any table") && isAlias(column.group(1))) {
+            return new Explanation(
+                    "Column '" + column.group(1) + "' does not exist here",
+                    "An alias of the select list is visible only in ORDER BY and to outer queries. Repeat its expression, or select it in a subquery.");
+        } else if (column.matches()) {
             String where = column.group(2).equals("any table") ? "" : " in " + column.group(2);
             return new Explanation(
                     "Column '" + column.group(1) + "' does not exist" + where,
-                    NearestName.sentence(column.group(1), names.columnsIn(statement)));
+                    otherName(column.group(1), names.columnsIn(statement)));
         }
         Matcher target = NO_TARGET_COLUMN.matcher(message);
         if (target.matches()) {
             return missing("Column", target.group(1), names.columnsIn(statement));
         }
         Matcher identifier = NO_IDENTIFIER.matcher(message);
-        if (identifier.matches()) {
+        if (identifier.matches() && isCastTo(identifier.group(1))) {
+            String same = OTHER_TYPE_NAMES.get(identifier.group(1).toUpperCase(Locale.ROOT));
+            return new Explanation(
+                    "Type '" + identifier.group(1) + "' does not exist",
+                    same == null ? NearestName.sentence(identifier.group(1), TYPES) : "Write " + same + ".");
+        } else if (identifier.matches()) {
             boolean declares = statement.kind() == StatementKind.CREATE_TABLE;
             Set<String> candidates = names.columnsIn(statement);
             if (declares) {
@@ -103,7 +134,16 @@ final class SemanticErrors {
         Matcher arguments = WRONG_ARGUMENTS.matcher(message);
         if (arguments.matches()) {
             String forms = arguments.group(2).strip().replaceAll("\\s*\\n\\s*", ", ");
-            return new Explanation(arguments.group(1), "It takes " + ErrorTranslation.withoutStop(forms) + ".");
+            return new Explanation(
+                    arguments.group(1).replaceAll(" \\*(ROW|PROC)TIME\\*", ""),
+                    "It takes " + ErrorTranslation.withoutStop(forms) + ".");
+        }
+        if (message.startsWith("OVER must be applied")
+                && statement.identifier("FILTER").isPresent()) {
+            return new Explanation(
+                    "FILTER cannot be combined with OVER", "Write SUM(CASE WHEN condition THEN x END) OVER (…).");
+        } else if (message.startsWith("Illegal use of 'NULL'")) {
+            return new Explanation("The type of this NULL is not known", "Give it one, as in CAST(NULL AS INT).");
         }
         Matcher cast = CAST_OF_VARIANT.matcher(message);
         if (cast.matches()) {
@@ -115,7 +155,33 @@ final class SemanticErrors {
     }
 
     private static Explanation missing(String what, String name, Set<String> candidates) {
-        return new Explanation(what + " '" + name + "' does not exist", NearestName.sentence(name, candidates));
+        return new Explanation(what + " '" + name + "' does not exist", otherName(name, candidates));
+    }
+
+    /** The name itself may be among the candidates, since these include those that are out of scope. */
+    private static String otherName(String name, Set<String> candidates) {
+        return candidates.contains(name) ? "" : NearestName.sentence(name, candidates);
+    }
+
+    private boolean isAlias(String name) {
+        List<SqlToken> tokens = statement.tokens();
+        return IntStream.range(1, tokens.size() - 1)
+                .anyMatch(at -> isAfterAs(at, name)
+                        && (tokens.get(at + 1).isSymbol(",")
+                                || tokens.get(at + 1).isWord("FROM")));
+    }
+
+    private boolean isCastTo(String name) {
+        List<SqlToken> tokens = statement.tokens();
+        return tokens.stream().anyMatch(token -> token.isWord("CAST") || token.isWord("TRY_CAST"))
+                && IntStream.range(1, tokens.size() - 1)
+                        .anyMatch(
+                                at -> isAfterAs(at, name) && tokens.get(at + 1).isSymbol(")"));
+    }
+
+    private boolean isAfterAs(int at, String name) {
+        return statement.tokens().get(at - 1).isWord("AS")
+                && statement.tokens().get(at).value().equals(name);
     }
 
     private Explanation function(String name, String arguments) {
@@ -131,7 +197,9 @@ final class SemanticErrors {
         }
         Set<String> upper = new TreeSet<>();
         functions.forEach(f -> upper.add(f.toUpperCase(Locale.ROOT)));
-        return new Explanation("Function '" + name + "' does not exist", NearestName.sentence(name, upper));
+        upper.removeAll(Set.of("TOBASE64", "FROMBASE64")); // names of the Table API; SQL has them with an underscore
+        String hint = lower.equals("base64") ? "Use TO_BASE64 or FROM_BASE64." : NearestName.sentence(name, upper);
+        return new Explanation("Function '" + name + "' does not exist", hint);
     }
 
     /** The first sentence is the error; what follows it is the hint. */

@@ -8,6 +8,7 @@ import io.millrace.plan.ObjectiveOption;
 import io.millrace.plan.OnChange;
 import io.millrace.plan.OnError;
 import io.millrace.plan.OnOverflow;
+import io.millrace.plan.Recursion;
 import io.millrace.plan.RewindOptions;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import java.lang.reflect.Field;
@@ -174,6 +175,8 @@ final class Settings {
         options.put(OnError.OPTION.key(), OnError.OPTION);
         options.put(OnOverflow.OPTION.key(), OnOverflow.OPTION);
         options.put(KeyedChangelogs.OPTION.key(), KeyedChangelogs.OPTION);
+        options.put(Recursion.MAX_ITERATIONS.key(), Recursion.MAX_ITERATIONS);
+        options.put(Recursion.MAX_ROWS.key(), Recursion.MAX_ROWS);
         options.put(OnChange.OPTION.key(), OnChange.OPTION);
         options.put(RewindOptions.RETENTION.key(), RewindOptions.RETENTION);
         options.put(EventTimeOptions.MAX_AHEAD.key(), EventTimeOptions.MAX_AHEAD);

@@ -242,7 +242,9 @@ public final class SqlSession {
                     changes(json),
                     isSorted ? outer.order() : List.of(),
                     outer.limit());
-        } catch (Exception | LinkageError e) { // Flink lets a checked exception of its JSON library through.
+        } catch (Exception
+                | LinkageError
+                | AssertionError e) { // Flink lets a checked exception of its JSON library through.
             throw environment.dialects().withSwitch(environment.translate(e, statement), given);
         } finally {
             flink.dropTable(path, true);

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -195,6 +196,24 @@ public final class SqlStatement {
                 longer,
                 SqlLexer.tokens(longer.text().substring(start(), end() + added.length()), start()),
                 members);
+    }
+
+    /** The same with other words for some tokens, as in {@link #with}, and with more text at some offsets. */
+    SqlStatement edited(Map<SqlToken, String> words, NavigableMap<Integer, String> insertions) {
+        StringBuilder text = new StringBuilder(source.text());
+        words.forEach((token, word) -> text.replace(token.start(), token.end(), word));
+        SourceText edited = new SourceText(source.file(), text.toString(), source.replacements());
+        int end = end();
+        for (Map.Entry<Integer, String> insertion : insertions.descendingMap().entrySet()) {
+            edited = edited.withInserted(insertion.getKey(), insertion.getValue());
+            end += insertion.getValue().length();
+        }
+        return new SqlStatement(kind, edited, SqlLexer.tokens(edited.text().substring(start(), end), start()), members);
+    }
+
+    /** The tokens from one index to before another, as a query. */
+    SqlStatement part(int from, int to) {
+        return new SqlStatement(StatementKind.QUERY, source, tokens.subList(from, to), List.of());
     }
 
     int start() {

@@ -47,13 +47,14 @@ public final class StatementNames {
     /** What is known inside one pair of parentheses. */
     private static final class Scope {
         final Set<String> commonTables = new HashSet<>();
-        /** The common table expression whose query this is; it becomes visible when the scope ends. */
+        /** The common table expression whose query this is; unless it is recursive, it becomes visible when the scope ends. */
         @Nullable
         String defines;
 
         boolean hasSelect;
         boolean inFrom;
         boolean inWith;
+        boolean isRecursive;
 
         @Nullable
         String nextCommonTable;
@@ -155,6 +156,9 @@ public final class StatementNames {
         inner.inFrom = expectsRelation; // a join in parentheses, unless a query begins
         if (scope().inWith && (is(at - 1, "AS") || is(at - 1, "MATERIALIZED"))) {
             inner.defines = scope().nextCommonTable;
+            if (scope().isRecursive && inner.defines != null) {
+                scope().commonTables.add(inner.defines);
+            }
         }
         scopes.push(inner);
     }
@@ -172,7 +176,12 @@ public final class StatementNames {
     private int word(int at) {
         Scope scope = scope();
         String word = upper(tokens.get(at));
-        if (scope.inWith && (is(at - 1, "WITH") || isSymbol(at - 1, ","))) {
+        if (word.equals("WITH") && is(at + 1, "RECURSIVE")) {
+            scope.inWith = true;
+            scope.isRecursive = true;
+            scope.inFrom = false;
+            return at + 1;
+        } else if (scope.inWith && (is(at - 1, "WITH") || is(at - 1, "RECURSIVE") || isSymbol(at - 1, ","))) {
             scope.nextCommonTable = tokens.get(at).value();
         } else if (word.equals("WITH")) {
             // Also found in TIMESTAMP WITH LOCAL TIME ZONE, and before options.

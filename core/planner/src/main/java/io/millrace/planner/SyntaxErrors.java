@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Errors of Flink's SQL parser, whose messages list every token that could have followed. */
 final class SyntaxErrors {
-    private static final Pattern ENCOUNTERED =
-            Pattern.compile("(?s)Encountered \"(.*?)\" at line (\\d+), column (\\d+)\\.(.*)");
+    private static final Pattern ENCOUNTERED = Pattern.compile(
+            "(?s)(?:Encountered|Incorrect syntax near the keyword) [\"'](.*?)[\"'] at line (\\d+), column (\\d+)\\.(.*)");
     private static final Pattern LEXICAL = Pattern.compile("(?s)Lexical error at line (\\d+), column (\\d+)\\.(.*)");
     private static final Pattern EXPECTED = Pattern.compile("(?m)^\\s*(?:Was expecting:\\s*)?(\"[^\"]+\"|<[A-Z_]+>)");
     /** A longer list of what could follow helps nobody. */
@@ -57,13 +57,58 @@ final class SyntaxErrors {
                     list(expected),
                     failure);
         }
+        int at = statement.tokens().indexOf(token.get());
+        // Of several tokens that the parser has looked at, the first is fine if it is among the expected ones.
+        if (encountered.group(1).contains(" ")
+                && expected.contains(token.get().text().toUpperCase(Locale.ROOT))
+                && at + 1 < statement.tokens().size()) {
+            SqlToken next = statement.tokens().get(at + 1);
+            return ErrorTranslation.at(statement, next, "'" + next.text() + "' is not expected here", null, failure);
+        }
         SqlToken found = token.get();
+        if ((found.isWord("CYCLE") || found.isWord("SEARCH"))
+                && at > 0
+                && statement.tokens().get(at - 1).isSymbol(")")) {
+            return ErrorTranslation.at(
+                    statement,
+                    found,
+                    "CYCLE and SEARCH are not supported",
+                    "Carry the path in an array, with ARRAY_APPEND and ARRAY_CONTAINS.",
+                    failure);
+        } else if (found.isWord("UNNEST")) {
+            return ErrorTranslation.at(
+                    statement,
+                    found,
+                    "UNNEST belongs in FROM",
+                    "Write FROM t CROSS JOIN UNNEST(t.items) AS u (item).",
+                    failure);
+        } else if (found.isWord("AT")
+                && at + 1 < statement.tokens().size()
+                && statement.tokens().get(at + 1).isWord("TIME")) {
+            return ErrorTranslation.at(
+                    statement,
+                    found,
+                    "AT TIME ZONE is not supported",
+                    "Use CONVERT_TZ, or SET 'table.local-time-zone'.",
+                    failure);
+        } else if (found.isWord("ON")
+                && at > 0
+                && statement.tokens().get(at - 1).isWord("DISTINCT")) {
+            return ErrorTranslation.at(
+                    statement,
+                    found,
+                    "DISTINCT ON is not supported",
+                    "End the query with QUALIFY ROW_NUMBER() OVER (PARTITION BY … ORDER BY …) = 1.",
+                    failure);
+        }
         return ErrorTranslation.at(
                 statement, found, "'" + found.text() + "' is not expected here", hint(found, expected), failure);
     }
 
     private static @Nullable String hint(SqlToken found, List<String> expected) {
-        if (found.kind() != SqlToken.Kind.WORD || !found.isIdentifier()) {
+        if (found.kind() != SqlToken.Kind.WORD
+                || !found.isIdentifier()
+                || expected.contains(found.text().toUpperCase(Locale.ROOT))) {
             return list(expected);
         }
         Optional<String> near = NearestName.of(

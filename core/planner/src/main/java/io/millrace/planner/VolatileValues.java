@@ -8,6 +8,7 @@ import io.millrace.plan.LocalGroupAggregate;
 import io.millrace.plan.OverAggregate;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Rank;
+import io.millrace.plan.Recursion;
 import io.millrace.plan.Sink;
 import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.changelog.SoundPlan;
@@ -108,6 +109,8 @@ final class VolatileValues {
         } else if (node instanceof OverAggregate over) {
             return over.groups().stream()
                     .flatMap(group -> usedColumns(over.partition(), group.orderBy(), group.aggregateCalls()));
+        } else if (node instanceof Recursion recursion) {
+            return usedColumns(recursion.columns(), List.of(), List.of());
         } else if (node instanceof Rank rank) {
             return usedColumns(rank.partition(), rank.orderBy(), List.of());
         } else if (node instanceof Join join) {
@@ -130,7 +133,7 @@ final class VolatileValues {
     }
 
     private Map<Integer, String> output(PlanNode node, Map<Integer, String> input) {
-        if (node instanceof GroupAggregate || node instanceof LocalGroupAggregate) {
+        if (node instanceof GroupAggregate || node instanceof LocalGroupAggregate || node instanceof Recursion) {
             return Map.of();
         } else if (!(node instanceof Calc || node instanceof Expand)) {
             return input; // the columns of the input come first

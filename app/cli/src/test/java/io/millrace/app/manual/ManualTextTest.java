@@ -42,7 +42,7 @@ class ManualTextTest {
 
     /** Keys that Millrace writes into its own plans. */
     private static final Set<String> INTERNAL_OPTIONS =
-            Set.of("millrace.drop-offsets", "millrace.internal.totals-at-once");
+            Set.of("millrace.drop-offsets", "millrace.internal.structured-keys", "millrace.internal.totals-at-once");
 
     private final List<Page> pages = Page.forUsers();
 

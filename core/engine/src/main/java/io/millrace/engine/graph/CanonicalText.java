@@ -1,6 +1,8 @@
 package io.millrace.engine.graph;
 
 import io.millrace.plan.NodeHeader;
+import io.millrace.plan.Recursion;
+import io.millrace.plan.WorkingTable;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.AggregateCall;
@@ -44,6 +46,8 @@ final class CanonicalText {
             return ofHeader(header);
         } else if (value instanceof AggregateCall call) {
             return ofComponents(call, Set.of("name"));
+        } else if (value instanceof Recursion || value instanceof WorkingTable) {
+            return ofComponents((Record) value, Set.of("table"));
         } else if (value instanceof CatalogTable table && table.definition() != null) {
             CatalogTable.Definition definition = table.definition();
             return of(List.of(

@@ -151,6 +151,10 @@ final class ColumnUse {
             }
         } else if (consumer instanceof Correlate correlate) {
             addNeeds(correlate.functionCall(), neededOf(correlate), correlate.outputType(), needed);
+            if (correlate.condition() != null
+                    && !Operands.overInput(correlate.condition()).equals(correlate.condition())) {
+                needed.addWhole(0, widthOfInput(consumer, input)); // it reads the left row too
+            }
         } else if (consumer instanceof AsyncCorrelate correlate) {
             addNeeds(correlate.functionCall(), neededOf(correlate), correlate.outputType(), needed);
         } else if (consumer instanceof WatermarkAssigner assigner) {

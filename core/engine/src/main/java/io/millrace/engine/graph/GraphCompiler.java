@@ -13,11 +13,13 @@ import io.millrace.plan.MiniBatchAssigner;
 import io.millrace.plan.OnError;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
+import io.millrace.plan.Recursion;
 import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.Union;
 import io.millrace.plan.Values;
 import io.millrace.plan.changelog.KeyedChangelogs;
+import io.millrace.plan.changelog.Recursions;
 import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.spec.Columns;
 import io.millrace.plan.spec.Distribution;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.ReadableConfig;
@@ -54,6 +57,7 @@ public final class GraphCompiler implements AutoCloseable {
     private final OnError onError;
     private final OperatorTable table;
     private final ColumnUse columnUse;
+    private final Recursions loops;
     private final Map<Integer, Prepared> prepared = new HashMap<>();
     private final List<NodeCoverage> coverage = new ArrayList<>();
 
@@ -79,6 +83,7 @@ public final class GraphCompiler implements AutoCloseable {
         this.table =
                 new OperatorTable(sound, connectors, configuration, new ExpressionCompiler(configuration, functions));
         this.columnUse = new ColumnUse(plan);
+        this.loops = new Recursions(plan);
         for (PlanNode node : plan.nodes()) {
             coverage.add(prepareOrRefuse(node));
         }
@@ -152,7 +157,9 @@ public final class GraphCompiler implements AutoCloseable {
         List<GraphNode> nodes = new ArrayList<>();
         Map<Integer, List<Port>> ports = new HashMap<>();
         for (PlanNode node : plan.nodes()) {
-            ports.put(node.id(), link(node, nodes, ports));
+            if (!loops.isInLoop(node)) {
+                ports.put(node.id(), link(node, nodes, ports));
+            }
         }
         prepared.clear();
         return new Graph(nodes, onError, LeftOutRule.of(nodes, sound));
@@ -211,7 +218,9 @@ public final class GraphCompiler implements AutoCloseable {
     }
 
     private Prepared prepare(PlanNode node) {
-        if (node instanceof TableSourceScan scan) {
+        if (loops.isInLoop(node)) {
+            return Prepared.NOTHING; // it runs inside the operator of its recursion
+        } else if (node instanceof TableSourceScan scan) {
             ScanPlan planned = ScanPlan.of(scan, columnUse.neededWithPushedDown(scan));
             Source source = connectors.createSource(planned.request());
             if (VersionedScans.holdsVersions(plan, scan)) {
@@ -232,17 +241,20 @@ public final class GraphCompiler implements AutoCloseable {
             PlanNode input = plan.node(sink.inputs().get(0).sourceId());
             return new Prepared(null, table.beforeSink(sink), connectors.createSink(Tables.sinkRequest(sink, input)));
         } else if (node instanceof Exchange || node instanceof Union || node instanceof MiniBatchAssigner) {
-            return Prepared.NOTHING;
+            return new Prepared(null, table.beforeKeys(node), null);
         }
-        return new Prepared(null, table.operators(node), null);
+        return new Prepared(
+                null,
+                Stream.concat(table.beforeKeys(node).stream(), table.operators(node).stream())
+                        .toList(),
+                null);
     }
 
     private List<Port> link(PlanNode node, List<GraphNode> nodes, Map<Integer, List<Port>> ports) {
+        Prepared ready = Objects.requireNonNull(prepared.get(node.id()), "prepared");
         if (node instanceof Exchange exchange) {
-            Routing routing = routing(exchange);
-            return portsOf(node, 0, ports).stream()
-                    .map(port -> new Port(port.from(), routing))
-                    .toList();
+            return routed(
+                    chain(node, ready, List.of(portsOf(node, 0, ports)), nodes).get(0), routing(exchange));
         } else if (node instanceof Union || node instanceof MiniBatchAssigner) {
             List<Port> all = new ArrayList<>();
             for (int input = 0; input < node.inputs().size(); input++) {
@@ -250,7 +262,6 @@ public final class GraphCompiler implements AutoCloseable {
             }
             return all;
         }
-        Prepared ready = Objects.requireNonNull(prepared.get(node.id()), "prepared");
         List<List<Port>> open = new ArrayList<>();
         if (ready.source() != null) {
             String name = "values";
@@ -264,17 +275,16 @@ public final class GraphCompiler implements AutoCloseable {
             nodes.add(new GraphNode.SourceNode(
                     nodes.size(), node.id(), "Source", name, ready.source(), alignment, isBounded));
             open.add(List.of(new Port(nodes.size() - 1, new Routing.Forward())));
+        } else if (node instanceof Recursion recursion) {
+            for (PlanNode input : loops.inputsOfLoop(recursion)) {
+                open.add(routed(Objects.requireNonNull(ports.get(input.id()), "ports"), new Routing.Single()));
+            }
         } else {
             for (int input = 0; input < node.inputs().size(); input++) {
                 open.add(portsOf(node, input, ports));
             }
         }
-        for (OperatorTable.NamedFactory operator : ready.operators()) {
-            List<List<Port>> before =
-                    operator.routing() == null ? open : List.of(routed(open.get(0), operator.routing()));
-            nodes.add(operatorNode(nodes.size(), node, operator, before));
-            open = List.of(List.of(new Port(nodes.size() - 1, new Routing.Forward())));
-        }
+        open = chain(node, ready, open, nodes);
         if (ready.sink() != null) {
             SinkRequest request = Tables.sinkRequest(
                     (Sink) node, plan.node(node.inputs().get(0).sourceId()));
@@ -294,6 +304,19 @@ public final class GraphCompiler implements AutoCloseable {
             return List.of();
         }
         return open.get(0);
+    }
+
+    /** Adds the operators of a node, each behind the one before. Returns where the rows are then. */
+    private static List<List<Port>> chain(
+            PlanNode node, Prepared ready, List<List<Port>> inputs, List<GraphNode> nodes) {
+        List<List<Port>> open = inputs;
+        for (OperatorTable.NamedFactory operator : ready.operators()) {
+            List<List<Port>> before =
+                    operator.routing() == null ? open : List.of(routed(open.get(0), operator.routing()));
+            nodes.add(operatorNode(nodes.size(), node, operator, before));
+            open = List.of(List.of(new Port(nodes.size() - 1, new Routing.Forward())));
+        }
+        return open;
     }
 
     private static List<Port> routed(List<Port> ports, Routing routing) {

@@ -7,6 +7,7 @@ import io.millrace.plan.GroupAggregate;
 import io.millrace.plan.Join;
 import io.millrace.plan.OverAggregate;
 import io.millrace.plan.PlanNode;
+import io.millrace.plan.Recursion;
 import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.WatermarkAssigner;
@@ -68,6 +69,7 @@ public sealed interface LeftOutRule {
         PlanNode node = sound.plan().node(operator.planNodeId());
         if (node instanceof GroupAggregate
                 || node instanceof GlobalGroupAggregate
+                || node instanceof Recursion
                 || (node instanceof OverAggregate over && !over.followsTime())) {
             return new ByRetraction();
         } else if (node instanceof Join) {

@@ -15,6 +15,7 @@ import io.millrace.operators.ExpandOperator;
 import io.millrace.operators.LateRowLettersOperator;
 import io.millrace.operators.RowOrdinalsOperator;
 import io.millrace.operators.SinkConstraints;
+import io.millrace.operators.StructuredKeysOperator;
 import io.millrace.operators.UpsertMaterializeOperator;
 import io.millrace.operators.WatermarkAssignerOperator;
 import io.millrace.operators.aggregate.GlobalGroupAggregateOperator;
@@ -40,6 +41,7 @@ import io.millrace.operators.process.ToChangelogOperator;
 import io.millrace.operators.rank.DeduplicateOperator;
 import io.millrace.operators.rank.RankOperator;
 import io.millrace.operators.rank.WindowRankOperator;
+import io.millrace.operators.recursion.RecursionOperator;
 import io.millrace.operators.sort.SortOperator;
 import io.millrace.operators.sort.TemporalSortOperator;
 import io.millrace.operators.temporal.TemporalFilterOperator;
@@ -76,6 +78,7 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.ProcessTableFunction;
 import io.millrace.plan.Rank;
+import io.millrace.plan.Recursion;
 import io.millrace.plan.RowOrdinals;
 import io.millrace.plan.Sink;
 import io.millrace.plan.SinkMarker;
@@ -94,6 +97,7 @@ import io.millrace.plan.WindowRank;
 import io.millrace.plan.WindowTableFunction;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.plan.changelog.WideAverages;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.Ability;
@@ -190,6 +194,14 @@ final class OperatorTable {
         return List.of(new NamedFactory(node.getClass().getSimpleName(), factory, routing(node)));
     }
 
+    /** What has to run before a node whose keys are arrays, maps or rows. */
+    List<NamedFactory> beforeKeys(PlanNode node) {
+        List<Integer> keys = StructuredKeys.of(plan, node, configuration.get(StructuredKeys.EVERYWHERE));
+        return keys.isEmpty()
+                ? List.of()
+                : List.of(NamedFactory.of("StructuredKeys", StructuredKeysOperator.factory(keys, input(node, 0))));
+    }
+
     private OperatorFactory keepingLateRows(PlanNode node, OperatorFactory factory) {
         boolean keeps = configuration.get(EventTimeOptions.LATE_ROWS) == EventTimeOptions.LateRows.DEAD_LETTER
                 && DROP_LATE_ROWS.contains(node.getClass());
@@ -284,6 +296,8 @@ final class OperatorTable {
             return processTableFunction(function);
         } else if (node instanceof RowOrdinals ordinals) {
             return RowOrdinalsOperator.factory(ordinals, input(ordinals, 0));
+        } else if (node instanceof Recursion recursion) {
+            return RecursionOperator.factory(plan, recursion, configuration, expressions);
         } else if (node instanceof TemporalFilter filter) {
             return TemporalFilterOperator.factory(filter, expressions);
         } else if (node instanceof Match match) {

@@ -102,7 +102,7 @@ public final class CodeGenerator {
         } else if (expression instanceof FieldAccess access) {
             return Containers.field(this, generate(access.input()), access.index(), access.type());
         }
-        throw new NotNativeException("expression " + expression + " is not covered");
+        throw new NotNativeException("the expression " + expression);
     }
 
     private Code computeCall(Call call) {

@@ -40,7 +40,7 @@ public final class FunctionTable implements FunctionResolver {
     public FunctionGenerator resolve(Call call) {
         FunctionGenerator generator = find(call.function());
         if (generator == null) {
-            throw new NotNativeException("function " + call.function().displayName() + " is not covered");
+            throw new NotNativeException("function " + call.function().displayName());
         }
         return generator;
     }

@@ -164,7 +164,7 @@ public final class AggregateCalls {
             List<DistinctSet> distinctSets,
             ExpressionCompiler expressions) {
         if (call.approximate()) {
-            throw new NotNativeException("approximate aggregates are not native yet");
+            throw new NotNativeException("approximate aggregates");
         }
         int[] arguments = Columns.toArray(call.arguments());
         List<LogicalType> types = new ArrayList<>();

@@ -242,6 +242,6 @@ record AggregateFunction(String name, Function<GroupWords, Accumulators> accumul
     }
 
     private static NotNativeException unsupported(String name, LogicalType type) {
-        return new NotNativeException(name + " of type " + type.asSummaryString() + " is not native yet");
+        return new NotNativeException(name + " of type " + type.asSummaryString());
     }
 }

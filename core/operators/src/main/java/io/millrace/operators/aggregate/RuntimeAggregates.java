@@ -109,7 +109,7 @@ final class RuntimeAggregates {
                 needsRetraction
                         ? () -> new BitmapXorCardinalityWithRetractAggFunction(types[0])
                         : () -> new BitmapXorCardinalityAggFunction(types[0]);
-            default -> throw new NotNativeException("the aggregate function " + name + " is not native yet");
+            default -> throw new NotNativeException("the aggregate function " + name);
         };
     }
 }

@@ -57,7 +57,8 @@ public final class CorrelateOperator implements StatelessOperator {
         Compiled<CompiledFilter> condition = node.condition() == null
                 ? null
                 : compiler.compileFilter(
-                        node.outputType(), Operands.behind(inputType.getFieldCount(), node.condition()));
+                        node.outputType(),
+                        Operands.overInput(Operands.behind(inputType.getFieldCount(), node.condition())));
         Supplier<RowExpander> expanders = expanders(node.functionCall(), compiler.functions());
         boolean isLeftJoin = node.joinType() == JoinType.LEFT;
         OperatorFactory factory = () -> new CorrelateOperator(

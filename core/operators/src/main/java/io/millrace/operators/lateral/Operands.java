@@ -4,6 +4,7 @@ import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.CorrelationVariable;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
+import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.expression.InputReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ public final class Operands {
         return operands;
     }
 
-    private static Expression overInput(Expression expression) {
+    public static Expression overInput(Expression expression) {
         if (expression instanceof FieldAccess access) {
             return access.input() instanceof CorrelationVariable
                     ? new InputReference(access.index(), access.type())
@@ -34,15 +35,6 @@ public final class Operands {
 
     /** An expression over some columns, where these come behind {@code offset} others. */
     static Expression behind(int offset, Expression expression) {
-        if (expression instanceof InputReference reference) {
-            return new InputReference(reference.index() + offset, reference.type());
-        } else if (expression instanceof FieldAccess access) {
-            return new FieldAccess(behind(offset, access.input()), access.index(), access.name(), access.type());
-        } else if (expression instanceof Call call) {
-            List<Expression> operands = new ArrayList<>();
-            call.operands().forEach(operand -> operands.add(behind(offset, operand)));
-            return new Call(call.function(), operands, call.type());
-        }
-        return expression;
+        return InputColumns.moved(expression, column -> column + offset);
     }
 }

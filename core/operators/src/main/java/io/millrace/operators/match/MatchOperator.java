@@ -14,6 +14,7 @@ import io.millrace.expression.ExpressionCompiler;
 import io.millrace.operators.OperatorEvaluation;
 import io.millrace.operators.SlotArrays;
 import io.millrace.operators.Snapshots;
+import io.millrace.operators.aggregate.Overflows;
 import io.millrace.operators.sort.TimeBuffer;
 import io.millrace.plan.Match;
 import io.millrace.state.KeyTable;
@@ -23,7 +24,10 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
@@ -42,6 +46,8 @@ public final class MatchOperator implements Operator {
     private final MatchPlan plan;
     private final @Nullable CompiledFilter[] conditions;
     private final CompiledCalc measures;
+    private final Overflows rowOverflows;
+    private final Overflows matchOverflows;
     private final KeyTable keys;
     private final RowTable rows;
     private final TimeBuffer waiting;
@@ -62,6 +68,11 @@ public final class MatchOperator implements Operator {
     /** What the measures of the matches found are made of. */
     private final BatchBuilder found;
 
+    /** Those of them with a sum that overflows. */
+    private final BitSet overflowing = new BitSet();
+
+    private final Map<MatchAggregate.Prepared, MatchAggregate> aggregates = new LinkedHashMap<>();
+
     private MatchOperator(MatchPlan plan) {
         this.plan = plan;
         List<LogicalType> types = plan.rowType.getChildren();
@@ -71,6 +82,8 @@ public final class MatchOperator implements Operator {
                         : definition.condition().newInstance())
                 .toArray(CompiledFilter[]::new);
         this.measures = plan.measures.newInstance();
+        this.rowOverflows = Overflows.of(plan.rowType, plan.compiler);
+        this.matchOverflows = Overflows.of(RowType.of(plan.measuredTypes.toArray(LogicalType[]::new)), plan.compiler);
         this.keys =
                 new KeyTable(IntStream.of(plan.partition).mapToObj(types::get).toList());
         this.rows = new RowTable(types);
@@ -86,6 +99,8 @@ public final class MatchOperator implements Operator {
     @Override
     public void open(OperatorContext newContext) {
         context = newContext;
+        rowOverflows.open(newContext);
+        matchOverflows.open(newContext);
         evaluation = new OperatorEvaluation(newContext);
     }
 
@@ -150,30 +165,45 @@ public final class MatchOperator implements Operator {
         }
         MatchPlan.Definition definition = plan.definitions.get(variable);
         BatchBuilder builder = new BatchBuilder(definition.types());
-        append(builder, definition.navigations(), partition, before, variable);
+        if (!append(builder, definition.navigations(), partition, before, variable)) {
+            int[] slot = {partition.slot(before.start() + before.size())};
+            rowOverflows.reject(Batch.of(1, rows.gather(slot, 1)), 0);
+            return false;
+        }
         builder.endRow(Batch.INSERT);
         return condition.select(builder.build(), one, evaluation) == 1;
     }
 
-    private void append(
+    /** Returns false if a sum overflows. */
+    private boolean append(
             BatchBuilder builder,
-            List<Navigations.Navigation> navigations,
+            List<Navigations.Value> values,
             MatchPartition partition,
             PartialMatch match,
             int current) {
-        for (int i = 0; i < navigations.size(); i++) {
-            long row = match.row(navigations.get(i), current);
-            if (row < 0) {
-                builder.column(i).appendNull();
+        boolean fits = true;
+        for (int i = 0; i < values.size(); i++) {
+            if (values.get(i) instanceof Navigations.Navigation navigation) {
+                long row = match.row(navigation, current);
+                if (row < 0) {
+                    builder.column(i).appendNull();
+                } else {
+                    rows.column(navigation.column()).appendTo(builder.column(i), partition.slot(row));
+                }
             } else {
-                rows.column(navigations.get(i).column()).appendTo(builder.column(i), partition.slot(row));
+                fits &= aggregates
+                        .computeIfAbsent((MatchAggregate.Prepared) values.get(i), MatchAggregate::new)
+                        .appendTo(builder.column(i), rows, partition, match, current, evaluation);
             }
         }
+        return fits;
     }
 
     private void putOut(MatchPartition partition) {
         partition.emit(match -> {
-            append(found, plan.measured, partition, match, -1);
+            if (!append(found, plan.measured, partition, match, -1)) {
+                overflowing.set(found.size());
+            }
             int column = plan.measured.size();
             for (int key : plan.partition) {
                 rows.column(key).appendTo(found.column(column++), partition.slot(match.start()));
@@ -214,10 +244,17 @@ public final class MatchOperator implements Operator {
 
     private void emit(Output output) {
         if (!found.isEmpty()) {
-            Batch matches = measures.apply(found.build(), evaluation);
-            if (matches != null) {
-                output.emit(matches);
+            boolean[] rejected = null;
+            for (int row : overflowing.stream().toArray()) {
+                rejected = Overflows.set(rejected, row, found.size());
             }
+            overflowing.clear();
+            matchOverflows.emit(found.build(), rejected, fitting -> {
+                Batch matches = measures.apply(fitting, evaluation);
+                if (matches != null) {
+                    output.emit(matches);
+                }
+            });
         }
     }
 
@@ -290,6 +327,7 @@ public final class MatchOperator implements Operator {
     @Override
     public void close() {
         measures.close();
+        aggregates.values().forEach(MatchAggregate::close);
         for (CompiledFilter condition : conditions) {
             if (condition != null) {
                 condition.close();

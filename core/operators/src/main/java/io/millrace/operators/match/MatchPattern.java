@@ -45,7 +45,7 @@ record MatchPattern(List<String> variables, List<State> states, int start) {
         List<Element> elements = new ArrayList<>();
         collect(pattern, elements);
         if (elements.get(elements.size() - 1).isGreedy()) {
-            throw new NotNativeException("a greedy quantifier at the end of a pattern");
+            throw new NotNativeException("a greedy quantifier at the end of a pattern, such as B+ instead of B+?");
         }
         if (elements.stream().allMatch(Element::isOptional)) {
             throw new NotNativeException("a pattern that matches nothing at all");
@@ -74,13 +74,13 @@ record MatchPattern(List<String> variables, List<State> states, int start) {
             int to = number(call.operands().get(2));
             boolean isReluctant = call.operands().get(3) instanceof Literal flag && Boolean.TRUE.equals(flag.value());
             if (to == 0 || (isReluctant && from == 0 && to == 1)) {
-                throw new NotNativeException("the quantifier of a pattern: " + call);
+                throw new NotNativeException("the quantifiers {0} and ?? in a pattern");
             }
             // For one row or none, and for a fixed number, Flink knows no greed.
             boolean isGreedy = !isReluctant && from != to && !(from == 0 && to == 1);
             elements.add(new Element(String.valueOf(variable.value()), from, to, isGreedy));
         } else {
-            throw new NotNativeException("a pattern with " + pattern);
+            throw new NotNativeException("alternatives, groups or permutations in a pattern");
         }
     }
 

@@ -34,10 +34,11 @@ final class MatchPlan {
     final List<Definition> definitions = new ArrayList<>();
 
     /** What {@link #measures} reads, before the columns of the partition. */
-    final List<Navigations.Navigation> measured;
+    final List<Navigations.Value> measured;
 
     final List<LogicalType> measuredTypes;
     final Compiled<CompiledCalc> measures;
+    final ExpressionCompiler compiler;
 
     /**
      * When a row can be taken for a variable.
@@ -45,7 +46,7 @@ final class MatchPlan {
      * @param condition over the columns of the navigations; null: always
      */
     record Definition(
-            List<Navigations.Navigation> navigations,
+            List<Navigations.Value> navigations,
             List<LogicalType> types,
             @Nullable Compiled<CompiledFilter> condition) {}
 
@@ -68,7 +69,7 @@ final class MatchPlan {
         for (String variable : pattern.variables()) {
             definitions.add(definition(node.definitions().get(variable), time, compiler));
         }
-        Navigations navigations = new Navigations(pattern.variables(), rowType, time);
+        Navigations navigations = new Navigations(pattern.variables(), rowType, time, compiler);
         List<Expression> measured = new ArrayList<>();
         RowType output = node.outputType();
         for (String name : output.getFieldNames().subList(partition.length, output.getFieldCount())) {
@@ -86,6 +87,7 @@ final class MatchPlan {
             measuredTypes.add(rowType.getTypeAt(column));
         }
         projection.addAll(measured);
+        this.compiler = compiler;
         this.measures = compiler.compileCalc(RowType.of(measuredTypes.toArray(LogicalType[]::new)), projection, null);
     }
 
@@ -93,7 +95,7 @@ final class MatchPlan {
         if (expression == null) {
             return new Definition(List.of(), List.of(), null);
         }
-        Navigations navigations = new Navigations(pattern.variables(), rowType, time);
+        Navigations navigations = new Navigations(pattern.variables(), rowType, time, compiler);
         Expression condition = navigations.rewrite(expression);
         RowType type = navigations.type();
         return new Definition(navigations.list(), type.getChildren(), compiler.compileFilter(type, condition));

@@ -1,19 +1,24 @@
 package io.millrace.operators.match;
 
 import io.millrace.data.NotNativeException;
+import io.millrace.expression.ExpressionCompiler;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.expression.PatternReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 
 /**
- * The values of matched rows that expressions ask for ({@code A.price}, {@code LAST(A.price, 1)}), collected as columns: an
+ * The values of matched rows that expressions ask for ({@code A.price}, {@code LAST(A.price, 1)}, {@code SUM(A.price)}), collected as columns: an
  * expression over them is then one over a row like any other. Follows Flink's MatchCodeGenerator.
  */
 final class Navigations {
@@ -23,7 +28,13 @@ final class Navigations {
     private final List<String> variables;
     private final RowType rowType;
     private final int timeColumn;
-    private final List<Navigation> navigations = new ArrayList<>();
+    private final ExpressionCompiler compiler;
+    private final List<Value> navigations = new ArrayList<>();
+
+    /** One of the columns: a {@link Navigation} or an aggregate. */
+    interface Value {
+        LogicalType type();
+    }
 
     /**
      * A value of a row.
@@ -33,21 +44,22 @@ final class Navigations {
      * @param offset how many rows after the first, or before the last; null if there is none
      * @param column of the row
      */
-    record Navigation(int variable, boolean isFirst, int offset, int column, LogicalType type) {}
+    record Navigation(int variable, boolean isFirst, int offset, int column, LogicalType type) implements Value {}
 
-    Navigations(List<String> variables, RowType rowType, int timeColumn) {
+    Navigations(List<String> variables, RowType rowType, int timeColumn, ExpressionCompiler compiler) {
+        this.compiler = compiler;
         this.variables = variables;
         this.rowType = rowType;
         this.timeColumn = timeColumn;
     }
 
-    List<Navigation> list() {
+    List<Value> list() {
         return navigations;
     }
 
     /** The columns of the navigations. */
     RowType type() {
-        return RowType.of(navigations.stream().map(Navigation::type).toArray(LogicalType[]::new));
+        return RowType.of(navigations.stream().map(Value::type).toArray(LogicalType[]::new));
     }
 
     /** The expression over the columns of the navigations; those that it needs are added. */
@@ -64,19 +76,22 @@ final class Navigations {
     }
 
     private Expression rewrite(Call call, boolean isFirst, int offset) {
-        if (call.calls("FINAL")) {
+        if (call.calls("FINAL") || call.calls("RUNNING")) { // the same, with one row for each match
             return rewrite(call.operands().get(0), isFirst, offset);
         } else if (call.calls("FIRST") || call.calls("LAST")) {
             return rewrite(call.operands().get(0), call.calls("FIRST"), count(call));
         } else if (call.calls("PREV") || call.calls("NEXT")) {
             if (count(call) != 0) {
-                throw new NotNativeException("a physical offset in MATCH_RECOGNIZE: " + call);
+                throw new NotNativeException("function " + call.function().displayName()
+                        + " in MATCH_RECOGNIZE; LAST(A.x, 1) is the row of A before its last");
             }
             return rewrite(call.operands().get(0), false, 0);
         } else if (call.calls("MATCH_ROWTIME")) {
             return add(new Navigation(
                     ALL, false, 0, timeColumn, rowType.getTypeAt(timeColumn).copy(true)));
-        } else if (call.calls("RUNNING") || call.calls("CLASSIFIER") || call.calls("MATCH_PROCTIME")) {
+        } else if (MatchAggregate.isAggregate(call, compiler)) {
+            return aggregate(call);
+        } else if (call.calls("CLASSIFIER") || call.calls("MATCH_PROCTIME")) {
             throw new NotNativeException(call.function().displayName() + " in MATCH_RECOGNIZE");
         }
         List<Expression> operands = call.operands().stream()
@@ -85,13 +100,41 @@ final class Navigations {
         return new Call(call.function(), operands, call.type());
     }
 
+    private Expression aggregate(Call call) {
+        SortedSet<Integer> read = new TreeSet<>();
+        List<Expression> arguments =
+                call.operands().stream().map(operand -> overRow(operand, read)).toList();
+        if (read.size() > 1) {
+            throw new NotNativeException("an aggregate over several variables of a pattern in MATCH_RECOGNIZE");
+        }
+        return add(MatchAggregate.Prepared.of(call, read.isEmpty() ? ALL : read.first(), arguments, rowType, compiler));
+    }
+
+    /** An argument of an aggregate as an expression over one row. Adds the variables that it reads. */
+    private Expression overRow(Expression expression, Set<Integer> read) {
+        if (expression instanceof PatternReference reference) {
+            read.add(variable(reference.alpha()));
+            return new InputReference(reference.index(), rowType.getTypeAt(reference.index()));
+        } else if (expression instanceof FieldAccess access) {
+            return new FieldAccess(overRow(access.input(), read), access.index(), access.name(), access.type());
+        } else if (expression instanceof Call call) {
+            return new Call(
+                    call.function(),
+                    call.operands().stream()
+                            .map(operand -> overRow(operand, read))
+                            .toList(),
+                    call.type());
+        }
+        return expression;
+    }
+
     private static int count(Call call) {
         if (call.operands().size() == 2
                 && call.operands().get(1) instanceof Literal literal
                 && literal.value() instanceof Number count) {
             return Math.toIntExact(count.longValue());
         }
-        throw new NotNativeException("an offset in MATCH_RECOGNIZE that is not a constant: " + call);
+        throw new NotNativeException("an offset in MATCH_RECOGNIZE that is not a constant");
     }
 
     private int variable(String alpha) {
@@ -102,7 +145,7 @@ final class Navigations {
         return variable;
     }
 
-    private InputReference add(Navigation navigation) {
+    private InputReference add(Value navigation) {
         int index = navigations.indexOf(navigation);
         if (index < 0) {
             index = navigations.size();

@@ -57,7 +57,12 @@ public final class SortOperator implements Operator {
                     "sorting by something other than time, which never ends, and which Flink refuses");
         }
         SortOrder.check(node.orderBy(), inputType);
-        GroupingKeys.types(IntStream.range(0, inputType.getFieldCount()).toArray(), inputType);
+        for (LogicalType type : inputType.getChildren()) {
+            if (!GroupingKeys.hasEquality(type)) {
+                throw new NotNativeException(
+                        "sorting all rows of a table with a column of type " + type.asSummaryString());
+            }
+        }
         return OperatorFactory.withState(
                 "all rows, until the input ends", () -> new SortOperator(inputType, node.orderBy()));
     }

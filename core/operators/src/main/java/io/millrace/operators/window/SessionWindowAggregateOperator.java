@@ -77,7 +77,7 @@ final class SessionWindowAggregateOperator implements Spillable.WithSteps {
 
         Factory(WindowAggregate node, WindowSpec.Session session, RowType inputType, ExpressionCompiler expressions) {
             if (!(node.windowing() instanceof WindowingStrategy.TimeAttribute strategy)) {
-                throw new NotNativeException("session windows that rows carry are not native yet");
+                throw new NotNativeException("an aggregate over session windows that were assigned earlier");
             }
             RowSlices.check(strategy, inputType);
             StateTtl.refuse(node);

@@ -66,7 +66,7 @@ record WindowPlan(
         Windows windows = Windows.of(strategy.window());
         boolean isAttached = !(strategy instanceof WindowingStrategy.TimeAttribute);
         if (isAttached && !strategy.isRowtime()) {
-            throw new NotNativeException("windows of processing time that rows carry are not native yet");
+            throw new NotNativeException("an aggregate over windows of processing time that were assigned earlier");
         }
         int[] grouping = Columns.toArray(groupingColumns);
         WindowPlan plan = new WindowPlan(

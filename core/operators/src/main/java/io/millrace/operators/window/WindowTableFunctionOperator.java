@@ -45,7 +45,7 @@ public final class WindowTableFunctionOperator implements StatelessOperator {
      */
     public static OperatorFactory factory(WindowTableFunction node, RowType inputType) {
         if (!(node.windowing() instanceof WindowingStrategy.TimeAttribute strategy)) {
-            throw new NotNativeException("a window table function over windows that rows carry is not native");
+            throw new NotNativeException("a window table function over windows that were assigned earlier");
         }
         RowType outputType = node.outputType();
         for (int i = inputType.getFieldCount(); i < outputType.getFieldCount(); i++) {

@@ -31,13 +31,13 @@ record Windows(Kind kind, long sizeMillis, long sliceMillis, long offsetMillis) 
                     Kind.CUMULATIVE, cumulative.maxSizeMillis(), cumulative.stepMillis(), cumulative.offsetMillis());
         }
         throw new NotNativeException(
-                spec instanceof WindowSpec.Counting ? "windows that count rows" : "session windows are not native yet");
+                spec instanceof WindowSpec.Counting ? "windows that count rows" : "session windows here");
     }
 
     Windows {
         if (sizeMillis <= 0 || sliceMillis <= 0 || sizeMillis % sliceMillis != 0) {
-            throw new NotNativeException(
-                    "a window of " + sizeMillis + " ms does not consist of whole pieces of " + sliceMillis + " ms");
+            throw new NotNativeException("a window of " + sizeMillis
+                    + " ms that is not a multiple of its slide or step, " + sliceMillis + " ms");
         }
     }
 

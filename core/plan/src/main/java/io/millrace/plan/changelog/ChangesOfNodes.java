@@ -15,6 +15,7 @@ import io.millrace.plan.OverAggregate;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.ProcessTableFunction;
 import io.millrace.plan.Rank;
+import io.millrace.plan.Recursion;
 import io.millrace.plan.RowOrdinals;
 import io.millrace.plan.Sort;
 import io.millrace.plan.TableSourceScan;
@@ -25,6 +26,7 @@ import io.millrace.plan.WindowAggregate;
 import io.millrace.plan.WindowDeduplicate;
 import io.millrace.plan.WindowJoin;
 import io.millrace.plan.WindowRank;
+import io.millrace.plan.WorkingTable;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RankStrategy;
 import java.util.HashMap;
@@ -83,7 +85,7 @@ final class ChangesOfNodes {
                     : new Changes(true, false, deduplicate.generateUpdateBefore());
         } else if (node instanceof ProcessTableFunction function) {
             return Changes.of(function.outputChangelogMode().getContainedKinds());
-        } else if (node instanceof RowOrdinals) {
+        } else if (node instanceof RowOrdinals || node instanceof Recursion || node instanceof WorkingTable) {
             return new Changes(false, true, true);
         } else if (node instanceof TemporalFilter) {
             return new Changes(input(node, 0).updates(), true, true);
@@ -138,6 +140,7 @@ final class ChangesOfNodes {
                 || node instanceof Deduplicate
                 || node instanceof ChangelogNormalize
                 || node instanceof RowOrdinals
+                || node instanceof Recursion
                 || node instanceof TemporalFilter
                 || node instanceof ProcessTableFunction);
     }

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.GroupAggregate;
 import io.millrace.plan.GroupWindowAggregate;
+import io.millrace.plan.LocalGroupAggregate;
+import io.millrace.plan.LocalWindowAggregate;
 import io.millrace.plan.OverAggregate;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
@@ -41,6 +43,9 @@ public final class FlinkLimits {
      * @param isServed the sinks that have to equal their query; others keep Flink's behavior
      */
     public static List<String> of(Plan plan, Predicate<Sink> isServed) {
+        if (plan.nodes().stream().anyMatch(Recursions::isRecursion)) {
+            return List.of("Flink has no WITH RECURSIVE");
+        }
         List<String> limits = new ArrayList<>();
         plan.nodes().stream()
                 .filter(node -> followsWatermarks(node)
@@ -92,8 +97,12 @@ public final class FlinkLimits {
                 : functions;
     }
 
-    private static List<AggregateCall> aggregateCalls(PlanNode node) {
+    static List<AggregateCall> aggregateCalls(PlanNode node) {
         if (node instanceof GroupAggregate aggregate) {
+            return aggregate.aggregateCalls();
+        } else if (node instanceof LocalGroupAggregate aggregate) {
+            return aggregate.aggregateCalls();
+        } else if (node instanceof LocalWindowAggregate aggregate) {
             return aggregate.aggregateCalls();
         } else if (node instanceof WindowAggregate aggregate) {
             return aggregate.aggregateCalls();

@@ -8,6 +8,7 @@ import io.millrace.plan.OverAggregate;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Rank;
+import io.millrace.plan.Recursion;
 import io.millrace.plan.RowOrdinals;
 import io.millrace.plan.Sink;
 import io.millrace.plan.SinkMarker;
@@ -77,7 +78,7 @@ public final class SoundPlan {
     private static Plan soundRows(Plan plan) {
         Plan sound = RanksOfAll.writtenOut(VersionedViews.leaveOut(TemporalFilters.inserted(plan)));
         sound = InOverNothing.isFalse(AnswersForNull.kept(sound));
-        return RankUpsertKeys.honored(ScalarSubqueries.leftToWhoAsks(GrandTotals.aside(sound)));
+        return Recursions.asNodes(RankUpsertKeys.honored(ScalarSubqueries.leftToWhoAsks(GrandTotals.aside(sound))));
     }
 
     public Plan plan() {
@@ -134,6 +135,7 @@ public final class SoundPlan {
         }
         return node instanceof MultiJoin
                 || node instanceof RowOrdinals
+                || node instanceof Recursion
                 || node instanceof TemporalFilter
                 || (node instanceof OverAggregate over && !over.followsTime());
     }

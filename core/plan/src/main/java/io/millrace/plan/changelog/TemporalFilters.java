@@ -27,7 +27,6 @@ import io.millrace.plan.Union;
 import io.millrace.plan.WatermarkAssigner;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.expression.InputReference;
@@ -249,17 +248,7 @@ public final class TemporalFilters {
     }
 
     private static Expression shifted(Expression expression, int by) {
-        if (expression instanceof InputReference reference) {
-            return new InputReference(reference.index() + by, reference.type());
-        } else if (expression instanceof FieldAccess access) {
-            return new FieldAccess(shifted(access.input(), by), access.index(), access.name(), access.type());
-        } else if (expression instanceof Call call) {
-            List<Expression> operands = call.operands().stream()
-                    .map(operand -> shifted(operand, by))
-                    .toList();
-            return new Call(call.function(), operands, call.type());
-        }
-        return expression;
+        return InputColumns.moved(expression, column -> column + by);
     }
 
     /** Filters rows that have passed an exchange already. */

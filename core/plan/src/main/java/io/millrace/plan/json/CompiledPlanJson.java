@@ -8,6 +8,8 @@ import io.millrace.base.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Flink's CompiledPlan as a mutable JSON tree, for code that edits a plan, or inspects it without loading its types and functions.
@@ -85,6 +87,29 @@ public final class CompiledPlanJson {
             }
         }
         return objects;
+    }
+
+    /** Removes all other nodes, with their edges. */
+    public void retain(Set<Integer> ids) {
+        remove("nodes", node -> !ids.contains(id(node)));
+        remove(
+                "edges",
+                edge -> !ids.contains(edge.path("source").asInt())
+                        || !ids.contains(edge.path("target").asInt()));
+    }
+
+    /** Makes a node a table of its type without rows and inputs. */
+    public void replaceByEmptyTable(ObjectNode node) {
+        remove("edges", edge -> edge.path("target").asInt() == id(node));
+        node.retain("id", "outputType", "description").put("type", "stream-exec-values_1");
+        node.putArray("tuples");
+        node.putArray("inputProperties");
+    }
+
+    private void remove(String list, Predicate<JsonNode> unwanted) {
+        List<ObjectNode> kept =
+                objects(plan.path(list)).stream().filter(unwanted.negate()).toList();
+        plan.putArray(list).addAll(kept);
     }
 
     /**

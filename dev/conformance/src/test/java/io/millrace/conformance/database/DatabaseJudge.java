@@ -1,11 +1,16 @@
 package io.millrace.conformance.database;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.conformance.Failures;
 import io.millrace.conformance.FoldedTable;
+import io.millrace.conformance.oracle.Choices;
 import io.millrace.data.NotNativeException;
 import io.millrace.planner.PlannedQuery;
+import io.millrace.planner.PlannerErrors;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.Script;
+import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlSession;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -51,10 +56,26 @@ final class DatabaseJudge implements AutoCloseable {
 
     /** Compares the table that a query makes of streams with the database's answer over what is left of them. */
     Verdict judge(String sql, List<TableData> data) {
+        return judge(sql, data, cuts);
+    }
+
+    /** The same with other ways to cut the streams. */
+    Verdict judge(String sql, List<TableData> data, Set<NativeQuery.Cut> chosen) {
         if (!sql.equals(last.sql)) {
             last = prepare(sql);
         }
-        return last.query == null ? last.verdict : compare(last.query, Dialects.database(sql), data);
+        return last.query == null ? last.verdict : compare(last.query, Dialects.database(sql), data, chosen);
+    }
+
+    /** Asserts that a query runs natively, and gives the database's answer after so many random histories. */
+    void assertEqual(String sql, int histories) {
+        for (int seed = 1; seed <= histories; seed++) {
+            DataMaker maker = new DataMaker(Choices.ofSeed(seed));
+            Verdict verdict = judge(
+                    sql, tables.stream().map(table -> maker.data(table, 25)).toList());
+            assertThat(verdict.actual()).as("%s: %s", sql, verdict.detail()).isEqualTo(verdict.expected());
+            assertThat(verdict.kind()).as("%s: %s", sql, verdict.detail()).isEqualTo(Verdict.Kind.EQUAL);
+        }
     }
 
     private Prepared prepare(String sql) {
@@ -62,7 +83,14 @@ final class DatabaseJudge implements AutoCloseable {
         try {
             planned = plan(Dialects.flink(sql));
         } catch (RuntimeException | LinkageError | AssertionError e) {
-            return new Prepared(sql, null, Verdict.of(Verdict.Kind.REFUSED, Failures.reason(e)));
+            boolean isExplained =
+                    e instanceof SqlError error && !PlannerErrors.isInternal(error.getMessage() + " " + error.hint());
+            return new Prepared(
+                    sql,
+                    null,
+                    Verdict.of(
+                            isExplained ? Verdict.Kind.REFUSED : Verdict.Kind.WRONG,
+                            e.getMessage() + " <- " + Failures.reason(e)));
         }
         try {
             return new Prepared(sql, new NativeQuery(planned, tables), EQUAL);
@@ -80,7 +108,7 @@ final class DatabaseJudge implements AutoCloseable {
         return session.planQuery(Script.of("query", sql).statements().get(0), true);
     }
 
-    private Verdict compare(NativeQuery query, String sql, List<TableData> data) {
+    private Verdict compare(NativeQuery query, String sql, List<TableData> data, Set<NativeQuery.Cut> chosen) {
         List<String> expected;
         try {
             load(data);
@@ -88,7 +116,7 @@ final class DatabaseJudge implements AutoCloseable {
         } catch (SQLException e) {
             return Verdict.of(Verdict.Kind.NOT_ANSWERED, String.valueOf(e.getMessage()));
         }
-        for (NativeQuery.Cut cut : cuts) {
+        for (NativeQuery.Cut cut : chosen) {
             try {
                 List<String> actual = folded(query.run(data, cut, SEED), query.columns());
                 if (!actual.equals(expected)) {

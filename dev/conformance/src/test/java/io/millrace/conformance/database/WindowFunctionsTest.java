@@ -1,9 +1,6 @@
 package io.millrace.conformance.database;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.millrace.conformance.database.NativeQuery.Cut;
-import io.millrace.conformance.oracle.Choices;
 import java.util.EnumSet;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,7 +38,7 @@ class WindowFunctionsTest {
                   PERCENTILE_DISC(0.3) WITHIN GROUP (ORDER BY shelf), SUM(COUNT(*)) OVER ()
                 FROM (SELECT *, MOD(id, 2) AS g FROM stock) GROUP BY g"""})
     void aSampleEqualsADatabase(String sql) {
-        compare(sql, 1);
+        judge.assertEqual(sql, 1);
     }
 
     @Tag("extended")
@@ -49,6 +46,9 @@ class WindowFunctionsTest {
     @ValueSource(
             strings = {
                 "SELECT COUNT(*) OVER () FROM lines",
+                "SELECT id FROM (SELECT id, ROW_NUMBER() OVER (ORDER BY id) AS r FROM notes) WHERE r > 2",
+                "SELECT id, [[LAG(n) IGNORE NULLS::LAG(n IGNORE NULLS)]] OVER (ORDER BY id) FROM items",
+                "SELECT *, SUM(c4) OVER (ORDER BY c5 DESC, c1, c2, c3, c4, c6, c7) AS c8 FROM (SELECT *, FIRST_VALUE(c3[[:: IGNORE NULLS]]) OVER (ORDER BY c1 DESC NULLS LAST, c2, c3, c4 ROWS BETWEEN CURRENT ROW AND CURRENT ROW) AS c5, COUNT(c2) OVER () AS c6, CUME_DIST() OVER (PARTITION BY c2 ORDER BY c1 NULLS LAST) AS c7 FROM (SELECT *, FIRST_VALUE(c1) OVER (ORDER BY c2 ASC, c1, c3) AS c4 FROM (SELECT t1.id AS c1, t1.n AS c2, t1.ts AS c3 FROM rates AS t1 LEFT JOIN items AS t2 ON t1.id = t2.id WHERE (t2.g = t1.g OR t2.n IS DISTINCT FROM t2.id) AND EXISTS (SELECT 1 FROM events AS t3 WHERE t3.g = t2.g AND t3.g IS DISTINCT FROM t3.g) INTERSECT ALL SELECT t4.id, t5.id, t4.ts FROM events AS t4 FULL JOIN rates AS t5 ON t4.id = t5.n WHERE t5.ts > (t4.ts + INTERVAL '1' DAY)) AS t6) AS t7) AS t8",
                 "SELECT g, SUM(p) * 100 / SUM(SUM(p)) OVER () > 30 FROM lines GROUP BY g",
                 "SELECT g, n, RANK() OVER (PARTITION BY g ORDER BY COUNT(*) DESC), AVG(SUM(CAST(m AS DOUBLE))) OVER (PARTITION BY g) FROM lines GROUP BY g, n",
                 "SELECT p, SUM(n) OVER (ORDER BY p DESC NULLS FIRST RANGE BETWEEN 1.1 PRECEDING AND 2 FOLLOWING) FROM lines",
@@ -80,18 +80,6 @@ class WindowFunctionsTest {
                 "SELECT g, REGR_COUNT(m, n), MEDIAN(n) FROM lines GROUP BY ROLLUP (g)"
             })
     void queriesEqualADatabase(String sql) {
-        compare(sql, 2);
-    }
-
-    private static void compare(String sql, int histories) {
-        for (int seed = 1; seed <= histories; seed++) {
-            DataMaker maker = new DataMaker(Choices.ofSeed(seed));
-            Verdict verdict = judge.judge(
-                    sql,
-                    InputTables.ALL.stream().map(table -> maker.data(table, 25)).toList());
-
-            assertThat(verdict.actual()).as("%s: %s", sql, verdict.detail()).isEqualTo(verdict.expected());
-            assertThat(verdict.kind()).as("%s: %s", sql, verdict.detail()).isEqualTo(Verdict.Kind.EQUAL);
-        }
+        judge.assertEqual(sql, 2);
     }
 }

@@ -22,7 +22,7 @@ public final class ClusterCheck {
     public List<Diagnostic> of(PlannedScript script, SqlPosition position) {
         List<Diagnostic> found = new ArrayList<>();
         try {
-            FlinkPlan.check(script);
+            FlinkPlan.checkByTranslating(script);
         } catch (MillraceException e) {
             found.add(Diagnostic.error(e, position));
         }

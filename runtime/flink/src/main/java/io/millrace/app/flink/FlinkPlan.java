@@ -61,6 +61,7 @@ public final class FlinkPlan {
      * @param bootstrapServers the log of served tables and dead letters
      */
     public static PlannedScript ofCluster(PlannedScript script, String pipeline, String bootstrapServers, int workers) {
+        checkByTranslating(script);
         KafkaDelivery delivery = new KafkaDelivery(pipeline, KafkaDelivery.checkpointsInTime(script.configuration()));
         return of(
                 script,
@@ -72,13 +73,46 @@ public final class FlinkPlan {
 
     /** @throws MillraceException naming what Flink cannot compute correctly in the script */
     public static void check(PlannedScript script) {
-        check(read(script));
+        refuse(limits(read(script)));
     }
 
-    private static void check(Optional<Plan> parsed) {
-        List<String> limits = parsed.stream()
+    /** The same, and also what Flink would refuse when it starts the job. This loads its planner. */
+    public static void checkByTranslating(PlannedScript script) {
+        refuse(allLimits(script));
+    }
+
+    /**
+     * The same for a script that the native engine does not run.
+     *
+     * @param reason what that engine does not support
+     */
+    public static void checkFallback(PlannedScript script, String reason) {
+        List<String> limits = allLimits(script);
+        if (!limits.isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.SQL,
+                    "Neither engine can run this query: the native engine does not support " + reason,
+                    "It cannot run on Flink either: " + String.join("; ", limits) + ".",
+                    null);
+        }
+    }
+
+    private static List<String> allLimits(PlannedScript script) {
+        Optional<Plan> parsed = read(script);
+        List<String> known = limits(parsed);
+        return known.isEmpty()
+                ? parsed.flatMap(plan -> FlinkTranslation.refusal(script, plan)).stream()
+                        .toList()
+                : known;
+    }
+
+    private static List<String> limits(Optional<Plan> parsed) {
+        return parsed.stream()
                 .flatMap(plan -> FlinkLimits.of(plan, FlinkPlan::isServed).stream())
                 .toList();
+    }
+
+    private static void refuse(List<String> limits) {
         if (!limits.isEmpty()) {
             throw new MillraceException(
                     ErrorCode.USAGE,
@@ -110,7 +144,7 @@ public final class FlinkPlan {
     private static PlannedScript of(
             PlannedScript script, String letters, KafkaDelivery delivery, int workers, UnaryOperator<String> last) {
         Optional<Plan> parsed = read(script);
-        check(parsed);
+        refuse(limits(parsed));
         CompiledPlanJson plan = CompiledPlanJson.parse(script.planJson());
         parsed.ifPresent(read -> {
             FlinkLimits.correctTopN(read, plan, FlinkPlan::isServed);

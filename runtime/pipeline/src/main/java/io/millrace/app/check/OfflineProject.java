@@ -8,6 +8,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.engine.graph.NodeCoverage;
+import io.millrace.planner.NodePlaces;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.planner.Planner;
@@ -179,7 +180,7 @@ public final class OfflineProject {
                     PlannedScript script = planner.plan(pipeline);
                     plans.put(pipeline.name(), script);
                     if (isThorough) {
-                        checkPlan(pipeline, script);
+                        checkPlan(planner, pipeline, script);
                     }
                 } else if (isThorough || pipeline.file().error() != null) {
                     Planner.checkSyntax(planner.script(pipeline), options);
@@ -202,24 +203,34 @@ public final class OfflineProject {
         };
     }
 
-    private void checkPlan(Pipeline pipeline, PlannedScript script) {
+    private void checkPlan(ProjectPlanner planner, Pipeline pipeline, PlannedScript script) {
         script.tables().stream().filter(PlannedTable::isServed).forEach(Serving::descriptor); // checks their indexes
         PipelineAlerts.checkOptions(pipeline.name(), script);
         script.warnings()
                 .forEach(warning ->
                         diagnostics.add(new Diagnostic(warning.position(), false, warning.message(), warning.hint())));
-        Optional<String> reason = runtime.coverage(script).stream()
+        Optional<NodeCoverage> uncovered = runtime.coverage(script).stream()
                 .filter(node -> !node.isNative())
-                .map(NodeCoverage::reason)
                 .findFirst();
-        if (reason.isPresent()) {
+        if (uncovered.isEmpty()) {
+            return;
+        }
+        String reason = String.valueOf(uncovered.get().reason());
+        SqlPosition place = NodePlaces.find(
+                uncovered.get().node(),
+                reason,
+                pipeline.statements(),
+                planner.script(pipeline).statements());
+        try {
+            FlinkPlan.checkFallback(script, reason);
             diagnostics.add(new Diagnostic(
-                    pipeline.statements().get(0).position(),
+                    place,
                     false,
                     "Pipeline '" + pipeline.name() + "' runs on Flink, because the native engine does not support "
-                            + reason.get(),
+                            + reason,
                     "See 'millrace explain'."));
-            FlinkPlan.check(script);
+        } catch (MillraceException e) {
+            addError(e, place);
         }
     }
 

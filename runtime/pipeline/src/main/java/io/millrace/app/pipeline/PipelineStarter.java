@@ -173,6 +173,7 @@ public final class PipelineStarter {
                     "Use --engine auto to run it on Flink in this process, or see millrace explain.",
                     null);
         }
+        FlinkPlan.checkFallback(script, reason);
         beforeFlink(name, script, states, place);
         terminal.say(name + " runs on Flink in this process: the native engine does not support " + reason + ".");
         return flink(name, script, workers, reason, deadLetters);

@@ -28,9 +28,11 @@ import io.millrace.plan.Union;
 import io.millrace.plan.Values;
 import io.millrace.plan.VectorSearch;
 import io.millrace.plan.WatermarkAssigner;
+import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.spec.ExtraAggregate;
+import io.millrace.plan.spec.RecursionFunction;
 import io.millrace.planner.PlannedScript;
 import java.util.HashMap;
 import java.util.List;
@@ -137,7 +139,9 @@ public record Repeatability(
     private static Stream<String> userFunctions(JsonNode node, String property) {
         return node.findValuesAsText(property).stream()
                 .filter(name -> !name.startsWith("io.millrace.planner.") && !name.startsWith("org.apache.flink."))
-                .filter(name -> ExtraAggregate.parse(name).isEmpty());
+                .filter(name -> ExtraAggregate.parse(name).isEmpty())
+                .filter(name -> RecursionFunction.of(new FunctionIdentifier.SystemFunction(name))
+                        .isEmpty());
     }
 
     private static String name(PlanNode node) {

@@ -1,0 +1,2 @@
+INSERT INTO printed
+SELECT COUNT(*), UPPER(name) AS code FROM orders GROUP BY code;

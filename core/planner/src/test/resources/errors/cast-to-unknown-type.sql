@@ -1,0 +1,2 @@
+INSERT INTO printed
+SELECT id, CAST(id AS TEXT) FROM orders;

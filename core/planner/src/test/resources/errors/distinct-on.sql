@@ -1,0 +1,2 @@
+INSERT INTO printed
+SELECT DISTINCT ON (id) id, name FROM orders;

@@ -1,0 +1,2 @@
+INSERT INTO printed
+SELECT ROW_NUMBER() OVER (), name FROM orders;
