@@ -52,6 +52,32 @@ final class AggregateMaker {
         return new Query(sql, fields);
     }
 
+    /**
+     * Groups by an array or a map, and selects its elements. The entries of equal maps come in both orders.
+     *
+     * @param from with the condition behind it
+     */
+    Query ofCollections(Query from) {
+        Field one = choices.pick(from.fields());
+        String first = one.name();
+        String second = choices.pick(from.of(one.type())).name();
+        String array = "ARRAY[" + first + ", " + second + "] ";
+        String maps = "CASE WHEN %s IS NULL THEN MAP[1, %s, 2, %s] ELSE MAP[2, %3$s, 1, %2$s] END"
+                .formatted(choices.pick(from.fields()).name(), first, second);
+        Field value = choices.pick(from.fields());
+        Query rows = names.aliased(
+                "(SELECT " + (choices.chance(50) ? array : Dialects.of(maps, array)) + " AS k, " + value.name()
+                        + " AS v FROM " + from.sql() + ")",
+                List.of(one.named("k"), value.named("v")));
+        String key = rows.fields().get(0).name();
+        List<String> list = new ArrayList<>();
+        List<Field> fields = new ArrayList<>();
+        add(list, fields, key + "[1]", one.nullable());
+        add(list, fields, key + "[2]", one.nullable());
+        addCalls(new Query("", rows.fields().subList(1, 2)), list, fields);
+        return new Query("SELECT " + String.join(", ", list) + " FROM " + rows.sql() + " GROUP BY " + key, fields);
+    }
+
     /** The keys, or subtotals as well. */
     private String groups(List<String> keys, List<Field> grouped) {
         String list = String.join(", ", keys);
@@ -130,8 +156,31 @@ final class AggregateMaker {
                 : new Field("MAX(" + field.name() + ")", field.type(), true);
     }
 
+    /** Calls that round, whose argument may fail, or that must be refused because they read the clock. */
+    private Field hostile(Query from) {
+        String number = expressions.of(Field.DOUBLE, from, 1);
+        String call =
+                switch (choices.below(8)) {
+                    case 1 -> choices.pick(List.of("STDDEV_SAMP(", "VAR_POP(")) + number + ")";
+                    case 2 ->
+                        choices.pick(List.of("COVAR_POP(", "CORR(", "REGR_SLOPE(")) + number + ", "
+                                + expressions.of(Field.INT, from, 1) + ")";
+                    case 3 -> choices.pick(List.of("MEDIAN(", "MODE(", "MIN(", "MAX(")) + number + ")";
+                    case 4 ->
+                        "CAST(SUM("
+                                + expressions.of(choices.pick(List.of(Field.INT, Field.BIGINT, Field.DECIMAL)), from, 1)
+                                + ") AS DOUBLE)";
+                    case 5 -> "SUM(" + (choices.chance(70) ? "CAST(UNIX_TIMESTAMP() AS DOUBLE)" : number) + ")";
+                    default -> choices.pick(List.of("SUM(", "AVG(")) + number + ")";
+                };
+        return new Field(call, Field.DOUBLE, true);
+    }
+
     /** A call, as the name of a field of its type. */
     private Field call(Query from) {
+        if (expressions.mayFail() && choices.chance(50)) {
+            return hostile(from);
+        }
         Field field = choices.pick(from.fields());
         String distinct = choices.chance(20) ? "DISTINCT " : "";
         String name = field.name();

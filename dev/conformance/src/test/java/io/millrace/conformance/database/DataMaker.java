@@ -6,6 +6,8 @@ import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
@@ -14,10 +16,40 @@ final class DataMaker {
     private static final LocalDateTime START = LocalDateTime.of(2024, 2, 28, 23, 59, 30);
     private static final List<Integer> SIZES = List.of(8, 20, 12, 3, 1, 0, 30);
 
+    /** By type: its limits, and values that do not add up exactly. Zero is among the usual ones. */
+    private static final Map<String, List<Object>> HOSTILE = Map.of(
+            Field.INT, List.of(-1, Integer.MAX_VALUE, Integer.MIN_VALUE),
+            Field.BIGINT, List.of(-1L, Long.MAX_VALUE, Long.MIN_VALUE),
+            Field.DECIMAL,
+                    List.of(new BigDecimal("0.00"), new BigDecimal("99999999.99"), new BigDecimal("-99999999.99")),
+            Field.DOUBLE,
+                    List.of(
+                            0.1,
+                            1e20,
+                            0.1,
+                            -1e20,
+                            12.5,
+                            -0.0,
+                            Double.NaN,
+                            Double.POSITIVE_INFINITY,
+                            Double.NEGATIVE_INFINITY,
+                            Double.MAX_VALUE,
+                            Double.MIN_VALUE),
+            Field.TIMESTAMP,
+                    List.of(LocalDateTime.of(1, 1, 1, 0, 0), LocalDateTime.of(9999, 12, 31, 23, 59, 59, 999_000_000)));
+
     private final Choices choices;
 
+    private final boolean isHostile;
+
     DataMaker(Choices choices) {
+        this(choices, false);
+    }
+
+    /** @param isHostile whether some values are {@link #HOSTILE} */
+    DataMaker(Choices choices, boolean isHostile) {
         this.choices = choices;
+        this.isHostile = isHostile;
     }
 
     TableData data(InputTable table) {
@@ -32,6 +64,18 @@ final class DataMaker {
                     case UPSERT -> upserts(table, size);
                     case CHANGELOG -> changelog(table, size);
                 });
+    }
+
+    /** The same stream, in which some changes of a table with a key are sent twice, as after a second snapshot of a database. */
+    TableData withRepeats(TableData data) {
+        List<Change> changes = new ArrayList<>();
+        for (Change change : data.changes()) {
+            changes.add(change);
+            if (data.table().keySize() > 0 && change.kind() != RowKind.UPDATE_BEFORE && choices.chance(20)) {
+                changes.add(change);
+            }
+        }
+        return new TableData(data.table(), changes);
     }
 
     private List<Change> events(InputTable table, int size) {
@@ -114,6 +158,11 @@ final class DataMaker {
     private Object value(Field field, int seconds) {
         if (field.name().equals("ts")) {
             return START.plusSeconds(seconds);
+        }
+        if (isHostile
+                && HOSTILE.containsKey(field.type())
+                && choices.chance(field.type().equals(Field.DOUBLE) ? 60 : 12)) {
+            return choices.pick(Objects.requireNonNull(HOSTILE.get(field.type())));
         }
         int small = choices.below(5);
         return switch (field.type()) {

@@ -12,8 +12,16 @@ final class ExpressionMaker {
 
     private final Choices choices;
 
-    ExpressionMaker(Choices choices) {
+    private final boolean mayFail;
+
+    /** @param mayFail whether there are also divisions, products and narrowing casts, for which a database would refuse the whole query */
+    ExpressionMaker(Choices choices, boolean mayFail) {
         this.choices = choices;
+        this.mayFail = mayFail;
+    }
+
+    boolean mayFail() {
+        return mayFail;
     }
 
     /** An expression of the type over the fields. */
@@ -29,6 +37,10 @@ final class ExpressionMaker {
 
     private String call(String type, Query from, int depth) {
         String first = of(type, from, depth);
+        if (mayFail && new Field("", type, true).isNumeric() && choices.chance(50)) {
+            String other = of(choices.pick(List.of(Field.INT, type, Field.BIGINT)), from, 0);
+            return "CAST(" + first + choices.pick(List.of(" / ", " / ", " * ", " + ")) + other + " AS " + type + ")";
+        }
         return switch (choices.below(8)) {
             case 1 ->
                 "CASE WHEN " + condition(from, depth) + " THEN " + first + " ELSE " + of(type, from, depth) + " END";

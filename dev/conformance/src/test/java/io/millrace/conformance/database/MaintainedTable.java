@@ -9,9 +9,11 @@ import io.millrace.planner.SqlStatement;
 import io.millrace.planner.SqlWarning;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.flink.types.Row;
 import org.apache.flink.types.RowKind;
@@ -73,13 +75,18 @@ final class MaintainedTable {
 
     /** The rows that readers see after these changes, sorted. */
     List<String> fold(List<Row> changes) {
+        return fold(changes, Answer::row);
+    }
+
+    /** The same with another text for the values of a row. */
+    List<String> fold(List<Row> changes, Function<List<@Nullable Object>, String> text) {
         Map<Object, String> rows = new HashMap<>();
         for (Row change : changes) {
             Object identity = key.length == 0 ? rows.size() : keyOf(change);
             if (key.length == 0 && change.getKind() != RowKind.INSERT) {
                 return List.of("a table without a key got " + change);
             } else if (isAddition(change)) {
-                rows.put(identity, Answer.row(values(change).subList(0, visibleColumns)));
+                rows.put(identity, text.apply(values(change).subList(0, visibleColumns)));
             } else {
                 rows.remove(identity);
             }
@@ -123,7 +130,10 @@ final class MaintainedTable {
     }
 
     private List<@Nullable Object> keyOf(Row row) {
-        return IntStream.of(key).mapToObj(row::getField).toList();
+        return IntStream.of(key)
+                .mapToObj(row::getField)
+                .map(value -> value instanceof Object[] array ? Arrays.asList(array) : value)
+                .toList();
     }
 
     private static List<@Nullable Object> values(Row row) {

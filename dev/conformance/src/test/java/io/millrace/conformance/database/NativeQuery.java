@@ -12,6 +12,8 @@ import io.millrace.engine.graph.GraphCompiler;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.Dataflow;
 import io.millrace.expression.user.FunctionClasses;
+import io.millrace.plan.changelog.KeyedChangelogs;
+import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.PlannedQuery;
 import io.millrace.planner.PlannedScript;
@@ -43,7 +45,11 @@ final class NativeQuery {
         /** Epochs of random size, on two workers, from several splits of which one never has a row; all state is evicted after each. */
         RANDOM,
         /** The same in memory, with the state taken out and restored into a new dataflow after every epoch. */
-        RESTORED
+        RESTORED;
+
+        static Cut inTurn(long turn) {
+            return List.of(values()).get(Math.floorMod(turn, values().length));
+        }
     }
 
     private static final List<String> SPLITS = List.of("split-0", "split-1", "split-2");
@@ -69,7 +75,7 @@ final class NativeQuery {
         this.columns = columns;
         tables = new Tables(inputs);
         try (GraphCompiler compiler = GraphCompiler.prepare(
-                PlanReader.read(script.planJson().replace(collection, "").replace(collection.replace('-', '_'), "")),
+                PlanReader.read(planOf(script).replace(collection, "").replace(collection.replace('-', '_'), "")),
                 tables,
                 Configuration.fromMap(script.configuration()),
                 new FunctionClasses(NativeQuery.class.getClassLoader(), script.functions()))) {
@@ -78,6 +84,18 @@ final class NativeQuery {
                     .get(graph.sinks().get(0).index())
                     .exact();
         }
+    }
+
+    /** If a script asks for it, the tables that give all changes are topics of a CDC tool, whose events may be repeated. */
+    private static String planOf(PlannedScript script) {
+        if (!KeyedChangelogs.isOn(script.configuration())) {
+            return script.planJson();
+        }
+        CompiledPlanJson plan = CompiledPlanJson.parseExact(script.planJson());
+        plan.options().stream()
+                .filter(options -> options.path("changelog-mode").asText().equals(InputTable.Stream.CHANGELOG.kinds))
+                .forEach(options -> options.put("format", "debezium-json").put("topic", "changes"));
+        return plan.toJson();
     }
 
     /** That of its sink, which includes all nodes before it. */

@@ -18,9 +18,14 @@ final class QueryMaker {
     private final AggregateMaker aggregates;
 
     QueryMaker(Choices choices, List<InputTable> tables) {
+        this(choices, tables, false);
+    }
+
+    /** @param isHostile whether expressions may fail, and aggregates may round or read the clock: a database cannot judge these */
+    QueryMaker(Choices choices, List<InputTable> tables, boolean isHostile) {
         this.choices = choices;
         this.tables = tables;
-        this.expressions = new ExpressionMaker(choices);
+        this.expressions = new ExpressionMaker(choices, isHostile);
         this.subqueries = new SubqueryMaker(choices, tables, names);
         this.times = new TimeMaker(choices, names);
         this.aggregates = new AggregateMaker(choices, names, expressions, subqueries);
@@ -40,7 +45,7 @@ final class QueryMaker {
     }
 
     private Query query(int depth) {
-        return switch (choices.below(14)) {
+        return switch (choices.below(16)) {
             case 2, 3, 4, 5 -> aggregate(depth);
             case 6 -> distinct(depth);
             case 7, 8 -> setOperation(depth);
@@ -48,6 +53,8 @@ final class QueryMaker {
             case 10 -> over(depth);
             case 11 -> limit(depth);
             case 12 -> windows(depth);
+            case 13 -> new RecursionMaker(choices, tables, names, expressions, subqueries).from(filtered(item(depth)));
+            case 14 -> choices.chance(50) ? aggregates.ofCollections(filtered(from(depth))) : select(depth);
             default -> select(depth);
         };
     }
@@ -55,7 +62,7 @@ final class QueryMaker {
     // ---- FROM and WHERE
 
     private Query from(int depth) {
-        if (choices.chance(12)) {
+        if (tables.contains(InputTables.EVENTS) && choices.chance(12)) {
             return times.from();
         }
         Query left = item(depth);
@@ -63,7 +70,23 @@ final class QueryMaker {
         for (int i = 0; i < joins; i++) {
             left = join(left, item(depth), choices.pick(JOINS));
         }
-        return left;
+        return choices.chance(8) ? lateral(left) : left;
+    }
+
+    private Query lateral(Query left) {
+        Query right = subqueries.lateral(left);
+        List<Field> fields = new ArrayList<>(left.fields());
+        fields.addAll(right.fields());
+        return new Query(
+                left.sql()
+                        + (choices.chance(50)
+                                ? " LEFT JOIN " + right.sql() + " ON TRUE"
+                                : " CROSS JOIN " + right.sql()),
+                fields);
+    }
+
+    private Query filtered(Query from) {
+        return new Query(from.sql() + where(from), from.fields());
     }
 
     private Query item(int depth) {
@@ -120,12 +143,15 @@ final class QueryMaker {
     private Query select(Query from) {
         List<String> list = new ArrayList<>();
         List<Field> fields = new ArrayList<>();
+        if (expressions.mayFail() && choices.chance(50)) {
+            add(list, fields, from.fields().get(0).name(), from.fields().get(0)); // often a key
+        }
         int columns = 1 + choices.below(4);
         for (int i = 0; i < columns; i++) {
             Field field = choices.pick(from.fields());
             String value = field.name();
             int kind = choices.below(8);
-            if (kind == 1 || kind == 2) {
+            if (kind == 1 || kind == 2 || (kind > 5 && expressions.mayFail())) {
                 value = expressions.of(field.type(), from, 2);
                 field = field.nullable();
             } else if (kind == 3) {
@@ -152,11 +178,10 @@ final class QueryMaker {
     }
 
     private Query aggregate(int depth) {
-        if (choices.chance(8)) {
+        if (tables.contains(InputTables.EVENTS) && choices.chance(8)) {
             return aggregates.ofWindows(times.window());
         }
-        Query from = from(depth);
-        return aggregates.of(new Query(from.sql() + where(from), from.fields()));
+        return aggregates.of(filtered(from(depth)));
     }
 
     private Query setOperation(int depth) {

@@ -10,6 +10,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -18,13 +19,14 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random queries over random streams make the tables that a database answers over what is left of the streams. A few seeds
- * always; {@code -Doracle.seeds=N} runs N of them, {@code -Doracle.from=M} begins with seed M.
+ * always; {@code -Doracle.seeds=N} runs N of them, {@code -Doracle.from=M} begins with seed M. With {@code -Doracle.oneCut=true} each set of streams is cut into epochs in one way
+ * only, by turns.
  */
 @Tag("slow")
 class RandomQueriesTest {
     private static final int SEEDS = 25;
     /** Over how many sets of streams a query is judged. */
-    private static final int STREAMS = 3;
+    private static final int STREAMS = Integer.getInteger("oracle.streams", 3);
 
     private static final int SHRINK_TRIES = 200;
     /** How many findings are made small; the others are likely to be the same ones. */
@@ -55,7 +57,7 @@ class RandomQueriesTest {
             String sql = sql(choices);
             Verdict verdict = EQUAL;
             for (int i = 0; i < STREAMS && verdict.kind() == Verdict.Kind.EQUAL; i++) {
-                verdict = judge.judge(sql, data(seed * STREAMS + i));
+                verdict = judge.judge(sql, data(seed * STREAMS + i), cuts(seed + i));
                 verdicts.merge(verdict.kind(), 1, Integer::sum);
             }
             if (verdict.kind() == Verdict.Kind.WRONG) {
@@ -79,6 +81,10 @@ class RandomQueriesTest {
         assertThat(verdicts.getOrDefault(Verdict.Kind.EQUAL, 0))
                 .as("queries that could be compared: %s", verdicts)
                 .isGreaterThanOrEqualTo(STREAMS * (seeds / 2));
+    }
+
+    private static Set<Cut> cuts(long turn) {
+        return Boolean.getBoolean("oracle.oneCut") ? EnumSet.of(Cut.inTurn(turn)) : EnumSet.allOf(Cut.class);
     }
 
     private static String sql(Choices choices) {

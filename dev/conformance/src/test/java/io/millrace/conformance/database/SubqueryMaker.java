@@ -3,6 +3,7 @@ package io.millrace.conformance.database;
 import io.millrace.conformance.oracle.Choices;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Makes conditions and values that ask another table. */
 final class SubqueryMaker {
@@ -18,7 +19,7 @@ final class SubqueryMaker {
         this.choices = choices;
         this.tables = tables;
         this.names = names;
-        this.expressions = new ExpressionMaker(choices);
+        this.expressions = new ExpressionMaker(choices, false);
     }
 
     /** A condition over the fields outside, with a query in it. */
@@ -57,13 +58,44 @@ final class SubqueryMaker {
     }
 
     private String column(Query outer, Query inner, List<Field> same) {
-        return "(SELECT " + choices.pick(same).name() + " FROM " + inner.sql() + where(outer, inner, 25) + ")";
+        Field value = choices.pick(same);
+        boolean isLimited = choices.chance(20);
+        return "(SELECT " + value.name() + " FROM " + inner.sql() + where(outer, inner, isLimited ? 80 : 25)
+                + (isLimited ? first(inner, List.of(value), 1 + choices.below(3)) : "") + ")";
+    }
+
+    /** {@code LATERAL} with the first rows that belong to the row outside, and its alias. */
+    Query lateral(Query outer) {
+        Query inner = names.aliased(choices.pick(tables));
+        List<Field> selected = List.of(choices.pick(inner.fields()), choices.pick(inner.fields()));
+        List<Field> fields = selected.stream()
+                .map(field -> field.named(names.column()).nullable())
+                .toList();
+        String list = selected.get(0).name() + " AS " + fields.get(0).name() + ", "
+                + selected.get(1).name() + " AS " + fields.get(1).name();
+        return names.aliased(
+                "LATERAL (SELECT " + list + " FROM " + inner.sql() + where(outer, inner, 95)
+                        + first(inner, selected, 1 + choices.below(3)) + ")",
+                fields);
+    }
+
+    /** The selected fields break ties. */
+    private String first(Query inner, List<Field> selected, int rows) {
+        StringBuilder order = new StringBuilder(
+                " ORDER BY " + choices.pick(inner.fields()).name() + choices.pick(List.of("", " DESC", " NULLS LAST")));
+        selected.forEach(field -> order.append(", ").append(field.name()));
+        return order + " LIMIT " + rows + (choices.chance(15) ? " OFFSET 1" : "");
     }
 
     /** One value that summarizes the rows of another table, or those that belong to the row outside. */
     String total(Query outer, String type) {
         Query inner = names.aliased(choices.pick(tables));
         List<Field> same = inner.of(type);
+        if (!same.isEmpty() && choices.chance(15)) {
+            Field value = choices.pick(same);
+            return "(SELECT " + value.name() + " FROM " + inner.sql() + where(outer, inner, 90)
+                    + first(inner, List.of(value), 1) + ")";
+        }
         String call = same.isEmpty()
                 ? "COUNT(*)"
                 : choices.pick(List.of("MAX", "MIN", "COUNT", "SUM")) + "("
@@ -96,6 +128,12 @@ final class SubqueryMaker {
         }
         if (choices.chance(30)) {
             conditions.add(expressions.condition(inner, 1));
+        }
+        if (choices.chance(3)) {
+            conditions.add(condition(new Query(
+                    "",
+                    Stream.concat(inner.fields().stream(), outer.fields().stream())
+                            .toList())));
         }
         return conditions.isEmpty() ? "" : " WHERE " + String.join(" AND ", conditions);
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
 /** A table's stream, and what is in the table at its end. */
@@ -34,6 +35,14 @@ record TableData(InputTable table, List<Change> changes) {
             }
         }
         return rows;
+    }
+
+    /** A stream that adds the rows that are left, and nothing else. */
+    TableData withoutHistory() {
+        RowKind kind = table.stream() == InputTable.Stream.UPSERT ? RowKind.UPDATE_AFTER : RowKind.INSERT;
+        List<Change> additions = new ArrayList<>();
+        finalRows().forEach(row -> additions.add(new Change(additions.size(), kind, row)));
+        return new TableData(table, additions);
     }
 
     /** Whether changes take back only what is there, and no two rows have one key at a time. */

@@ -19,11 +19,36 @@ final class TimeMaker {
     }
 
     Query from() {
-        return switch (choices.below(3)) {
+        return switch (choices.below(4)) {
             case 0 -> window();
             case 1 -> near();
+            case 2 -> matches();
             default -> asOf();
         };
+    }
+
+    /** Aggregates of each run of events that ends with a zero. A database groups the events by the number of zeros before them. */
+    private Query matches() {
+        String key = choices.pick(List.of("", "g", "id"));
+        String partition = key.isEmpty() ? "" : "PARTITION BY " + key + " ";
+        String order = "ORDER BY ts, n, x, g, id";
+        int least = choices.below(6);
+        String flink =
+                ("(SELECT c, s, m, a FROM events MATCH_RECOGNIZE (%s%s MEASURES COUNT(*) AS c, SUM(A.n * 2) AS s, MAX(A.g) AS m, AVG(x) AS a"
+                                + " AFTER MATCH SKIP PAST LAST ROW PATTERN (A+ B) DEFINE A AS A.n IS NULL OR A.n > 0, B AS B.n = 0 AND SUM(A.n) >= %d))")
+                        .formatted(partition, order, least);
+        String database =
+                ("(SELECT COUNT(*) AS c, SUM(n * 2) AS s, MAX(g) FILTER (WHERE n IS DISTINCT FROM 0) AS m, AVG(x) AS a FROM (SELECT *,"
+                                + " COUNT(*) FILTER (WHERE n = 0) OVER (%s%s ROWS UNBOUNDED PRECEDING) - (n IS NOT DISTINCT FROM 0)::INT AS zeros FROM events)"
+                                + " GROUP BY zeros%s HAVING MIN(n) = 0 AND SUM(n) >= %d)")
+                        .formatted(partition, order, key.isEmpty() ? "" : ", " + key, Math.max(1, least));
+        return names.aliased(
+                Dialects.of(flink, database),
+                List.of(
+                        new Field("c", Field.BIGINT, true),
+                        new Field("s", Field.INT, true),
+                        new Field("m", Field.STRING, true),
+                        new Field("a", Field.DOUBLE, true)));
     }
 
     /** Every event with those of the seconds after it. */

@@ -3,7 +3,9 @@ package io.millrace.conformance.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,20 +37,10 @@ class TpcdsTest {
     @MethodSource("queries")
     void viewEqualsADatabase(String name) throws Exception {
         String sql = TpcdsQueries.text(name);
-        List<TableData> data = DATA.tablesOf(sql, 0);
+        Example example = example(sql);
+        List<TableData> data = example.data();
+        List<String> expected = example.expected();
         List<InputTable> tables = data.stream().map(TableData::table).toList();
-        List<String> expected = null;
-        try (Database database = new Database(tables)) {
-            for (int variant = 0; variant < TpcdsData.VARIANTS && (expected == null || expected.isEmpty()); variant++) {
-                List<TableData> candidate = DATA.tablesOf(sql, variant);
-                List<String> answer = answer(database, sql, candidate);
-                if (answer != null && (expected == null || !answer.isEmpty())) {
-                    data = candidate;
-                    expected = answer;
-                }
-            }
-        }
-        assertThat(expected).as("the database's answer to %s", name).isNotNull();
         System.out.println(name + " has " + expected.size() + " rows");
 
         MaintainedTable view = new MaintainedTable(DatabaseJudge.newSession(tables), name, Dialects.flink(sql), tables);
@@ -56,6 +48,40 @@ class TpcdsTest {
         assertThat(view.fold(view.run(data, NativeQuery.Cut.RANDOM, 1)))
                 .as(name)
                 .isEqualTo(expected);
+    }
+
+    /** An empty answer proves little. */
+    @Tag("extended")
+    @Test
+    void mostQueriesHaveRows() throws Exception {
+        List<String> empty = new ArrayList<>();
+        for (String name : TpcdsQueries.names()) {
+            if (example(TpcdsQueries.text(name)).expected().isEmpty()) {
+                empty.add(name);
+            }
+        }
+        System.out.println(empty.size() + " queries have no rows: " + empty);
+        assertThat(empty).hasSizeLessThanOrEqualTo(TpcdsQueries.names().size() / 4);
+    }
+
+    private record Example(List<TableData> data, List<String> expected) {}
+
+    private static Example example(String sql) throws SQLException {
+        Example found = null;
+        try (Database database = new Database(
+                DATA.tablesOf(sql, 0).stream().map(TableData::table).toList())) {
+            for (int variant = 0;
+                    variant < TpcdsData.VARIANTS
+                            && (found == null || found.expected().isEmpty());
+                    variant++) {
+                List<TableData> candidate = DATA.tablesOf(sql, variant);
+                List<String> answer = answer(database, sql, candidate);
+                if (answer != null && (found == null || !answer.isEmpty())) {
+                    found = new Example(candidate, answer);
+                }
+            }
+        }
+        return Objects.requireNonNull(found, "the database answers for no variant");
     }
 
     /** Null if the data gives a scalar subquery several rows. */
