@@ -10,7 +10,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Keeps a {@link TopicFollower} from fetching records that its sinks have already. A partition is paused while its sink is ahead of it and
+ * Keeps a {@link TopicFollower} from fetching records that its sinks have already. A partition is paused while its sink has all of it and
  * keeps advancing. For the follower's thread.
  */
 final class PausedPartitions {
@@ -48,10 +48,10 @@ final class PausedPartitions {
     void afterFetch(TopicPartition partition, boolean isAwaited) {
         long unneeded = unneededBefore.applyAsLong(partition);
         long next = positions.getOrDefault(partition, 0L);
-        if (unneeded > next) {
+        if (unneeded >= next) {
             long end = next + consumer.currentLag(partition).orElse(0);
             skip(partition, end);
-            if (unneeded > end && !isAwaited) {
+            if (unneeded >= end && !isAwaited) {
                 consumer.pause(List.of(partition));
                 paused.put(partition, new Progress(unneeded, nanoClock.getAsLong()));
             }

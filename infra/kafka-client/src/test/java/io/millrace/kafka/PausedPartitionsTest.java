@@ -55,6 +55,15 @@ class PausedPartitionsTest {
     }
 
     @Test
+    void pausesIfTheSinkHadEveryRecordOfAnExport() {
+        positions.put(PARTITION, 20L);
+        consumer.seek(PARTITION, 20);
+        unneeded = 20;
+        paused.afterFetch(PARTITION, false);
+        assertThat(consumer.paused()).containsExactly(PARTITION);
+    }
+
+    @Test
     void doesNotPauseWhatACallerWaitsFor() {
         unneeded = 25;
         paused.afterFetch(PARTITION, true);

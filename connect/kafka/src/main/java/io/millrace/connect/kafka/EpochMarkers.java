@@ -1,14 +1,15 @@
 package io.millrace.connect.kafka;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.Json;
 import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.SharedTopic;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -62,16 +63,21 @@ final class EpochMarkers {
         return event(new Marker(lineage, epoch, process, writer));
     }
 
+    /** Called for every epoch, so it builds no tree. */
     ProducerRecord<byte[], byte[]> event(Marker marker) {
-        ObjectNode value = Json.mapper()
-                .createObjectNode()
-                .put("lineage", marker.lineage())
-                .put("epoch", marker.epoch())
-                .put("process", marker.process());
+        StringBuilder value = new StringBuilder(128);
+        appendQuoted(marker.lineage(), value.append("{\"lineage\":"));
+        value.append(",\"epoch\":").append(marker.epoch());
+        appendQuoted(marker.process(), value.append(",\"process\":"));
         if (!marker.writer().equals(writer)) {
-            value.put("writer", marker.writer());
+            appendQuoted(marker.writer(), value.append(",\"writer\":"));
         }
-        return new ProducerRecord<>(TOPIC, 0, key, json(value));
+        return new ProducerRecord<>(TOPIC, 0, key, value.append('}').toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static void appendQuoted(String text, StringBuilder json) {
+        JsonStringEncoder.getInstance().quoteAsString(text, json.append('"'));
+        json.append('"');
     }
 
     private static byte[] json(JsonNode node) {
