@@ -12,6 +12,13 @@ if [ ! -x "$maven/bin/mvn" ]; then
   mv "$unpacking/apache-maven-$version" "$maven" 2>/dev/null || true
   rm -rf "$unpacking"
 fi
+# Short builds use only the quick compiler (.mvn/jvm.config). The static checks of a whole build run long enough for the optimizing one.
+case " $* " in
+  *" -pl"* | *" --projects"*) ;;
+  *" verify "* | *" install "*)
+    export MAVEN_OPTS="-XX:TieredStopAtLevel=4 -XX:MaxInlineLevel=4 -XX:FreqInlineSize=100 -XX:InlineSmallCode=500 \
+      -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 ${MAVEN_OPTS:-}" ;;
+esac
 case " $* " in
   *" -pl"* | *" --projects"* | *" -rf"* | *" --resume-from"*) exec "$maven/bin/mvn" "$@" ;;
   *" test "* | *" package "* | *" verify "* | *" install "*) ;;
