@@ -36,6 +36,10 @@ public final class Member {
     private List<DatabaseInput> databases = List.of();
     private long tick = -1;
     private long lastCutId;
+
+    /** Points with smaller ids lack input that was there at its start; {@code Long.MAX_VALUE} while it is catching up. */
+    private long caughtUpCutId;
+
     private boolean isFarBehind;
     private boolean isImpatient;
     private boolean isVisible;
@@ -346,6 +350,46 @@ public final class Member {
         synchronized (timeline) {
             return timeline.nowMillis() - PATIENCE_MILLIS >= waitingSinceMillis ? obstacle : null;
         }
+    }
+
+    /** Its points are partial results until {@link #endCatchUp}; called before the first {@link #next}. */
+    public void beginCatchUp() {
+        synchronized (timeline) {
+            caughtUpCutId = Long.MAX_VALUE;
+        }
+    }
+
+    /** Its last cut includes all input that was there at its start. Only the first call counts. */
+    public void endCatchUp() {
+        synchronized (timeline) {
+            caughtUpCutId = Math.min(caughtUpCutId, lastCutId);
+        }
+    }
+
+    /**
+     * Whether its last cut has taken each upstream table as it was when its writer had caught up, or later. The end of a topic does not show that,
+     * since a reader can keep up with a table that is being filled.
+     */
+    public boolean hasTakenCaughtUpTables() {
+        synchronized (timeline) {
+            for (String topic : tableSources().values()) {
+                String writer = timeline.upstreamOf(pipeline(), topic);
+                if (writer != null && !hasTakenCaughtUp(writer)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    private boolean hasTakenCaughtUp(String pipeline) {
+        History history = timeline.history(pipeline);
+        Member writer = history.publisher();
+        if (writer != null) {
+            return taken.getOrDefault(pipeline, 0L) >= writer.caughtUpCutId;
+        }
+        Point last = history.last();
+        return timeline.versionsOf(pipeline).isEmpty() && (last == null || hasTaken(pipeline, last));
     }
 
     /** Whether the pipeline has something to do, and waits for others. */

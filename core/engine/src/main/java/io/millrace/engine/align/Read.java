@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One statement's read of tables that pipelines write. Used by one thread.
@@ -61,6 +62,26 @@ public final class Read {
      */
     public boolean awaitAcknowledged(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
+        BooleanSupplier isIncluded = acknowledged(deadline);
+        if (isIncluded == null) {
+            return false;
+        }
+        synchronized (timeline) {
+            timeline.beginFresh(this);
+            try {
+                return await(isIncluded, deadline);
+            } finally {
+                timeline.endFresh(this);
+            }
+        }
+    }
+
+    /** The condition that {@link #awaitAcknowledged} would wait for; null if one of the pipelines does not run. */
+    public @Nullable BooleanSupplier acknowledged() throws InterruptedException {
+        return acknowledged(System.nanoTime());
+    }
+
+    private @Nullable BooleanSupplier acknowledged(long deadline) throws InterruptedException {
         List<Member> running = new ArrayList<>();
         Map<String, Long> writes = new HashMap<>();
         synchronized (timeline) {
@@ -68,7 +89,7 @@ public final class Read {
                     () -> pipelines().stream()
                             .allMatch(name -> timeline.history(name).isCurrent()),
                     deadline)) {
-                return false;
+                return null;
             }
             for (String name : pipelines()) {
                 Member member = timeline.history(name).publisher();
@@ -90,14 +111,11 @@ public final class Read {
         for (Member member : running) {
             ends.put(member.pipeline(), member.latestOffsets(known));
         }
-        synchronized (timeline) {
-            timeline.beginFresh(this);
-            try {
-                return await(() -> topics.stream().allMatch(topic -> includes(topic, ends, writes)), deadline);
-            } finally {
-                timeline.endFresh(this);
+        return () -> {
+            synchronized (timeline) {
+                return topics.stream().allMatch(topic -> includes(topic, ends, writes));
             }
-        }
+        };
     }
 
     private boolean includes(String topic, Map<String, Map<String, Long>> endsByPipeline, Map<String, Long> writes) {

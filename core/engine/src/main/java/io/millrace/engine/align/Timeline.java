@@ -144,8 +144,7 @@ public final class Timeline {
     /** Whether a table is being rebuilt from more input than one epoch can hold, so that its rows belong to no point. */
     public synchronized boolean isBetweenPoints(String topic) {
         String writer = writers.get(topic);
-        return writer != null
-                && versions.getOrDefault(writer, List.of()).stream().anyMatch(Member::showsPartialResults);
+        return writer != null && versionsOf(writer).stream().anyMatch(Member::showsPartialResults);
     }
 
     /** Starts to read tables at one point; see {@link Read}. */
@@ -180,6 +179,11 @@ public final class Timeline {
 
     History history(String pipeline) {
         return histories.computeIfAbsent(pipeline, added -> new History(nowMillis()));
+    }
+
+    /** Those that run. */
+    List<Member> versionsOf(String pipeline) {
+        return versions.getOrDefault(pipeline, List.of());
     }
 
     long head() {
@@ -288,7 +292,7 @@ public final class Timeline {
     }
 
     private void wakeAll(Set<String> pipelines) {
-        pipelines.forEach(pipeline -> versions.getOrDefault(pipeline, List.of()).forEach(Member::wake));
+        pipelines.forEach(pipeline -> versionsOf(pipeline).forEach(Member::wake));
     }
 
     boolean isHeld(Member member) {

@@ -43,6 +43,7 @@ final class AlignedCuts {
     private final InstantSource clock;
     private final Member member;
     private final DatabaseSources databases;
+    private final boolean readsTables;
     private final Map<Integer, String> tables = new HashMap<>();
     private final Map<Integer, Long> watermarks = new HashMap<>();
 
@@ -52,6 +53,7 @@ final class AlignedCuts {
     private long goalSinceMillis;
     private boolean hasSubscribed;
     private boolean isAtPoint;
+    private boolean hasCaughtUp;
 
     /** The last commit, while some of its tables are not visible yet. */
     private volatile @Nullable Commit incomplete;
@@ -80,6 +82,7 @@ final class AlignedCuts {
         this.timeline = alignment.timeline();
         this.feeds = feeds;
         this.clock = settings.clock();
+        this.readsTables = alignment.readsTables(graph);
         Map<String, Boolean> tracked = new HashMap<>();
         for (GraphNode.SinkNode node : graph.sinks()) {
             String topic = alignment.servedTopics().get(node.table());
@@ -105,6 +108,7 @@ final class AlignedCuts {
                                 : settings.maxEpochRows(),
                         feeds::signal,
                         this::latestOffsets));
+        member.beginCatchUp();
         tracked.forEach(alignment.timeline()::track);
     }
 
@@ -266,6 +270,19 @@ final class AlignedCuts {
     /** Whether the last epoch may have ended within a transaction of a database. */
     boolean isWithinTransaction() {
         return !isAtPoint && !databases.isEmpty();
+    }
+
+    /** Whether the epochs so far include the upstream tables as they were when their writers had caught up. */
+    boolean hasTakenCaughtUpTables() {
+        return !readsTables || (goal == null && member.hasTakenCaughtUpTables());
+    }
+
+    /** Tells the readers of its tables that its last cut has caught up. */
+    void caughtUp() {
+        if (!hasCaughtUp) {
+            hasCaughtUp = true;
+            member.endCatchUp();
+        }
     }
 
     /** Whether {@link #next} has to be called again soon although nothing wakes the loop. */

@@ -58,7 +58,7 @@ final class CatchUp {
      * The loop has taken this, and has handed over so many epochs since the start.
      *
      * @param nowMillis the clock
-     * @param mayBeOver false while the results are those of a part of a transaction
+     * @param mayBeOver false while the results are those of a part of a transaction, or of a table that is catching up itself
      */
     void look(SourceFeeds.Taken taken, long epochs, long nowMillis, boolean mayBeOver) {
         if (isInSight()) {

@@ -351,7 +351,10 @@ public final class EpochLoop implements AutoCloseable {
             var unused = clock.ahead(); // for the log, where nothing asks for the status
         }
         boolean isWhole = !cuts.isWithinTransaction();
-        catchUp.look(taken, epoch, now, isWhole);
+        catchUp.look(taken, epoch, now, isWhole && (catchUp.isInSight() || cuts.hasTakenCaughtUpTables()));
+        if (catchUp.isInSight()) {
+            cuts.caughtUp();
+        }
         if (catchUp.isInSight() && isWhole && lasting != null && phase == Phase.RUNNING && !isWarmUp()) {
             committer.caughtUp();
         }

@@ -134,6 +134,20 @@ final class OrdinaryCuts {
         return cuts != null && cuts.isWithinTransaction();
     }
 
+    /** See {@link AlignedCuts#hasTakenCaughtUpTables}. */
+    boolean hasTakenCaughtUpTables() {
+        AlignedCuts cuts = aligned;
+        return cuts == null || cuts.hasTakenCaughtUpTables();
+    }
+
+    /** See {@link AlignedCuts#caughtUp}. */
+    void caughtUp() {
+        AlignedCuts cuts = aligned;
+        if (cuts != null) {
+            cuts.caughtUp();
+        }
+    }
+
     /** Returns what has to run when an epoch has arrived; {@code cut} is the one that it completes, if any. */
     Runnable onCommit(@Nullable Cut cut, long epoch, List<Dataflow.SinkTime> times) {
         AlignedCuts cuts = aligned;

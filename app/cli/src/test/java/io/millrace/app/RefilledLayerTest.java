@@ -1,0 +1,63 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A table without a key is emptied and filled again in plain view, slowly enough for its readers to keep up with it. */
+@Tag("slow")
+class RefilledLayerTest {
+    private static final int ROWS = 40;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void theLayersAboveKeepTheirRowsUntilItIsComplete() throws Exception {
+        CommandRun.file(folder, "layers.sql", """
+                CREATE TABLE numbers (n INT) WITH ('connector' = 'datagen', 'rows-per-second' = '5',
+                  'fields.n.kind' = 'sequence', 'fields.n.start' = '1', 'fields.n.end' = '%d');
+                CREATE MATERIALIZED VIEW bottom AS SELECT n FROM numbers;
+                CREATE MATERIALIZED VIEW middle AS SELECT n %% 3 AS bucket, COUNT(*) AS n FROM bottom GROUP BY n %% 3;
+                CREATE MATERIALIZED VIEW summit AS SELECT SUM(n) AS n FROM middle;""".formatted(ROWS));
+        try (RunningFolder up = new RunningFolder(folder, 3)) {
+            RunningFolder.until("all rows are counted", () -> count(up, "summit") == ROWS);
+            RunningFolder.until("the source has ended", () -> up.text("/api/pipelines/bottom")
+                    .contains("finished"));
+
+            up.post("/api/pipelines/bottom/reset", Map.of());
+            Set<Long> counts = new TreeSet<>();
+            Set<Long> sizes = new TreeSet<>();
+            RunningFolder.until("the bottom layer is filled again", () -> {
+                for (String table : List.of("middle", "summit")) {
+                    counts.add(count(up, table));
+                }
+                long size = up.get("/api/tables/bottom").path("total").asLong();
+                sizes.add(size);
+                return size == ROWS && sizes.size() > 1;
+            });
+            assertThat(counts).containsExactly((long) ROWS);
+            RunningFolder.until("the middle layer has taken over", () -> {
+                JsonNode middle = up.get("/api/pipelines/middle");
+                return middle.path("healthy").asBoolean()
+                        && middle.path("rowsIn").asLong() == ROWS
+                        && !middle.path("catchingUp").asBoolean(true);
+            });
+            assertThat(count(up, "summit")).isEqualTo(ROWS);
+        }
+    }
+
+    private static long count(RunningFolder up, String table) throws Exception {
+        return up.get("/api/tables/" + table).path("rows").findValues("n").stream()
+                .mapToLong(JsonNode::asLong)
+                .sum();
+    }
+}
