@@ -218,7 +218,9 @@ class DeployTest {
             RunningFolder.until(
                     "the last event is copied",
                     () -> TopicContents.allEvents(brokers, "copies").count("{\"id\":" + sent.get() + "}") > 0);
-            assertThat(TopicContents.allEvents(brokers, "copies").size()).isEqualTo(sent.get());
+            TopicContents copies = TopicContents.allEvents(brokers, "copies");
+            assertThat(copies.size()).as("distinct events").isEqualTo(sent.get());
+            assertThat(copies.count("id")).as("all events").isEqualTo(sent.get());
             RunningFolder.until(
                     "the total is right", () -> table.call().at("/rows/0/n").asInt() == sent.get());
             assertThat(seen).isSorted();

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 
 /** A Flink cluster as people have it: a JobManager and a TaskManager, each a process, with the libraries of Flink and no others. */
@@ -45,6 +46,7 @@ final class FlinkProcesses implements AutoCloseable {
             taskmanager.memory.jvm-metaspace.size: 256m
             taskmanager.memory.jvm-overhead.min: 64m
             taskmanager.memory.jvm-overhead.max: 64m
+            heartbeat.interval: 2 s
             execution.checkpointing.savepoint-dir: %4$s
             execution.checkpointing.dir: %4$s
             io.tmp.dirs: %5$s
@@ -52,11 +54,13 @@ final class FlinkProcesses implements AutoCloseable {
             """;
 
     private final ServerProcess jobManager;
-    private final ServerProcess taskManager;
+    private final Callable<ServerProcess> taskManagers;
+    private ServerProcess taskManager;
 
-    private FlinkProcesses(ServerProcess jobManager, ServerProcess taskManager) {
+    private FlinkProcesses(ServerProcess jobManager, Callable<ServerProcess> taskManagers) throws Exception {
         this.jobManager = jobManager;
-        this.taskManager = taskManager;
+        this.taskManagers = taskManagers;
+        this.taskManager = taskManagers.call();
     }
 
     /** @param state where it keeps savepoints and checkpoints */
@@ -67,11 +71,11 @@ final class FlinkProcesses implements AutoCloseable {
                 folder,
                 SETTINGS.formatted(rpc, port, 0, state.toUri(), folder)));
         try {
-            ServerProcess taskManager = ServerProcess.startAsSelf((port, folder) -> command(
+            Callable<ServerProcess> taskManagers = () -> ServerProcess.startAsSelf((port, folder) -> command(
                     "org.apache.flink.runtime.taskexecutor.TaskManagerRunner",
                     folder,
                     SETTINGS.formatted(rpc, jobManager.port(), port, state.toUri(), folder)));
-            FlinkProcesses started = new FlinkProcesses(jobManager, taskManager);
+            FlinkProcesses started = new FlinkProcesses(jobManager, taskManagers);
             Await.until("the cluster has slots", () -> started.ask("/overview").contains("\"slots-available\":4"));
             return started;
         } catch (Throwable e) {
@@ -102,6 +106,13 @@ final class FlinkProcesses implements AutoCloseable {
                 .collect(Collectors.joining(File.pathSeparator)));
         command.addAll(List.of(main, "--configDir", folder.toString()));
         return command;
+    }
+
+    /** Kills the TaskManager, and starts another one. */
+    void replaceTaskManager() throws Exception {
+        taskManager.kill();
+        taskManager.close();
+        taskManager = taskManagers.call();
     }
 
     /** What the cluster answers. */

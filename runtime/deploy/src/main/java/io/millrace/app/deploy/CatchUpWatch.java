@@ -6,6 +6,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +51,42 @@ final class CatchUpWatch {
         boolean readsBoundedTable = target.boundedTables().stream().anyMatch(table -> isReading(job, table));
         return job.checkpoints() > 0
                 && !readsBoundedTable
-                && (areCheckpointed(scans, deployment, target) || hasNoLag(job));
+                && (areCheckpointed(scans, deployment, target) || hasNoLag(job, 0));
+    }
+
+    /**
+     * See {@link io.millrace.app.service.RemotePipelines#presentInputRead}. Unlike the rest, it may be used by another thread.
+     *
+     * @param job as it was last seen; null if it did not run
+     */
+    BooleanSupplier presentInputRead(String name, Supplier<@Nullable JobView> job) {
+        return new BooleanSupplier() {
+            private Progress.@Nullable CatchUp target;
+            private long firstCheckpoint;
+            private long lastCheckpoint = Long.MAX_VALUE;
+
+            @Override
+            public boolean getAsBoolean() {
+                Deployment deployment = folder.find(name).orElse(null);
+                JobView now = job.get();
+                if (deployment == null || now == null) {
+                    return false;
+                }
+                List<KafkaScan> scans = folder.scans(deployment);
+                if (target == null || now.checkpoints() < firstCheckpoint) { // a new job counts from zero
+                    target = new Progress.CatchUp(Progress.ends(scans), List.of());
+                    firstCheckpoint = now.checkpoints();
+                    lastCheckpoint = Long.MAX_VALUE;
+                }
+                if (lastCheckpoint == Long.MAX_VALUE
+                        && (areCheckpointed(scans, deployment, target) || hasNoLag(now, firstCheckpoint))) {
+                    // The view may be a checkpoint behind, and only the one after that proves that the sinks have
+                    // committed.
+                    lastCheckpoint = now.checkpoints() + 2;
+                }
+                return now.checkpoints() >= lastCheckpoint || now.state().equals("FINISHED");
+            }
+        };
     }
 
     /** A task is named {@code Source: t[1] -> ...}, or by the table's whole identifier, as the connector likes. */
@@ -69,8 +106,8 @@ final class CatchUpWatch {
     }
 
     /** For a job that may not write its consumer groups, or whose brokers this machine cannot reach. */
-    private static boolean hasNoLag(JobView job) {
-        return job.checkpoints() >= CHECKPOINTS_FOR_LAG
+    private static boolean hasNoLag(JobView job, long sinceCheckpoint) {
+        return job.checkpoints() >= sinceCheckpoint + CHECKPOINTS_FOR_LAG
                 && !job.pending().isEmpty()
                 && job.pending().stream().allMatch(source -> source.events() == 0);
     }

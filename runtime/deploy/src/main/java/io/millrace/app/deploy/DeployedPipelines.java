@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,7 @@ public final class DeployedPipelines implements RemotePipelines {
     private final Deployments folder;
     private final CatchUpWatch catchUps;
     private final ScheduledExecutorService timer;
+    private final Map<String, JobView> jobs = new ConcurrentHashMap<>();
     private volatile List<PipelineStatus> newest = List.of();
 
     private DeployedPipelines(Path project, ScheduledExecutorService timer) {
@@ -64,6 +67,7 @@ public final class DeployedPipelines implements RemotePipelines {
         AtomicReference<@Nullable JobView> job = new AtomicReference<>();
         PipelineStatus status = DeployedStatus.of(deployment, System.currentTimeMillis(), job::set);
         catchUps.look(deployment, job.get());
+        jobs.compute(deployment.name(), (name, before) -> job.get());
         return status.catchingUp(CatchUpWatch.isCatchingUp(folder, deployment));
     }
 
@@ -78,6 +82,24 @@ public final class DeployedPipelines implements RemotePipelines {
                 .filter(deployment -> CatchUpWatch.isCatchingUp(folder, deployment))
                 .map(Deployment::name)
                 .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Map<String, Set<String>> topicsRead() {
+        Map<String, Set<String>> topics = new TreeMap<>();
+        for (Deployment deployment : folder.all()) {
+            topics.put(
+                    deployment.name(),
+                    folder.scans(deployment).stream()
+                            .map(scan -> scan.options().getOrDefault("topic", ""))
+                            .collect(Collectors.toSet()));
+        }
+        return topics;
+    }
+
+    @Override
+    public BooleanSupplier presentInputRead(String name) {
+        return catchUps.presentInputRead(name, () -> jobs.get(name));
     }
 
     @Override

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Where the state of a job on a cluster began, and where it ends.
  *
  * @param run identifies the state across savepoints; the job marks its published offsets with it
- * @param catchUp null if it has no tables that would show partial results
+ * @param catchUp null if it has no served tables, or continues where the native engine has stopped
  * @param positions by {@link KafkaScan#group}, where a job without state has stopped, or where it starts if it has no savepoint; empty if
  *     that is not known
  */
@@ -32,12 +32,16 @@ record Progress(String run, @Nullable CatchUp catchUp, Map<String, TopicPosition
 
     /** For a job that computes its tables from the beginning. */
     static Progress fromScratch(List<KafkaScan> scans, List<String> boundedTables, List<PlannedTable> served) {
-        if (served.stream().allMatch(table -> table.primaryKey().isEmpty())) {
-            return at(Map.of());
-        }
+        return served.isEmpty()
+                ? at(Map.of())
+                : new Progress(newRun(), new CatchUp(ends(scans), boundedTables), Map.of());
+    }
+
+    /** Where the topics of some scans end now, as {@link CatchUp} has it. */
+    static Map<String, Map<String, Long>> ends(List<KafkaScan> scans) {
         Map<String, Map<String, Long>> ends = new TreeMap<>();
         scans.forEach(scan -> scan.ask(SourceTopics::ends).ifPresent(found -> ends.put(scan.group(), found)));
-        return new Progress(newRun(), new CatchUp(ends, boundedTables), Map.of());
+        return ends;
     }
 
     /** For a job that continues where the native engine has stopped. */

@@ -91,6 +91,21 @@ final class ProjectGraph {
         return read.values().stream().anyMatch(topics -> topics.contains(topic));
     }
 
+    /** By pipeline, the topics of the served tables that it reads. */
+    Map<String, Set<String>> topicsRead() {
+        return Map.copyOf(read);
+    }
+
+    /** By pipeline, the topics of the served tables that it writes; a copy that may be changed. */
+    Map<String, Set<String>> topicsWritten() {
+        Map<String, Set<String>> written = new HashMap<>();
+        for (Map<String, PlannedScript> versions : List.of(newest, shown)) {
+            versions.forEach((pipeline, script) -> written.computeIfAbsent(pipeline, first -> new HashSet<>())
+                    .addAll(topics(Stream.of(script), PlannedScript::sinks)));
+        }
+        return written;
+    }
+
     /** By pipeline, the version that runs or has finished. */
     Map<String, PlannedScript> shownVersions() {
         return Map.copyOf(shown);

@@ -3,12 +3,11 @@ package io.millrace.app.service;
 import io.millrace.planner.PlannedTable;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
-import io.millrace.serve.table.ServedTable;
-import io.millrace.serve.table.ServedTables;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Pipelines of a folder that run on other machines. They are shown and controlled like those of this process. */
@@ -66,20 +65,14 @@ public interface RemotePipelines extends AutoCloseable {
         return () -> {};
     }
 
-    /** Keeps the rows of tables as they are while their jobs catch up. Call it repeatedly: tables are replaced when a topic is. */
-    default void holdTables(ServedTables served) {
-        Set<String> behind = catchingUp();
-        tables().forEach((name, tables) -> {
-            if (behind.contains(name)) {
-                tables.forEach(table -> served.hold(name, table.name()));
-            }
-        });
-        for (ServedTable table : served.all()) {
-            String pipeline = table.state().pipeline();
-            if (pipeline != null && !behind.contains(pipeline)) {
-                served.release(table);
-            }
-        }
+    /** By pipeline, the topics that its job reads. */
+    default Map<String, Set<String>> topicsRead() {
+        return Map.of();
+    }
+
+    /** A condition that holds once a job has committed the results of all events that its topics have now. For one thread. */
+    default BooleanSupplier presentInputRead(String name) {
+        return () -> true;
     }
 
     @Override

@@ -208,7 +208,8 @@ public final class Service implements PipelineControl, AutoCloseable {
         factory.alignReads(supervisors::get);
         elsewhere.announce(factory.project().states().root());
         showElsewhere(factory);
-        elsewhere.holdTables(factory.servedTables());
+        RemoteRebuilds rebuilds = new RemoteRebuilds(elsewhere, factory.graph(), factory.servedTables());
+        rebuilds.update();
         factory.editable().activate();
         PipelineStates states = factory.project().states();
         RemovedStates removed =
@@ -228,10 +229,10 @@ public final class Service implements PipelineControl, AutoCloseable {
         startup.waitsFor(supervisors.keySet(), name -> isStarting(name) && !factory.servesTablesOf(name));
         checks = new ProjectChecks(factory, this::statuses, elsewhere::has);
         sayWhatDoesNotRun(factory.plans().catalog());
-        Threads.startDaemon("sql-files", liveness.vital(() -> follow(files, factory)));
+        Threads.startDaemon("sql-files", liveness.vital(() -> follow(files, factory, rebuilds)));
     }
 
-    private void follow(ProjectWatcher files, ProjectPipelineFactory factory) {
+    private void follow(ProjectWatcher files, ProjectPipelineFactory factory, RemoteRebuilds rebuilds) {
         while (!isClosed) {
             long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS);
             try {
@@ -242,7 +243,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                 return;
             }
             followDecisions(files, factory);
-            look(files, factory);
+            look(files, factory, rebuilds);
             unanswered.forEach(decision -> decision.answer().complete(null));
             unanswered.clear();
         }
@@ -261,7 +262,7 @@ public final class Service implements PipelineControl, AutoCloseable {
         });
     }
 
-    private void look(ProjectWatcher files, ProjectPipelineFactory factory) {
+    private void look(ProjectWatcher files, ProjectPipelineFactory factory, RemoteRebuilds rebuilds) {
         List<Runnable> acknowledgements = new ArrayList<>();
         boolean knowsDeployments = steps.attempt("read the deployments to clusters", () -> {
             acknowledgements.add(elsewhere.acknowledgement());
@@ -279,7 +280,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                         "apply the change of " + change.pipeline().name(), () -> apply(change, files, factory)));
         if (knowsDeployments && knowsFiles && unapplied.isEmpty()) {
             steps.attempt("hand pipelines over to their clusters", () -> {
-                elsewhere.holdTables(factory.servedTables());
+                rebuilds.update();
                 acknowledgements.forEach(Runnable::run);
             });
             steps.attempt("look for expired state", () -> Objects.requireNonNull(started)

@@ -149,7 +149,7 @@ final class TableRoutes {
                 "Pipeline " + state.pipeline()
                         + " has not delivered a result since the server started. See millrace status.";
             case CATCHING_UP ->
-                "These are the rows from before " + state.pipeline() + " started again. "
+                "The rows are not current until " + state.pipeline() + " has caught up with a rebuild. "
                         + sample.pipelines().stream()
                                 .filter(view -> view.summary().name().equals(state.pipeline()))
                                 .findFirst()

@@ -373,18 +373,16 @@ public final class ServedTable {
 
     /**
      * A pipeline starts to fill the table from nothing. Readers see it as it is now until {@link #endRefill}; else counts
-     * would fall to nothing and rise again. An append-only table goes on as it does.
+     * would fall to nothing and rise again. An append-only table still shows its new rows.
      *
      * @param ends the end of each partition before the pipeline wrote anything
      */
     void beginRefill(String pipeline, Map<Integer, Long> ends) {
         synchronized (lock) {
-            if (!descriptor.appendOnly()) {
-                long now = System.currentTimeMillis();
-                refill = refill == null
-                        ? new Refill(pipeline, now, ends, memory.pendingChanges())
-                        : refill.again(pipeline, now);
-            }
+            long now = System.currentTimeMillis();
+            refill = refill == null
+                    ? new Refill(pipeline, now, ends, memory.pendingChanges())
+                    : refill.again(pipeline, now);
         }
     }
 

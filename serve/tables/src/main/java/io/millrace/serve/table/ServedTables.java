@@ -77,6 +77,10 @@ public final class ServedTables {
     private static List<String> withLagWarnings(List<String> warnings, List<ServedTable> wanted) {
         List<String> all = new ArrayList<>(warnings);
         for (ServedTable table : wanted) {
+            if (table.isHeld()) {
+                all.add("Table " + table.descriptor().name()
+                        + " is stale: it waits for a pipeline that rebuilds its results on a Flink cluster.");
+            }
             if (table.lag().compareTo(MAX_LAG) > 0) {
                 all.add("Table " + table.descriptor().name() + " is stale: this server is more than "
                         + MAX_LAG.toSeconds() + " seconds behind in applying its changes. If that lasts, give it more"
@@ -178,11 +182,11 @@ public final class ServedTables {
 
     /**
      * Like {@link #refill} for a pipeline in another process, whose progress only the caller knows: the table is catching up until {@link
-     * #release}, even if it is empty. Does nothing for a table that is held already.
+     * #release}, even if it is empty. An append-only table shows its new rows meanwhile. Does nothing for a table that is held already.
      */
     public void hold(String pipeline, String name) {
         ServedTable table = tables.get(name);
-        if (table != null && !table.descriptor().appendOnly() && !table.isHeld()) {
+        if (table != null && !table.isHeld()) {
             Map<Integer, Long> ends = topics.ends(table.descriptor().topic(), ENDS_PATIENCE);
             if (ends != null) {
                 table.hold(pipeline, ends);

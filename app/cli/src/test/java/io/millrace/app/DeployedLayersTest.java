@@ -1,0 +1,158 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A project in three layers moves to a real Flink cluster one layer at a time, loses its TaskManager, and moves back, while events keep coming. */
+@Tag("slow")
+@Tag("extended")
+class DeployedLayersTest {
+    private static final int HISTORY = 60_000;
+    private static final int SHOPS = 7;
+
+    /** Short, so that a rebuild commits partial results. */
+    private static final String CHECKPOINTS = "SET 'execution.checkpointing.interval' = '500 ms';\n";
+
+    @TempDir
+    private Path state;
+
+    @TempDir
+    private Path folder;
+
+    private final List<String> regressions = new CopyOnWriteArrayList<>();
+
+    /** By table, the largest count that it has shown as current. Events are only added, so a smaller one is a partial result. */
+    private final Map<String, Long> largest = new HashMap<>();
+
+    private int sent;
+
+    @Test
+    void everyLayerEqualsItsQueryAndShowsNoPartialRebuildAsCurrent() throws Exception {
+        CommandRun.file(folder, "orders.sql", """
+                CREATE TABLE orders (id INT, shop INT, cents BIGINT) WITH (
+                  'connector' = 'kafka', 'topic' = 'orders', 'properties.bootstrap.servers' = '${BROKER}',
+                  'scan.startup.mode' = 'earliest-offset', 'format' = 'json');""");
+        String paid = view("paid", "SELECT id, shop, cents FROM orders WHERE cents > 0");
+        String shops = view("shops", "SELECT shop, COUNT(*) AS n, SUM(cents) AS cents FROM paid GROUP BY shop");
+        String total = view("total", "SELECT SUM(n) AS n, SUM(cents) AS cents FROM shops");
+        run("check", folder.toString(), "--for", "flink");
+
+        ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+        try (FlinkProcesses flink = FlinkProcesses.start(state);
+                RunningFolder up = new RunningFolder(folder, 3)) {
+            while (sent < HISTORY) {
+                send(up, 2_000);
+            }
+            awaitResults(up);
+            Future<?> traffic = clock.scheduleWithFixedDelay(() -> sendAndObserve(up), 0, 200, TimeUnit.MILLISECONDS);
+
+            run("deploy", shops, "--to", flink.place());
+            JsonNode above = up.get("/api/tables/total");
+            assertThat(above.path("state").asText()).isEqualTo("catching-up");
+            assertThat(above.path("warnings").toString()).contains("rebuilds its results on a Flink cluster");
+            awaitResults(up);
+
+            run("deploy", total, "--to", flink.place());
+            run("deploy", paid, "--to", flink.place());
+            awaitResults(up);
+
+            flink.replaceTaskManager();
+            awaitResults(up);
+
+            // The middle layer is rebuilt on the cluster below a layer that runs there too.
+            run("deploy", shops, "--to", "here");
+            awaitResults(up);
+            run("deploy", shops, "--to", flink.place());
+            awaitResults(up);
+
+            for (String file : List.of(total, shops)) {
+                run("deploy", file, "--to", "here");
+                awaitResults(up);
+            }
+            run("deploy", paid, "--to", "here", "--yes");
+            awaitResults(up);
+            assertThat(traffic).isNotDone();
+        } finally {
+            clock.shutdownNow();
+        }
+    }
+
+    private String view(String name, String query) throws Exception {
+        return CommandRun.file(
+                folder, name + ".sql", CHECKPOINTS + "CREATE MATERIALIZED VIEW " + name + " AS " + query + ";");
+    }
+
+    /** Order {@code i} has {@code i} cents, so a count decides the sum. */
+    private synchronized void send(RunningFolder up, int count) throws Exception {
+        up.post(
+                "/api/topics/orders",
+                IntStream.rangeClosed(sent + 1, sent + count)
+                        .mapToObj(id -> Map.of("id", id, "shop", id % SHOPS, "cents", id))
+                        .toList());
+        sent += count;
+    }
+
+    private void sendAndObserve(RunningFolder up) {
+        try {
+            send(up, 1);
+            for (String table : List.of("shops", "total")) {
+                JsonNode answer = up.get("/api/tables/" + table);
+                long count = sum(answer, "n");
+                if (isCurrent(answer) && count < largest.merge(table, count, Math::max)) {
+                    regressions.add(table + " counts " + count + " after " + largest.get(table));
+                }
+            }
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Holds the traffic up until all layers equal their queries. */
+    private void awaitResults(RunningFolder up) throws Exception {
+        RunningFolder.until(
+                "the layers are current",
+                () -> isCurrent(up.get("/api/tables/shops")) && isCurrent(up.get("/api/tables/total")));
+        synchronized (this) {
+            long cents = (long) sent * (sent + 1) / 2;
+            RunningFolder.until(
+                    "paid is right",
+                    () -> up.get("/api/tables/paid").path("total").asLong() == sent);
+            for (String table : List.of("shops", "total")) {
+                RunningFolder.until(table + " is right", () -> {
+                    JsonNode answer = up.get("/api/tables/" + table);
+                    return isCurrent(answer) && sum(answer, "n") == sent && sum(answer, "cents") == cents;
+                });
+            }
+        }
+        assertThat(regressions).isEmpty();
+    }
+
+    private static boolean isCurrent(JsonNode answer) {
+        return answer.path("state").asText("current").equals("current") && answer.has("rows");
+    }
+
+    private static long sum(JsonNode answer, String column) {
+        return answer.path("rows").findValues(column).stream()
+                .mapToLong(JsonNode::asLong)
+                .sum();
+    }
+
+    private static void run(String... arguments) {
+        CommandRun run = CommandRun.of(arguments);
+        assertThat(run.exitCode()).as(run.err()).isZero();
+    }
+}
