@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The seeds that run side by side in one database, with their two pipelines. */
+/** The seeds that run side by side in one database, with their pipelines. */
 final class DatabaseBatch implements AutoCloseable {
     final SourceDatabase database;
     final List<DatabaseSeed> seeds = new ArrayList<>();
@@ -49,13 +49,25 @@ final class DatabaseBatch implements AutoCloseable {
                 false);
     }
 
+    /** Replaces the main pipeline, which has to be the only one, by one without sinks. */
+    void replaceMain() throws IOException {
+        Path main = running.keySet().iterator().next();
+        start(
+                new DatabasePipeline(prefix + "_last", database, counters, seeds, seed -> seed.followed, this::fail),
+                false);
+        remove(main);
+    }
+
     private void start(DatabasePipeline pipeline, boolean hasSinks) throws IOException {
         running.put(Files.writeString(folder.resolve(pipeline.name + ".sql"), pipeline.sql(hasSinks)), pipeline);
     }
 
     /** Removes the pipeline that was started last. */
     void removePipeline() throws IOException {
-        Path file = List.copyOf(running.keySet()).get(running.size() - 1);
+        remove(List.copyOf(running.keySet()).get(running.size() - 1));
+    }
+
+    private void remove(Path file) throws IOException {
         Files.delete(file);
         checkedStates += running.remove(file).checkedStates();
     }

@@ -189,6 +189,8 @@ final class DatabasePipeline {
                 view.counter == null
                         ? "there are rows, but no counter"
                         : "the counter went back, or was never committed");
+        // Until all tables have been copied from a restored database, some may have the states that it has lost.
+        boolean awaitsCopy = view.seenWhole < view.seed.restoredCommit();
         for (int i = Math.max(0, view.seen); i < commits.size() && view.counter != null; i++) {
             if (commits.get(i).counter() != view.counter) {
                 continue;
@@ -207,6 +209,9 @@ final class DatabasePipeline {
                 view.seenWhole = isWhole ? i : view.seenWhole;
                 return;
             }
+        }
+        if (awaitsCopy) {
+            return;
         }
         fail(
                 view,

@@ -56,6 +56,7 @@ final class DatabaseSeed implements AutoCloseable {
     private final List<DatabaseTable> tables = new ArrayList<>();
     private final List<String> ddl = new ArrayList<>();
     private final List<Range> touched = new ArrayList<>();
+    private int restoredCommit = -1;
     private Random random;
     private int phase;
     private Connection connection;
@@ -160,7 +161,22 @@ final class DatabaseSeed implements AutoCloseable {
         return String.valueOf(failure.getSQLState()).matches("(08|40|57|70).*") || !connection.isValid(0);
     }
 
-    private void reconnect() throws Exception {
+    /** The index of the first commit after the database was restored; -1 if it was not. */
+    int restoredCommit() {
+        return restoredCommit;
+    }
+
+    /** The database has gone back to a snapshot. The counter jumps, so that it tells the new states from the lost ones. */
+    void continueAfterRestore() throws Exception {
+        int next = last().counter() + 1;
+        reconnect();
+        commits.remove(commits.size() - 1);
+        execute("UPDATE " + counters + " SET n = " + next + " WHERE seed = " + seed);
+        restoredCommit = commits.size();
+        recordAll(null);
+    }
+
+    void reconnect() throws Exception {
         Await.until(database.name + " is back", Server.LIMIT, () -> {
             try {
                 connection.close();

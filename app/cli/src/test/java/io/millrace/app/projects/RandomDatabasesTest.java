@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows random tables of real databases with the real server, while applications write to them, change their schemas, and either
- * side restarts or is killed.
+ * Follows random tables of real databases with the real server, while applications write to them, change their schemas, either
+ * side restarts or is killed, and the database is restored from a snapshot.
  *
  * <ul>
  *   <li>Every state that a pipeline commits is one that the database had at a commit, across tables, and the last is the present.
@@ -49,6 +49,9 @@ class RandomDatabasesTest {
     private static final int SEEDS = Integer.getInteger("oracle.seeds", 2);
     private static final List<String> DATABASES = List.of(
             System.getProperty("oracle.databases", "postgres,mariadb,mysql").split(","));
+
+    /** The run of every build has no time for them. */
+    private static final boolean RESTORES = System.getProperty("oracle.from") != null;
 
     private static final int SEEDS_PER_BATCH = Integer.getInteger("oracle.batch", 10);
 
@@ -70,13 +73,14 @@ class RandomDatabasesTest {
         DATABASE_RESTART
     }
 
-    private record Disturbances(Disturbance inFirstCopy, Disturbance inStream, Disturbance inLaterCopy) {}
+    private record Disturbances(
+            Disturbance inFirstCopy, Disturbance inStream, Disturbance inLaterCopy, boolean restoresUnseen) {}
 
     private static final List<Disturbances> DISTURBANCES = List.of(
-            new Disturbances(Disturbance.NONE, Disturbance.DATABASE_CRASH, Disturbance.KILL),
-            new Disturbances(Disturbance.DATABASE_CRASH, Disturbance.RESTART, Disturbance.NONE),
-            new Disturbances(Disturbance.KILL, Disturbance.DATABASE_RESTART, Disturbance.NONE),
-            new Disturbances(Disturbance.NONE, Disturbance.KILL, Disturbance.DATABASE_CRASH));
+            new Disturbances(Disturbance.NONE, Disturbance.DATABASE_CRASH, Disturbance.KILL, false),
+            new Disturbances(Disturbance.DATABASE_CRASH, Disturbance.RESTART, Disturbance.NONE, true),
+            new Disturbances(Disturbance.KILL, Disturbance.DATABASE_RESTART, Disturbance.NONE, true),
+            new Disturbances(Disturbance.NONE, Disturbance.KILL, Disturbance.DATABASE_CRASH, false));
 
     private interface Action<T> {
         void on(T each) throws Exception;
@@ -242,6 +246,10 @@ class RandomDatabasesTest {
             whileWriting(this::verify);
             awaitPresent();
         }
+        if (RESTORES) {
+            each(batch -> batch.checkDeadLetters(server));
+            restore(disturbances.restoresUnseen());
+        }
         await(batch -> batch.unhealthy(server).isEmpty(), batch -> batch.fail("not healthy: " + problems(batch)));
         await(
                 batch -> batch.database.readers() == 1,
@@ -254,6 +262,32 @@ class RandomDatabasesTest {
                         .noneMatch(batch::owns),
                 batch -> batch.fail("removed pipelines stay"));
         each(DatabaseBatch::dropTables);
+    }
+
+    /**
+     * Takes the databases back to a snapshot that lacks commits which the tables show. The sinks are removed first: a pipeline stops if its sink has lost rows.
+     *
+     * @param isUnseen whether Millrace is stopped until the new logs are longer than the ones that it has read
+     */
+    private void restore(boolean isUnseen) throws Exception {
+        each(DatabaseBatch::replaceMain);
+        await(batch -> batch.newest().hasCopied(server), batch -> batch.fail("no copy arrives: " + problems(batch)));
+        join(submit(databases, SourceDatabase::takeSnapshot));
+        eachSeed(DatabaseSeed::reconnect);
+        eachSeed(seed -> seed.burst(false));
+        awaitPresent();
+        if (isUnseen) {
+            server.stop();
+        }
+        join(submit(databases, SourceDatabase::restoreSnapshot));
+        eachSeed(DatabaseSeed::continueAfterRestore);
+        for (int i = isUnseen ? 4 : 1; i > 0; i--) {
+            eachSeed(seed -> seed.burst(false));
+        }
+        if (isUnseen) {
+            disturb(Disturbance.KILL);
+        }
+        awaitPresent();
     }
 
     /** Waits for the newest pipelines to show rows. Planning takes long, so writers start only when it is over. */

@@ -49,6 +49,11 @@ abstract class SourceDatabase implements AutoCloseable {
 
     abstract void restart() throws Exception;
 
+    /** Restarts it, and keeps a copy of its files. */
+    abstract void takeSnapshot() throws Exception;
+
+    abstract void restoreSnapshot() throws Exception;
+
     /** The query for the number of replication slots or binary log clients. */
     abstract String countReaders();
 
@@ -148,6 +153,16 @@ abstract class SourceDatabase implements AutoCloseable {
         @Override
         void restart() throws Exception {
             server.restartCleanly();
+        }
+
+        @Override
+        void takeSnapshot() throws Exception {
+            server.takeSnapshot();
+        }
+
+        @Override
+        void restoreSnapshot() throws Exception {
+            server.restoreSnapshot();
         }
 
         @Override
@@ -254,6 +269,16 @@ abstract class SourceDatabase implements AutoCloseable {
         @Override
         void restart() throws Exception {
             server.restartCleanly();
+        }
+
+        @Override
+        void takeSnapshot() throws Exception {
+            server.takeSnapshot();
+        }
+
+        @Override
+        void restoreSnapshot() throws Exception {
+            server.restoreSnapshot();
         }
 
         @Override
