@@ -64,9 +64,20 @@ SELECT a.id, c.name FROM t a LEFT JOIN (u b JOIN e c ON b.k = c.id) ON a.id = b.
 SELECT t.id, u.id AS other FROM t JOIN u ON t.name IS NOT DISTINCT FROM u.name AND t.price = u.price
 SELECT id FROM t WHERE (k, n) IN (SELECT k, n FROM u) OR n > ALL (SELECT n FROM e WHERE n < 5)
 SELECT id, n = ANY (SELECT big FROM u) AS a, n < ALL (SELECT n FROM u) AS b, n >= ANY (SELECT n FROM u WHERE id < 0) AS c FROM t
-SELECT id FROM t WHERE k <= ALL (SELECT k FROM u WHERE flag)
+SELECT id FROM t WHERE k <= ALL (SELECT k FROM e WHERE flag)
 SELECT id FROM t WHERE n NOT IN (SELECT price FROM u WHERE price IS NOT NULL)
 SELECT id, (SELECT avg(price) FROM u WHERE u.k = t.k), ARRAY(SELECT e.id FROM e WHERE e.k = t.k ORDER BY e.id DESC) FROM t
+SELECT id, price / (SELECT sum(price) FROM u) AS share, round((SELECT avg(n) FROM u WHERE u.k = t.k), 1) FROM t
+SELECT id, upper((SELECT max(name) FROM u WHERE u.k = t.k)), (EXISTS (SELECT FROM e WHERE e.n = t.n))::text, to_json(k IN (SELECT id FROM u)) FROM t
+SELECT k, sum(price) / (SELECT sum(price) FROM t) AS share FROM t GROUP BY k
+SELECT k, sum((SELECT count(*) FROM u WHERE u.k = t.n)), jsonb_object_agg(id, (SELECT array_agg(e.id ORDER BY e.id) FROM e WHERE e.k = t.k)) FROM t GROUP BY k
+SELECT (SELECT max(n) FROM u WHERE u.k = t.k) AS top, count(*) FROM t GROUP BY 1
+SELECT id, coalesce((SELECT max(price) FROM u WHERE u.k = t.k), 0), greatest(n, (SELECT min(n) FROM e)) FROM t WHERE day >= (SELECT max(timestamp) FROM e) - interval '2 months'
+SELECT id, (SELECT count(*) + 1 FROM u WHERE u.k = t.n) AS a, (SELECT coalesce(sum(n), 0) FROM u WHERE u.k = t.n) AS b, (SELECT count(*) FROM u WHERE u.k = t.n HAVING count(*) < 2) FROM t
+SELECT t.id, c.* FROM t LEFT JOIN LATERAL (SELECT count(*), max(name) FROM u WHERE u.k = t.n) c ON true
+SELECT id, EXISTS (SELECT max(n) FROM u WHERE u.k = t.n), 0 IN (SELECT count(*) FROM u WHERE u.k = t.n) AS empty, k > ALL (SELECT n FROM u WHERE u.k = t.n) AS above FROM t
+SELECT id FROM t WHERE k IN (SELECT k FROM u WHERE flag) AND NOT EXISTS (SELECT FROM e WHERE e.flag AND e.n = t.n AND NOT t.flag)
+SELECT t.id, x FROM t, LATERAL (SELECT n * 2 AS x) doubled, LATERAL upper(name) WHERE upper <> ''
 SELECT t.id, c.n FROM t, LATERAL (SELECT count(*) AS n FROM u WHERE u.k = t.k) c
 SELECT s.id, b.id AS best FROM t s, LATERAL (SELECT id FROM u WHERE u.id >= s.id ORDER BY n DESC, id LIMIT 1) b
 SELECT s.id, b.name FROM t s LEFT JOIN LATERAL (SELECT name FROM u WHERE u.k = s.k ORDER BY price, id LIMIT 2) b ON true

@@ -139,11 +139,11 @@ final class ExpressionTranslator {
         } else if (expr instanceof Expr.Call call) {
             return call(call);
         } else if (expr instanceof Expr.Subquery subquery) {
-            return new Subqueries(translation, scope).value(subquery);
+            return translation.noteSubquery(new Subqueries(translation, scope).value(subquery));
         } else if (expr instanceof Expr.Quantified test) {
             return test.right() instanceof Expr.Subquery subquery && subquery.use() == Expr.Subquery.Use.ROWS
-                    ? new Subqueries(translation, scope)
-                            .quantified(test, translate(fields(test.left())), subquery.query())
+                    ? translation.noteSubquery(new Subqueries(translation, scope)
+                            .quantified(test, translate(fields(test.left())), subquery.query()))
                     : translation.operators.quantified(
                             test.symbol(), test.isAll(), translate(test.left()), translate(test.right()));
         }
@@ -378,6 +378,10 @@ final class ExpressionTranslator {
     private Value windowed(Expr.Call call, Expr.Window window) {
         if (selectList == null) {
             throw new Invalid("A window function is not allowed in " + clause, "Compute it in a subquery.");
+        }
+        if (scope.grouping() == null && contains(call, part -> part instanceof Expr.Subquery)) {
+            throw Invalid.unsupported(
+                    "A subquery in a window function", "Select it in an inner query, and use that column.");
         }
         ExpressionTranslator operands = new ExpressionTranslator(translation, scope, "a window", null);
         Windows windows = new Windows(casts, operands, window, selectList.windows());

@@ -218,10 +218,11 @@ final class FromTranslator {
             }
             Relation relation = relation(table.parts(), table.at());
             TimeWindows windows = new TimeWindows(translation, call, expressions, relation.sql, relation.block);
-            String alias = translation.alias(name);
+            String own = Objects.requireNonNullElse(source.alias().name(), Column.nameOf(table));
+            String alias = translation.alias(own);
             return From.of(
                     windows.sql() + " AS " + alias,
-                    name,
+                    own,
                     Column.renamed(windows.columnsOf(alias), source.alias().columns(), source.at()),
                     List.of(),
                     false);

@@ -8,6 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * never has to recognize a key within an expression.
  */
 final class Grouping {
+    private final Translation translation;
     private final Casts casts;
     private final String alias;
 
@@ -26,6 +28,7 @@ final class Grouping {
     private final Set<String> names = new HashSet<>();
 
     Grouping(Translation translation) {
+        this.translation = translation;
         this.casts = translation.casts;
         this.alias = translation.alias("groups");
     }
@@ -83,6 +86,10 @@ final class Grouping {
         return key;
     }
 
+    boolean isUsedBy(String sql) {
+        return sql.contains(alias + ".");
+    }
+
     /** {@code GROUPING(…)}. */
     Value mask(List<Value> values) {
         if (values.isEmpty() || values.stream().anyMatch(value -> key(value) == null)) {
@@ -108,8 +115,12 @@ final class Grouping {
         return aggregate("count", Value.of("COUNT(*)", Type.INT8));
     }
 
-    /** @param rest the FROM and WHERE clauses of the rows before the grouping */
-    String from(String rest) {
+    /**
+     * @param rest the FROM and WHERE clauses of the rows before the grouping
+     * @param input the columns of all tables there
+     * @param isCorrelated whether the rows depend on an outer query
+     */
+    String from(String rest, List<Column> input, boolean isCorrelated) {
         if (selected.isEmpty()) {
             var unused = count();
         }
@@ -117,6 +128,46 @@ final class Grouping {
                 ? " GROUP BY GROUPING SETS ("
                         + FlinkText.list(sets.stream().map(set -> "(" + String.join(", ", set) + ")")) + ")"
                 : keys.isEmpty() ? "" : " GROUP BY " + String.join(", ", sets.get(0));
-        return " FROM (" + new Block(List.copyOf(selected.values()), rest + clause).sql() + ") AS " + alias;
+        Block groups = new Block(List.copyOf(selected.values()), "");
+        // Flink's decorrelation loses the total of no rows. The planner uses its own for a subquery with a limit.
+        String limit = isCorrelated && keys.isEmpty() ? " FETCH FIRST 1 ROWS ONLY" : "";
+        Map<String, String> moved = new LinkedHashMap<>();
+        String rows = withSubqueries(groups.sql(), rest, input, moved);
+        return " FROM (" + replaced(groups.sql(), moved) + rows + replaced(clause, moved) + limit + ") AS " + alias;
+    }
+
+    /**
+     * Flink cannot have a subquery in a key or in the argument of an aggregate, so a query before the grouping selects it.
+     *
+     * @param moved gets the columns of that query by the text of what they select, the subqueries first
+     */
+    private String withSubqueries(String list, String rest, List<Column> input, Map<String, String> moved) {
+        List<Column> columns = new ArrayList<>();
+        String left = list;
+        for (Column candidate : Stream.concat(
+                        translation.subqueries().stream().map(value -> new Column("subquery", value)), input.stream())
+                .toList()) {
+            if (left.contains(candidate.value().sql())) {
+                columns.add(candidate);
+                left = left.replace(candidate.value().sql(), "");
+            }
+        }
+        if (columns.isEmpty()
+                || !translation.subqueries().contains(columns.get(0).value())) {
+            return rest;
+        }
+        Block rows = new Block(columns, rest).nested(translation.alias("rows"));
+        for (int i = 0; i < columns.size(); i++) {
+            moved.put(columns.get(i).value().sql(), rows.values().get(i).sql());
+        }
+        return rows.rest();
+    }
+
+    private static String replaced(String sql, Map<String, String> replacements) {
+        String result = sql;
+        for (Map.Entry<String, String> each : replacements.entrySet()) {
+            result = result.replace(each.getKey(), each.getValue());
+        }
+        return result;
     }
 }

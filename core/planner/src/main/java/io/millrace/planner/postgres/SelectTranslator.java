@@ -58,7 +58,16 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
         return from.isOrdered();
     }
 
+    /** For a subquery that is one aggregate, used as a value. Flink knows what that is over no rows. */
+    Block translateAsValue() {
+        return translate(true);
+    }
+
     Block translate() {
+        return translate(false);
+    }
+
+    private Block translate(boolean isValue) {
         Expr where = select.where();
         String source =
                 from.sql().isEmpty() ? " FROM (VALUES (0)) AS " + translation.alias("one") : " FROM " + from.sql();
@@ -86,7 +95,13 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
             String condition = having == null
                     ? ""
                     : " WHERE " + expressions(scope, "HAVING").condition(having).sql();
-            source = grouping.from(source + filter);
+            boolean isCorrelated = rows.usesOuter(source + filter);
+            source = grouping.from(
+                    source + filter,
+                    from.tables().stream()
+                            .flatMap(table -> table.columns().stream())
+                            .toList(),
+                    isCorrelated && !isValue);
             filter = condition;
         }
         if (!unnests.isEmpty() && hasCall(call -> call.modifiers().over() != null)) {

@@ -22,7 +22,17 @@ final class Subqueries {
     }
 
     Value value(Expr.Subquery subquery) {
-        Block block = translate(subquery.query());
+        boolean isAggregate = subquery.use() == Expr.Subquery.Use.VALUE
+                && subquery.query() instanceof Query.Select select
+                && select.having() == null
+                && select.items().size() == 1
+                && select.items().get(0).value() instanceof Expr.Call call
+                && Aggregates.has(call.name())
+                && !call.name().equals("regr_count");
+        Block block = isAggregate
+                ? new SelectTranslator(translation, scope, (Query.Select) subquery.query(), List.of())
+                        .translateAsValue()
+                : translate(subquery.query());
         if (subquery.use() == Expr.Subquery.Use.EXISTS) {
             return Value.of("(EXISTS (" + block.sql() + "))", Type.BOOL);
         } else if (block.columns().size() != 1) {
@@ -90,11 +100,11 @@ final class Subqueries {
         String function = test.symbol().startsWith("<") == test.isAll() ? "MIN" : "MAX";
         String holds = "(" + value.sql() + " " + test.symbol() + " (SELECT " + function + "(" + column + ")"
                 + rows.rest() + "))";
-        String state = "(SELECT CASE WHEN COUNT(*) = 0 THEN 0 WHEN COUNT(*) > COUNT(" + column + ") THEN 1 ELSE 2 END"
-                + rows.rest() + ")";
+        String hasNull = "(SELECT MAX(" + column + " IS NULL)" + rows.rest() + ")";
+        String unknown = "(" + holds + (test.isAll() ? " AND " : " OR ") + "CAST(NULL AS BOOLEAN))";
         return Value.of(
-                "(CASE " + state + " WHEN 0 THEN " + test.isAll() + " WHEN 1 THEN " + holds
-                        + (test.isAll() ? " AND " : " OR ") + "CAST(NULL AS BOOLEAN) ELSE " + holds + " END)",
+                "(CASE " + hasNull + " WHEN TRUE THEN " + unknown + " WHEN FALSE THEN " + holds + " ELSE "
+                        + test.isAll() + " END)",
                 Type.BOOL);
     }
 }

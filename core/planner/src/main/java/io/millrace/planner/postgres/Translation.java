@@ -3,6 +3,7 @@ package io.millrace.planner.postgres;
 import io.millrace.data.NearestName;
 import io.millrace.planner.postgres.syntax.Span;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +18,8 @@ final class Translation {
 
     private final Set<String> aliases = new HashSet<>();
 
+    private final List<Value> subqueries = new ArrayList<>();
+
     Translation(Catalog catalog, ZoneId zone) {
         this.catalog = catalog;
         this.casts = new Casts(zone);
@@ -27,6 +30,16 @@ final class Translation {
     /** A quoted alias that no other table of the statement has, so that no subquery hides an outer table. */
     String alias(String name) {
         return FlinkText.quoted(FlinkText.unique("$" + name, aliases));
+    }
+
+    Value noteSubquery(Value value) {
+        subqueries.add(0, value);
+        return value;
+    }
+
+    /** The expressions that are or test a subquery so far, each before those within it. */
+    List<Value> subqueries() {
+        return subqueries;
     }
 
     /** A table's name as Flink knows it: the schema {@code public} is its current database. */

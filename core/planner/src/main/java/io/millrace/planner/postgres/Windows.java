@@ -124,20 +124,12 @@ final class Windows {
         }
         long distance = Math.abs((long) offset);
         Value neighbor = ordered(function + "(" + value.sql() + ", " + distance + ")", value.type());
-        // Flink's own default has to be a constant that is not NULL.
-        return values.size() == 1 || values.get(1).isNull()
-                ? neighbor
-                : values.get(1).isConstant()
-                        ? ordered(
-                                function + "(" + value.sql() + ", " + distance + ", "
-                                        + values.get(1).sql() + ")",
-                                value.type())
-                        : Value.of(
-                                "(CASE WHEN $0 IS NULL THEN $1 ELSE $2 END)",
-                                value.type(),
-                                ordered(function + "(TRUE, " + distance + ")", Type.BOOL),
-                                values.get(1),
-                                neighbor);
+        if (values.size() == 1 || values.get(1).isNull()) {
+            return neighbor;
+        }
+        // With a default of its own, Flink takes the result for NOT NULL although the neighbor's value can be NULL.
+        Value exists = ordered(function + "(TRUE, " + distance + ")", Type.BOOL);
+        return Value.of("(CASE WHEN $0 IS NULL THEN $1 ELSE $2 END)", value.type(), exists, values.get(1), neighbor);
     }
 
     /** Flink's FIRST_VALUE and LAST_VALUE skip NULL. The last value is the first of the window in reverse. */

@@ -126,7 +126,7 @@ class PostgresDialectTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            window-aggregate | SELECT window_start, avg(id) FROM TUMBLE(plain, ts, interval '1 minute') GROUP BY window_start, window_end
+            window-aggregate | SELECT window_start, avg(plain.id) FROM TUMBLE(plain, ts, interval '1 minute') GROUP BY window_start, window_end
             window-aggregate | SELECT w.window_end, count(*) FROM HOP(t, ts, interval '1 minute', '1 hour') AS w GROUP BY window_start, 1
             group-aggregate  | SELECT window_start, count(*) FROM HOP(t, at, interval '1 minute', interval '1 hour') GROUP BY window_start, window_end
             interval-join    | SELECT a.id FROM t a JOIN plain b ON a.id = b.id AND a.ts >= b.ts AND a.ts - b.ts < interval '5 minutes'

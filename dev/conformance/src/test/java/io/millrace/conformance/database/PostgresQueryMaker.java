@@ -133,6 +133,9 @@ final class PostgresQueryMaker {
     private final Random random;
     private int aliases;
 
+    /** Not in the condition of a join, or in a key that is written twice. */
+    private boolean maySubquery = true;
+
     PostgresQueryMaker(long seed) {
         // The first numbers of neighboring seeds are alike.
         this.random = new Random(new Random(seed).nextLong());
@@ -171,6 +174,11 @@ final class PostgresQueryMaker {
         if (depth == 0 || (!fitting.isEmpty() && oneIn(3))) {
             return fitting.isEmpty() || oneIn(10) ? any(CONSTANTS.get(sort)) : any(fitting).sql;
         }
+        if (sort == Sort.INT && !fitting.isEmpty() && maySubquery && oneIn(40)) {
+            Input other = table();
+            return "(SELECT " + any(List.of("count(*)", "max(" + other.columns.get(2).sql + ")")) + " FROM "
+                    + other.from + " WHERE " + other.columns.get(1).sql + " = " + any(fitting).sql + ")";
+        }
         String own = "{" + sort + "}";
         return filled(
                 oneIn(6)
@@ -180,6 +188,13 @@ final class PostgresQueryMaker {
                         : any(FORMS.get(sort)),
                 columns,
                 depth - 1);
+    }
+
+    private String plainTerm(Sort sort, List<Term> columns) {
+        maySubquery = false;
+        String term = term(sort, columns, 1);
+        maySubquery = true;
+        return term;
     }
 
     private Input table() {
@@ -232,7 +247,7 @@ final class PostgresQueryMaker {
         Sort key = any(List.of(Sort.INT, Sort.INT, Sort.TEXT, Sort.NUMERIC));
         String join = any(List.of("JOIN", "LEFT JOIN", "RIGHT OUTER JOIN", "FULL JOIN"));
         String equality = term(key, left.columns, 0) + " = " + term(key, right.columns, 0);
-        String rest = oneIn(3) && !join.startsWith("FULL") ? " AND " + term(Sort.BOOL, both, 1) : "";
+        String rest = oneIn(3) && !join.startsWith("FULL") ? " AND " + plainTerm(Sort.BOOL, both) : "";
         // PostgreSQL refuses a full join unless an equality relates its sides.
         boolean relates = equality.matches("\\(?r\\d.* = \\(?r\\d.*");
         return new Input(
@@ -320,7 +335,7 @@ final class PostgresQueryMaker {
         List<String> keys = new ArrayList<>();
         boolean rollsUp = oneIn(8);
         for (Sort sort : sorts) {
-            String key = term(sort, input.columns, 1);
+            String key = plainTerm(sort, input.columns);
             if (sort != Sort.ROUGH
                     && keys.size() < 2
                     && oneIn(2)

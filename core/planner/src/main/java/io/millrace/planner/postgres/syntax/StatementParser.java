@@ -161,7 +161,9 @@ public final class StatementParser {
             var unused = in.identifier();
         }
         Token first = in.peek();
-        if (!in.accept("primary", "key")) {
+        if (!first.isLabel()) {
+            throw in.unexpected("PRIMARY KEY");
+        } else if (!in.accept("primary", "key")) {
             throw first.at()
                     .unsupported(
                             first.text().toUpperCase(Locale.ROOT) + " in a table",
