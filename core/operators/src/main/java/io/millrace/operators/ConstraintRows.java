@@ -65,7 +65,8 @@ final class ConstraintRows {
         return upsertKey.length > 0
                 && batch.rowKind(row) != Batch.INSERT
                 && Arrays.stream(upsertKey)
-                        .noneMatch(column -> batch.column(column).isNull(row));
+                        .allMatch(column -> type().getTypeAt(column).isNullable()
+                                || !batch.column(column).isNull(row));
     }
 
     /** Which row of the last batch a row is that stayed. */

@@ -9,10 +9,13 @@ import java.util.TreeSet;
 /**
  * Makes the arguments of aggregates nullable in a query with grouping sets. Flink's planner takes an aggregate of a {@code NOT NULL} column
  * for {@code NOT NULL} if there are grouping columns. The grand total of no rows would then have a sum of 0 and an average of 0 / 0.
+ * The same is done for the variance of a sample with any {@code GROUP BY}, since it is NULL for a group of one row.
  */
 final class GrandTotalArguments {
     private static final Set<String> NULL_WITHOUT_ROWS = Set.of(
             "SUM", "AVG", "MIN", "MAX", "STDDEV", "STDDEV_POP", "STDDEV_SAMP", "VARIANCE", "VAR_POP", "VAR_SAMP");
+
+    private static final Set<String> NULL_FOR_ONE_ROW = Set.of("STDDEV", "STDDEV_SAMP", "VARIANCE", "VAR_SAMP");
 
     private GrandTotalArguments() {}
 
@@ -25,6 +28,11 @@ final class GrandTotalArguments {
                 List<Integer> own = tokensOfQuery(tokens, i);
                 if (own.stream().anyMatch(at -> beginsGroupingSets(tokens, at))) {
                     own.stream().filter(at -> isCall(tokens, at)).forEach(calls::add);
+                } else if (own.stream().anyMatch(at -> tokens.get(at).isWord("GROUP"))) {
+                    own.stream()
+                            .filter(at -> isCall(tokens, at))
+                            .filter(at -> NULL_FOR_ONE_ROW.stream().anyMatch(tokens.get(at)::isWord))
+                            .forEach(calls::add);
                 }
             }
         }

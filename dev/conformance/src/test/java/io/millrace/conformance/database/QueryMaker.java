@@ -35,6 +35,22 @@ final class QueryMaker {
         return choices.chance(6) ? readTwice(choices.below(2)) : query(choices.below(3));
     }
 
+    /** A projection or an aggregate of one table. No join or filter hides what happens to its rows. */
+    Query plain() {
+        Query table = names.aliased(choices.pick(tables));
+        if (choices.chance(50)) {
+            return aggregates.of(table);
+        }
+        List<String> list = new ArrayList<>();
+        List<Field> fields = new ArrayList<>();
+        add(list, fields, table.fields().get(0).name(), table.fields().get(0));
+        for (int more = 1 + choices.below(3); more > 0; more--) {
+            Field field = choices.pick(table.fields());
+            add(list, fields, expressions.of(field.type(), table, 2), field.nullable());
+        }
+        return new Query("SELECT " + String.join(", ", list) + " FROM " + table.sql(), fields);
+    }
+
     private Query readTwice(int depth) {
         Query query = query(depth);
         String name = names.table();

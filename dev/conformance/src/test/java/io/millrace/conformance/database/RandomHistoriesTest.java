@@ -47,8 +47,8 @@ class RandomHistoriesTest {
         SqlSession session = newSession();
         for (long seed = from; seed < from + seeds; seed++) {
             session = (seed - from + 1) % QUERIES_OF_SESSION == 0 ? newSession() : session;
-            String sql = Dialects.flink(
-                    new QueryMaker(Choices.ofSeed(seed), TABLES, true).query().sql());
+            QueryMaker maker = new QueryMaker(Choices.ofSeed(seed), TABLES, true);
+            String sql = Dialects.flink((seed % 3 == 0 ? maker.query() : maker.plain()).sql());
             Optional<String> finding;
             try {
                 finding = compare(new MaintainedTable(session, "view_of_history", sql, TABLES), seed);

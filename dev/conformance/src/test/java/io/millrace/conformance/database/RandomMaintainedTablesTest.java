@@ -60,6 +60,7 @@ class RandomMaintainedTablesTest {
             $row | SELECT COUNT(*) AS c FROM notes WHERE id < -1000
             $row | SELECT n FROM notes ORDER BY n DESC LIMIT 1
             own  | SELECT g, SUM(n) AS s FROM accounts GROUP BY g
+            own  | SELECT g, VAR_SAMP(CAST(id AS DOUBLE)) AS v, STDDEV(CAST(id AS DOUBLE)) IS NULL AS alone FROM items GROUP BY g
             $n   | SELECT COUNT(*) AS c FROM notes GROUP BY g
             $n   | SELECT g, b, COUNT(*) AS c FROM items GROUP BY GROUPING SETS ((g), (b), ())
             $n   | SELECT g, SUM(id) AS s FROM notes WHERE id < -1000 GROUP BY ROLLUP (g)
