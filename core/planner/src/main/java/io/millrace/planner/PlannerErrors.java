@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public final class PlannerErrors {
     private static final Pattern INTERNAL = Pattern.compile(
             "org\\.apache\\.calcite|org\\.apache\\.flink\\.table\\.planner|scala\\.|java\\.lang\\.\\w+(Exception|Error)|StreamPhysical|FlinkLogical"
-                    + "|Logical[A-Z]\\w+[.(#]|rel#|RelSubset|RexNode|Rex[A-Z]\\w+|RecordType|applying rule|convention=|\\$cor\\d|EXPR\\$\\d'|_UTF-16LE|Was expecting( one of)?:");
+                    + "|Logical[A-Z]\\w+[.(#]|rel#|RelSubset|RexNode|Rex[A-Z]\\w+|RecordType|applying rule|Rank end index|convention=|\\$cor\\d|EXPR\\$\\d'|_UTF-16LE|Was expecting( one of)?:");
 
     private static final String APPEND_ONLY =
             "It takes only tables whose rows are never updated or deleted, such as topics of events. ";
@@ -159,7 +159,8 @@ public final class PlannerErrors {
 
     /** Whether the planner has failed by a fault of its own, whose message is of no use to the author of a query. */
     static boolean isFault(Throwable root, String message) {
-        return root instanceof AssertionError
+        return root.getMessage() == null
+                || root instanceof AssertionError
                 || root instanceof NullPointerException
                 || root instanceof ClassCastException
                 || root instanceof IndexOutOfBoundsException

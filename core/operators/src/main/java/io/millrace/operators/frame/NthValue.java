@@ -10,8 +10,9 @@ final class NthValue extends WindowFunction {
 
     NthValue(Frame frame, Argument value, long number) {
         this.index = Math.min(number, Integer.MAX_VALUE) - 1;
+        // Later rows do not matter. A frame that the start of the partition cuts off begins later than its bound says.
         this.frame = frame instanceof Frame.Rows rows && !rows.isFromFirst()
-                ? new Frame.Rows(rows.lower(), Math.min(rows.upper(), rows.lower() + index))
+                ? new Frame.Rows(rows.lower(), Math.min(rows.upper(), Math.max(0, rows.lower()) + index))
                 : frame;
         this.value = value;
     }

@@ -46,6 +46,7 @@ class WindowFunctionsTest {
     @ValueSource(
             strings = {
                 "SELECT COUNT(*) OVER () FROM lines",
+                "SELECT id, NTH_VALUE(id, 1) OVER (ORDER BY id ROWS BETWEEN 3 PRECEDING AND 1 PRECEDING) FROM items",
                 "SELECT id FROM (SELECT id, ROW_NUMBER() OVER (ORDER BY id) AS r FROM notes) WHERE r > 2",
                 "SELECT id, [[LAG(n) IGNORE NULLS::LAG(n IGNORE NULLS)]] OVER (ORDER BY id) FROM items",
                 "SELECT *, SUM(c4) OVER (ORDER BY c5 DESC, c1, c2, c3, c4, c6, c7) AS c8 FROM (SELECT *, FIRST_VALUE(c3[[:: IGNORE NULLS]]) OVER (ORDER BY c1 DESC NULLS LAST, c2, c3, c4 ROWS BETWEEN CURRENT ROW AND CURRENT ROW) AS c5, COUNT(c2) OVER () AS c6, CUME_DIST() OVER (PARTITION BY c2 ORDER BY c1 NULLS LAST) AS c7 FROM (SELECT *, FIRST_VALUE(c1) OVER (ORDER BY c2 ASC, c1, c3) AS c4 FROM (SELECT t1.id AS c1, t1.n AS c2, t1.ts AS c3 FROM rates AS t1 LEFT JOIN items AS t2 ON t1.id = t2.id WHERE (t2.g = t1.g OR t2.n IS DISTINCT FROM t2.id) AND EXISTS (SELECT 1 FROM events AS t3 WHERE t3.g = t2.g AND t3.g IS DISTINCT FROM t3.g) INTERSECT ALL SELECT t4.id, t5.id, t4.ts FROM events AS t4 FULL JOIN rates AS t5 ON t4.id = t5.n WHERE t5.ts > (t4.ts + INTERVAL '1' DAY)) AS t6) AS t7) AS t8",
