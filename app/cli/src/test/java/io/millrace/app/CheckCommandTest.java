@@ -136,6 +136,14 @@ class CheckCommandTest {
     }
 
     @Test
+    void findsAnUnknownTypeInAnEditableTableThatNothingReads() throws IOException {
+        CommandRun run = project.with("a.sql", "CREATE TABLE names (id BIGINT PRIMARY KEY, name NOSUCHTYPE);")
+                .run("check");
+
+        assertThat(run.out()).contains("a.sql:1:", ": error: ", "NOSUCHTYPE");
+    }
+
+    @Test
     void findsCyclesAndOptionsThatOnlyTheEngineRefuses() throws IOException {
         CommandRun run = project.with("a.sql", "CREATE MATERIALIZED VIEW a AS SELECT * FROM b;")
                 .with("b.sql", "CREATE MATERIALIZED VIEW b AS SELECT * FROM a;")

@@ -8,6 +8,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.engine.graph.NodeCoverage;
+import io.millrace.planner.Definitions;
 import io.millrace.planner.NodePlaces;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
@@ -190,6 +191,7 @@ public final class OfflineProject {
             }
         }
         if (isThorough) {
+            checkUnreadEditableTables(planner, planned);
             checkUnusedViews(catalog, planned);
         }
     }
@@ -231,6 +233,19 @@ public final class OfflineProject {
                     "See 'millrace explain'."));
         } catch (MillraceException e) {
             addError(e, place);
+        }
+    }
+
+    /** The server creates them although no pipeline reads them, and a syntax check does not resolve their types. */
+    private void checkUnreadEditableTables(ProjectPlanner planner, Set<SqlPosition> planned) {
+        for (Definitions.Definition table : planner.catalog().editableTables()) {
+            if (!planned.contains(table.create().position())) {
+                try {
+                    var unused = planner.editable(table);
+                } catch (MillraceException e) {
+                    addError(e, table.place().position());
+                }
+            }
         }
     }
 
