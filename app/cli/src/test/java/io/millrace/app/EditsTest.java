@@ -58,6 +58,7 @@ class EditsTest {
                 compare(db, duck);
                 assertThat(sql("INSERT INTO regions VALUES (77, 'far')").out()).isEqualTo("INSERT 0 1\n");
                 views(db);
+                command();
                 Files.writeString(tables, HUBS + REGIONS.replace("KEY (id)", "KEY (name)") + KINDS);
                 RunningFolder.until(
                         "the key is a problem", () -> up.text("/api/pipelines").contains("they have the key (id)"));
@@ -185,6 +186,18 @@ class EditsTest {
         assertThat(rows(db, "SELECT name FROM v")).containsExactly("far");
         assertThat(run(db, create.replace("CREATE", "CREATE OR REPLACE") + 78)).isEqualTo("0");
         assertThat(rows(db, "SELECT name FROM v")).containsExactly("it's");
+    }
+
+    private void command() {
+        String script =
+                "BEGIN; WITH n AS (SELECT 90 AS id) INSERT INTO regions SELECT id, 'new' FROM n RETURNING name; ";
+        assertThat(sql(script).err()).contains("rolled back");
+        assertThat(sql(script + "COMMIT").out()).contains("BEGIN", "new", "COMMIT");
+        CommandRun served = sql("SELECT name FROM regions WHERE id = 90");
+        assertThat(served.out()).contains("new");
+        assertThat(served.err()).contains("Dialect: PostgreSQL");
+        assertThat(sql("SELECT `name` FROM regions LIMIT 1").err())
+                .contains("Dialect: Flink SQL, because the SQL port cannot");
     }
 
     private CommandRun sql(String statement) {

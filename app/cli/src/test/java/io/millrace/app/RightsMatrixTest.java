@@ -206,6 +206,7 @@ class RightsMatrixTest {
                         "/health")
                 .forEach(path -> routes.put(path, get(path)));
         routes.put("changes", event("/api/tables/wages/changes?snapshot=true", "snapshot"));
+        routes.put("some changes", event("/api/tables/wages/changes?snapshot=true&id=1&columns=wage", "snapshot"));
         routes.put("the page's table", event("/api/live?table=wages", "table"));
         Stream.of("status", "alerts", "dead-letters")
                 .forEach(name -> routes.put("the page's " + name, event("/api/live", name)));
@@ -217,6 +218,9 @@ class RightsMatrixTest {
         }
         routes.put("CSV", post("/api/sql?format=csv", "{\"sql\": \"TABLE wages\"}"));
         routes.put("SUBSCRIBE", sql("BEGIN; DECLARE c CURSOR FOR SUBSCRIBE wages; FETCH 1 FROM c"));
+        routes.put(
+                "SUBSCRIBE to some",
+                sql("BEGIN; DECLARE c CURSOR FOR SUBSCRIBE (SELECT id, wage FROM wages WHERE id = 1); FETCH 1 FROM c"));
 
         SoftAssertions matrix = new SoftAssertions();
         for (Map.Entry<String, Route> route : routes.entrySet()) {
@@ -475,7 +479,7 @@ class RightsMatrixTest {
         }
 
         @Override
-        public Defined define(String text, Runnable checkCanceled) {
+        public Defined define(String text, DdlClient client) {
             throw new UnsupportedOperationException();
         }
 

@@ -34,6 +34,12 @@ final class InlineFunctions {
                 && tokens.get(open(statement)).isSymbol("(");
     }
 
+    static int parameterCount(SqlStatement definition) {
+        List<SqlToken> tokens = definition.tokens();
+        int open = open(definition);
+        return split(tokens.subList(open + 1, close(tokens, open)), true).size();
+    }
+
     private static int open(SqlStatement definition) {
         return definition
                 .definedPath()

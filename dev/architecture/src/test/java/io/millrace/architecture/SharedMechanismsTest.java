@@ -71,7 +71,7 @@ class SharedMechanismsTest {
                 .containsOnly(
                         "AtomicFile",
                         "FolderTable", // an Iceberg commit must fail, not replace, if the target exists
-                        "ViewFiles"); // so must the file of a new view
+                        "FileChanges"); // so must the file of a new definition
         assertThat(callers("java.io.File", "renameTo")).isEmpty();
     }
 

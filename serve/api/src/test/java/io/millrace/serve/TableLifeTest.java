@@ -54,6 +54,26 @@ class TableLifeTest {
     }
 
     @Test
+    void aStreamTakesColumnsAndAFilter() throws Exception {
+        vote("a", 5);
+        vote("b", 1);
+        server.tables().register(VOTES);
+        current();
+        try (ApiClient.Events changes = api.events(TABLE + "/changes?votes.gt=3&columns=votes")) {
+            changes.next("ready");
+            vote("b", 2);
+            vote("b", 4);
+            vote("a", 0);
+            JsonNode entered = changes.next("change").json();
+            assertThat(entered.get("op").asText()).isEqualTo("insert");
+            assertThat(entered.get("row")).hasToString("{\"votes\":4}");
+            JsonNode left = changes.next("change").json();
+            assertThat(left.get("op").asText()).isEqualTo("delete");
+            assertThat(left.at("/key/song").asText()).isEqualTo("a");
+        }
+    }
+
+    @Test
     void rowsGoWhenTheirTopicHasDroppedThem() throws Exception {
         vote("a", 1);
         vote("b", 1);

@@ -44,7 +44,7 @@ final class HttpQueries implements SqlQueries {
 
     @Override
     public Answer answer(Query query, int limit) {
-        return execute(query, (session, rows) -> collect(rows, limit, session.takeWarnings()));
+        return execute(query, (session, rows) -> collect(rows, limit, session));
     }
 
     @Override
@@ -96,7 +96,7 @@ final class HttpQueries implements SqlQueries {
         }
     }
 
-    private static Answer collect(Rows rows, int limit, List<String> warnings) {
+    private static Answer collect(Rows rows, int limit, Session session) {
         List<JsonNode> all = new ArrayList<>();
         long characters = 0;
         Object[] row = rows.next();
@@ -105,7 +105,7 @@ final class HttpQueries implements SqlQueries {
             characters += text.length();
             all.add(JsonValues.write(new RawValue(text)));
         }
-        return new Answer(columns(rows), all, row != null, warnings);
+        return new Answer(columns(rows), all, row != null, session.takeWarnings());
     }
 
     private static List<Column> columns(Rows rows) {

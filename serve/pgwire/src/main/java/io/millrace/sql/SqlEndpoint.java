@@ -7,6 +7,7 @@ import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.Pace;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.wire.WireServer;
 import java.net.Socket;
 import java.util.function.Predicate;
@@ -29,7 +30,8 @@ public final class SqlEndpoint implements AutoCloseable {
             Predicate<Socket> isFromHere,
             @Nullable ProjectEdits edits,
             @Nullable BrokerAcls acls) {
-        this.database = new DuckDatabase(tables, memoryBytes, new Pace(tables));
+        this.database = new DuckDatabase(
+                tables, memoryBytes, new Pace(tables), edits == null ? ProjectRelations.NONE : edits.relations());
         this.server = new WireServer(address, tables, database, isFromHere, edits, acls);
         this.queries = new HttpQueries(tables, database);
     }

@@ -97,7 +97,7 @@ class DoorTest {
             }
 
             @Override
-            public Defined define(String text, Runnable checkCanceled) {
+            public Defined define(String text, DdlClient client) {
                 throw new SqlFailure(SqlState.UNKNOWN_TABLE, "no view");
             }
 

@@ -399,6 +399,36 @@ class JdbcTest {
     }
 
     @Test
+    void aRowEntersAndLeavesAFilteredSubscription() throws SQLException {
+        ServedTable carts = Shop.table(Shop.TABLES, "carts", "id INT", "customer STRING", "n INT");
+        Shop.put(carts, "{\"id\":1,\"customer\":\"ann\",\"n\":1}");
+        Shop.put(carts, "{\"id\":2,\"customer\":\"bob\",\"n\":2}");
+        carts.setEpoch(1L);
+        assertThat(error(db, "SUBSCRIBE (SELECT * FROM carts WHERE n = 1 OR n = 2)"))
+                .startsWith("0A000");
+        db.setAutoCommit(false);
+        rows(db, "DECLARE c CURSOR FOR SUBSCRIBE (SELECT n, id FROM carts WHERE customer = ? AND n < 9)", "ann");
+        Shop.put(carts, "{\"id\":2,\"customer\":\"bob\",\"n\":3}");
+        Shop.put(carts, "{\"id\":2,\"customer\":\"ann\",\"n\":4}");
+        Shop.put(carts, "{\"id\":2,\"customer\":\"ann\",\"n\":5}");
+        byte[] key = "{\"id\":1}".getBytes(StandardCharsets.UTF_8);
+        byte[] outside = "{\"id\":1,\"customer\":\"ann\",\"n\":9}".getBytes(StandardCharsets.UTF_8);
+        carts.apply(new TableRecord(key, outside, 0, 0, 0, 0));
+        carts.apply(new TableRecord(key, null, 0, 0, 0, 0));
+        assertThat(rows(db, "FETCH ALL c"))
+                .containsExactly("1|snapshot|1|1", "1|insert|4|2", "1|update|5|2", "1|delete|null|1");
+        Shop.TABLES.remove("carts");
+    }
+
+    @Test
+    void namesOfTablesAndSettingsCanBeParameters() throws SQLException {
+        assertThat(rows(db, "SELECT current_setting(?::varchar), current_setting(?, true)", "timezone", "none"))
+                .containsExactly(rows(db, "SHOW TimeZone").get(0) + "|null");
+        rows(db, "PREPARE named AS SELECT relname FROM pg_class WHERE oid = CAST($1 AS REGCLASS)");
+        assertThat(rows(db, "EXECUTE named('shop_orders')")).containsExactly("shop_orders");
+    }
+
+    @Test
     void aSubscriptionEndsWithItsClient() throws Exception {
         PGConnection driver = db.unwrap(PGConnection.class);
         String name = "millrace-sql-" + driver.getBackendPID();

@@ -65,7 +65,7 @@ final class MemoryProject implements ProjectEdits, AutoCloseable {
     }
 
     @Override
-    public Defined define(String text, Runnable checkCanceled) {
+    public Defined define(String text, DdlClient client) {
         throw new SqlFailure(SqlState.UNKNOWN_TABLE, "no view");
     }
 

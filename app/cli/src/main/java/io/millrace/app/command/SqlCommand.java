@@ -38,7 +38,7 @@ import picocli.CommandLine.ParentCommand;
             "A query over bounded input prints its final rows; any other prints each change until Ctrl-C. The tables"
                     + " that the folder's SQL files define are available.",
             "While 'millrace up' runs the folder, it answers queries over served tables, and SUBSCRIBE TABLE follows their changes.",
-            "It also runs INSERT, UPDATE and DELETE of editable tables, and CREATE and DROP MATERIALIZED VIEW."
+            "It also runs writes to editable tables, transactions, and CREATE, ALTER and DROP MATERIALIZED VIEW."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)

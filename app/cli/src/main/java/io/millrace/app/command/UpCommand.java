@@ -124,7 +124,7 @@ final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--allow-ddl",
             description =
-                    "Let clients without a login change files in the folder: run CREATE and DROP MATERIALIZED VIEW, and save dashboards on the page.")
+                    "Let clients without a login change files in the folder: run CREATE, ALTER and DROP, and save dashboards on the page.")
     private boolean allowsDdl;
 
     @Mixin

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The SQL files of a folder, whose tables can be asked for without defining them once more. */
@@ -63,6 +64,31 @@ public final class ProjectScripts {
             return used.stream().anyMatch(name -> definitions.resolve(name).isPresent());
         } catch (MillraceException e) {
             return true; // planning reports it
+        }
+    }
+
+    /** The tables and views of these files that a statement reads. */
+    List<String> relationsOf(SqlStatement statement) {
+        return relations(statement).map(found -> found.place().name().text()).toList();
+    }
+
+    /** Whether a statement reads an editable or a maintained table. */
+    boolean readsTableOfServer(SqlStatement statement) {
+        return relations(statement).anyMatch(found -> found.isEditable() || found.isMaintained());
+    }
+
+    private Stream<Definitions.Definition> relations(SqlStatement statement) {
+        List<StatementNames.Mention> used = StatementNames.used(statement);
+        try {
+            Definitions definitions =
+                    used.isEmpty() ? new Definitions() : catalog().definitions();
+            return used.stream()
+                    .flatMap(name -> definitions.resolve(name).stream())
+                    .filter(definitions.relations()::contains)
+                    .toList()
+                    .stream();
+        } catch (MillraceException e) {
+            return Stream.of(); // planning reports it
         }
     }
 

@@ -3,10 +3,12 @@ package io.millrace.app.sql;
 import io.millrace.access.LocalToken;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.planner.ClientDdl;
+import io.millrace.planner.SqlDialect;
 import io.millrace.planner.SqlStatement;
+import io.millrace.planner.SqlToken;
 import io.millrace.planner.StatementKind;
 import io.millrace.planner.StatementNames;
-import io.millrace.planner.ViewStatement;
 import java.io.PrintStream;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -15,12 +17,14 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +37,22 @@ final class RunningTables {
     private static final int FETCHED_ROWS = 10_000;
     private static final Pattern SUBSCRIBE = Pattern.compile("(?i)subscribe\\b");
 
+    private static final Set<String> WRITES = Set.of("INSERT", "UPDATE", "DELETE");
+    private static final Set<String> TRANSACTION_ENDS = Set.of("COMMIT", "END", "ROLLBACK", "ABORT");
+
     private final Supplier<Optional<String>> url;
     private final Supplier<Optional<String>> token;
     private final ProjectScripts project;
     private final Set<String> ownNames = new HashSet<>();
     private final ResultFormat format;
     private final PrintStream out;
+    private final Consumer<String> notes;
+
+    /** From BEGIN to its end, every statement goes to this connection. */
+    private @Nullable Connection transaction;
+
+    /** Whether the last statement of the transaction has failed, so that COMMIT rolls back. */
+    private boolean hasFailed;
 
     /** Whether a statement has defined or set something that the other process does not know of. */
     private boolean hasOwnDefinitions;
@@ -51,7 +65,9 @@ final class RunningTables {
             Supplier<Optional<String>> token,
             ProjectScripts project,
             ResultFormat format,
-            PrintStream out) {
+            PrintStream out,
+            Consumer<String> notes) {
+        this.notes = notes;
         this.project = project;
         this.url = url;
         this.token = token;
@@ -68,7 +84,8 @@ final class RunningTables {
         statement.definedName().ifPresent(ownNames::add);
         boolean follows = SUBSCRIBE.matcher(text).lookingAt();
         hasOwnDefinitions |= !follows && !statement.kind().givesRows() && statement.kind() != StatementKind.OTHER;
-        boolean isPlainQuery = statement.kind() == StatementKind.QUERY && !hasOwnDefinitions && !text.contains("/*+");
+        boolean isQuery = statement.kind() == StatementKind.QUERY;
+        boolean isPlainQuery = isQuery && !hasOwnDefinitions && !text.contains("/*+");
         Optional<String> place = follows || isPlainQuery ? url.get() : Optional.empty();
         if (follows && place.isEmpty()) {
             throw new MillraceException(
@@ -77,21 +94,40 @@ final class RunningTables {
                     "Start one, or name its folder with --project; leave out --broker and --engine.",
                     null);
         }
-        return place.isPresent() && ask(place.get(), text, follows);
+        String obstacle = place.isPresent()
+                ? ask(place.get(), statement, follows)
+                : isPlainQuery
+                        ? "no 'millrace up' runs the folder"
+                        : "of a hint, or of what this session has defined or set";
+        if (obstacle != null && isQuery && project.readsTableOfServer(statement)) {
+            tellDialect(statement, "Flink SQL, because " + obstacle);
+        }
+        return obstacle == null;
     }
 
-    /** Sends a statement that changes the project, and prints its command tag; false if it is no such statement. */
+    /** In PostgreSQL's dialect, it makes no difference who answers. */
+    private void tellDialect(SqlStatement statement, String dialect) {
+        if (statement.dialect() == SqlDialect.FLINK) {
+            notes.accept("Dialect: " + dialect + ".");
+        }
+    }
+
+    /** Sends a statement that changes the project or belongs to a transaction; false if it is no such statement. */
     private boolean change(SqlStatement statement) {
-        String verb = statement.tokens().get(0).text().toUpperCase(Locale.ROOT);
-        boolean isWrite = verb.equals("UPDATE")
-                || verb.equals("DELETE")
-                || (statement.kind() == StatementKind.INSERT
-                        && StatementNames.written(statement).stream()
-                                .anyMatch(table ->
-                                        !ownNames.contains(table.name().text()) && project.isWrittenByServer(table)));
-        boolean isDdl = ViewStatement.matches(statement) && !hasOwnDefinitions;
-        Optional<String> place = isWrite || isDdl ? url.get() : Optional.empty();
-        if (isWrite && place.isEmpty()) {
+        String verb = verbOf(statement);
+        boolean begins = statement.kind() == StatementKind.OTHER && (verb.equals("BEGIN") || verb.equals("START"));
+        boolean isWrite = begins
+                || Set.of("UPDATE", "DELETE", "TRUNCATE").contains(verb)
+                || (verb.equals("INSERT")
+                        && (statement.kind() != StatementKind.INSERT
+                                || StatementNames.written(statement).stream()
+                                        .anyMatch(table ->
+                                                !ownNames.contains(table.name().text())
+                                                        && project.isWrittenByServer(table))));
+        boolean isDdl = ClientDdl.isOfMaterializedView(statement) && !hasOwnDefinitions;
+        Optional<String> place = isWrite || isDdl || transaction != null ? url.get() : Optional.empty();
+        if ((isWrite || transaction != null) && place.isEmpty()) {
+            close();
             throw new MillraceException(
                     ErrorCode.USAGE,
                     "This " + verb + " needs a 'millrace up' that runs the folder",
@@ -100,20 +136,79 @@ final class RunningTables {
         } else if (place.isEmpty()) {
             return false;
         }
-        try (Connection connection = connect(place.get());
-                Statement sent = connection.createStatement()) {
-            current = sent;
-            sent.setEscapeProcessing(false);
-            long count = sent.executeLargeUpdate(statement.text());
-            printWarnings(sent);
-            out.println(isDdl ? verb + " MATERIALIZED VIEW" : verb + (verb.equals("INSERT") ? " 0 " : " ") + count);
-            out.flush();
+        boolean ends =
+                TRANSACTION_ENDS.contains(verb) && statement.tokens().stream().noneMatch(word -> word.isWord("TO"));
+        boolean goesOn = !ends && (begins || transaction != null);
+        try {
+            Connection connection = transaction == null ? connect(place.get()) : transaction;
+            transaction = connection;
+            send(connection, statement, isDdl ? verb + " MATERIALIZED VIEW" : ends && hasFailed ? "ROLLBACK" : verb);
+            hasFailed = false;
             return true;
         } catch (SQLException e) {
+            hasFailed = true;
+            goesOn &= !String.valueOf(e.getSQLState()).startsWith("08");
             throw failure(e);
         } finally {
             current = null;
+            if (!goesOn) {
+                close();
+            }
         }
+    }
+
+    /** The first word, or that of the write after a WITH. */
+    private static String verbOf(SqlStatement statement) {
+        SqlToken first = statement.tokens().get(0);
+        int depth = 0;
+        for (SqlToken word : first.isWord("WITH") ? statement.tokens() : List.<SqlToken>of()) {
+            depth += word.isSymbol("(") ? 1 : word.isSymbol(")") ? -1 : 0;
+            if (depth == 0 && word.isWord("SELECT")) {
+                break;
+            } else if (depth == 0 && WRITES.stream().anyMatch(word::isWord)) {
+                return word.text().toUpperCase(Locale.ROOT);
+            }
+        }
+        return first.text().toUpperCase(Locale.ROOT);
+    }
+
+    /** Prints the rows, or else the command tag. */
+    private void send(Connection connection, SqlStatement statement, String tag) throws SQLException {
+        try (Statement sent = connection.createStatement()) {
+            current = sent;
+            sent.setEscapeProcessing(false);
+            boolean hasRows = sent.execute(statement.text());
+            printWarnings(sent);
+            if (hasRows) {
+                FetchedRows rows = new FetchedRows(statement.text(), format, out);
+                rows.print(sent.getResultSet());
+                rows.end();
+            } else {
+                out.println(
+                        WRITES.contains(tag)
+                                ? tag + (tag.equals("INSERT") ? " 0 " : " ") + sent.getLargeUpdateCount()
+                                : tag);
+                out.flush();
+            }
+        }
+    }
+
+    /** Rolls back a transaction that is still open. */
+    void close() {
+        Connection open = transaction;
+        transaction = null;
+        hasFailed = false;
+        try {
+            if (open != null) {
+                open.close();
+            }
+        } catch (SQLException e) {
+            // The server rolls back when the connection ends.
+        }
+    }
+
+    boolean isInTransaction() {
+        return transaction != null;
     }
 
     private static ResultSet fetch(Statement statement) throws SQLException {
@@ -147,15 +242,17 @@ final class RunningTables {
         }
     }
 
-    private boolean ask(String place, String text, boolean follows) {
+    /** Why the planner has to answer; null if the server has. */
+    private @Nullable String ask(String place, SqlStatement query, boolean follows) {
+        String text = query.text();
         isCanceled = false;
         FetchedRows rows = new FetchedRows(text, format, out);
         try (Connection connection = connect(place);
                 Statement statement = connection.createStatement()) {
             current = statement;
             statement.setEscapeProcessing(false);
-            if (!follows && !namesKeyedTablesOnly(statement, text)) {
-                return false;
+            if (!follows && !namesKeyedTablesOnly(statement, query)) {
+                return "it reads more than served tables with a primary key";
             }
             statement.execute("SET statement_timeout = 0; BEGIN; DECLARE shown CURSOR FOR " + text);
             printWarnings(statement);
@@ -169,19 +266,26 @@ final class RunningTables {
                 }
             }
             rows.end();
-            return true;
+            if (!follows) {
+                tellDialect(query, "PostgreSQL, because 'millrace up' has answered");
+            }
+            return null;
         } catch (SQLException e) {
             if (!isCanceled && (follows || rows.hasBegun())) {
                 throw failure(e);
             }
-            return isCanceled;
+            return isCanceled
+                    ? null
+                    : "the SQL port cannot run it ("
+                            + failure(e).getMessage().lines().findFirst().orElse("") + ")";
         } finally {
             current = null;
         }
     }
 
     /** If not, the planner reads their topics, and this prints which of them are stale. */
-    private static boolean namesKeyedTablesOnly(Statement statement, String text) throws SQLException {
+    private boolean namesKeyedTablesOnly(Statement statement, SqlStatement query) throws SQLException {
+        String text = query.text();
         Map<String, Boolean> haveKeys = new TreeMap<>();
         try (ResultSet tables = statement.executeQuery("SHOW TABLES")) {
             while (tables.next()) {
@@ -194,7 +298,7 @@ final class RunningTables {
                 }
             }
         }
-        if (!haveKeys.containsValue(false)) {
+        if (!haveKeys.containsValue(false) && haveKeys.keySet().containsAll(project.relationsOf(query))) {
             return !haveKeys.isEmpty();
         }
         for (String table : haveKeys.keySet()) {

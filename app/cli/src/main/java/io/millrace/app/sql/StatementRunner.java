@@ -97,7 +97,7 @@ public final class StatementRunner implements AutoCloseable {
         this.out = out;
         this.terminal = terminal;
         this.project = project;
-        this.running = new RunningTables(Optional::empty, Optional::empty, project, options.format(), out);
+        this.running = new RunningTables(Optional::empty, Optional::empty, project, options.format(), out, note -> {});
         this.queries = new QueryCache(runtime.plannerOptions());
         this.planner = new PlannerThread(() -> {
             SqlSession session = new SqlSession(queries.sessionOptions());
@@ -113,7 +113,7 @@ public final class StatementRunner implements AutoCloseable {
      * @param token by which commands log in there; empty if they need not
      */
     public void askRunning(Supplier<Optional<String>> url, Supplier<Optional<String>> token) {
-        running = new RunningTables(url, token, project, options.format(), out);
+        running = new RunningTables(url, token, project, options.format(), out, terminal::say);
     }
 
     /**
@@ -343,6 +343,10 @@ public final class StatementRunner implements AutoCloseable {
 
     @Override
     public void close() {
+        if (running.isInTransaction()) {
+            terminal.say("The transaction has no COMMIT, and was rolled back.");
+        }
+        running.close();
         planner.close();
     }
 }

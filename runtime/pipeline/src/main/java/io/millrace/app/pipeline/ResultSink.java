@@ -8,12 +8,12 @@ import io.millrace.engine.graph.GraphNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the changes of a table on as JSON, on the commit thread. */
+/** Passes the changes of a table on within the process, on the commit thread. */
 final class ResultSink implements Sink {
-    private final GraphNode.SinkRows rows;
-    private final Receiver receiver;
+    private final Function<List<Batch>, CompletableFuture<Void>> delivery;
 
     /** Takes one change. */
     interface Receiver {
@@ -33,9 +33,18 @@ final class ResultSink implements Sink {
         }
     }
 
+    private ResultSink(Function<List<Batch>, CompletableFuture<Void>> delivery) {
+        this.delivery = delivery;
+    }
+
+    /** Passes on each change as JSON. */
     ResultSink(GraphNode.SinkRows rows, Receiver receiver) {
-        this.rows = rows;
-        this.receiver = receiver;
+        this(batches -> pass(batches, rows, receiver));
+    }
+
+    /** @param delivery takes the batches of an epoch; the pipeline does not run far ahead of the futures that it returns */
+    static ResultSink ofBatches(Function<List<Batch>, CompletableFuture<Void>> delivery) {
+        return new ResultSink(delivery);
     }
 
     @Override
@@ -62,16 +71,20 @@ final class ResultSink implements Sink {
 
     @Override
     public CompletableFuture<Void> commit(long epoch, List<StagedOutput> staged) {
+        return delivery.apply(staged.stream()
+                .flatMap(output -> ((Batches) output).batches().stream())
+                .toList());
+    }
+
+    private static CompletableFuture<Void> pass(List<Batch> batches, GraphNode.SinkRows rows, Receiver receiver) {
         JsonRows values = new JsonRows(rows.type(), rows.type().getFieldNames());
         JsonRows keys = rows.key().isEmpty() ? null : new JsonRows(rows.type(), rows.key());
-        for (StagedOutput output : staged) {
-            for (Batch batch : ((Batches) output).batches()) {
-                for (int row = 0; row < batch.size(); row++) {
-                    receiver.accept(
-                            keys == null ? null : keys.of(batch, row),
-                            values.of(batch, row),
-                            Batch.isAddition(batch.rowKind(row)));
-                }
+        for (Batch batch : batches) {
+            for (int row = 0; row < batch.size(); row++) {
+                receiver.accept(
+                        keys == null ? null : keys.of(batch, row),
+                        values.of(batch, row),
+                        Batch.isAddition(batch.rowKind(row)));
             }
         }
         return DELIVERED;

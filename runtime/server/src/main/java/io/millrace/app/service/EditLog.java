@@ -108,6 +108,17 @@ final class EditLog {
         }
     }
 
+    /** Returns the table with all its commits, and refuses further ones until {@link TableWriter#thaw}. */
+    TableMoment freeze(TableWriter writer) {
+        lock.lock();
+        try {
+            writer.freeze();
+            return present(writer);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** See {@link ProjectEdits#commit}. */
     void commit(List<ProjectEdits.TableChanges> tables, Runnable validate, Runnable checkCanceled) {
         try {
@@ -119,7 +130,8 @@ final class EditLog {
                 long epoch = lastEpoch + 1;
                 for (ProjectEdits.TableChanges table : tables) {
                     TableWriter writer = writers.get(table.descriptor().topic());
-                    PendingWrites.requireSame(table.descriptor(), writer == null ? null : writer.descriptor());
+                    PendingWrites.requireSame(
+                            table.descriptor(), writer == null || writer.isFrozen() ? null : writer.descriptor());
                     Long shown = Objects.requireNonNull(writer).requireVisible().epoch();
                     epoch = Math.max(
                             epoch, Math.max(writer.end(), shown == null ? 0 : shown) + 1); // grows across restarts

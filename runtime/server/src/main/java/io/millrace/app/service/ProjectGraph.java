@@ -106,6 +106,10 @@ final class ProjectGraph {
         return written;
     }
 
+    List<PlannedScript> newestVersions() {
+        return List.copyOf(newest.values());
+    }
+
     /** By pipeline, the version that runs or has finished. */
     Map<String, PlannedScript> shownVersions() {
         return Map.copyOf(shown);

@@ -24,6 +24,7 @@ import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.time.Duration;
@@ -101,7 +102,8 @@ public final class Service implements PipelineControl, AutoCloseable {
     private Map<String, String> layoutNotes = Map.of();
     private final Startup startup = new Startup();
 
-    private record Started(EditableTables tables, ViewFiles views, StateExpiry expiry, ChangeControl changes) {}
+    private record Started(
+            ProjectPipelineFactory factory, DefinitionFiles definitions, StateExpiry expiry, ChangeControl changes) {}
 
     public Service(Notices notices) {
         this(notices, RemotePipelines.NOTHING);
@@ -155,17 +157,23 @@ public final class Service implements PipelineControl, AutoCloseable {
         return new ProjectEdits() {
             @Override
             public EditableTable table(String name) {
-                return requireStarted().tables().writer(name);
+                return requireStarted().factory().editable().writer(name);
             }
 
             @Override
             public void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled) {
-                requireStarted().tables().log().commit(tables, validate, checkCanceled);
+                requireStarted().factory().editable().log().commit(tables, validate, checkCanceled);
             }
 
             @Override
-            public Defined define(String text, Runnable checkCanceled) {
-                return requireStarted().views().run(text, checkCanceled);
+            public Defined define(String text, DdlClient client) {
+                return requireStarted().definitions().run(text, client);
+            }
+
+            @Override
+            public ProjectRelations relations() {
+                return new DefinedRelations(
+                        () -> Optional.ofNullable(started).map(Started::factory).orElse(null));
             }
 
             @Override
@@ -216,10 +224,9 @@ public final class Service implements PipelineControl, AutoCloseable {
                 new RemovedStates(states, factory.changeContext().transitions());
         StateExpiry expiry = new StateExpiry(states, removed, removedStateRetention, notices);
         started = new Started(
-                factory.editable(),
-                new ViewFiles(
+                factory,
+                new DefinitionFiles(
                         factory,
-                        factory.servedTables(),
                         () -> isClosed ? null : Objects.requireNonNullElseGet(lastCatalog, factory.plans()::catalog),
                         this::statuses),
                 expiry,
@@ -553,7 +560,7 @@ public final class Service implements PipelineControl, AutoCloseable {
         ending.forEach(Supervisor::close);
         Started now = started;
         if (now != null) {
-            now.tables().close();
+            now.factory().editable().close();
         }
         elsewhere.close();
     }

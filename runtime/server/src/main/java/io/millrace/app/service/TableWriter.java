@@ -56,6 +56,7 @@ final class TableWriter implements ProjectEdits.EditableTable {
     /** The served table, once it was seen to have all that was written; null until then. */
     private volatile @Nullable ServedTable visible;
 
+    private volatile boolean isFrozen;
     private String topicId = "";
     private long end;
     private long lastEpoch;
@@ -86,6 +87,18 @@ final class TableWriter implements ProjectEdits.EditableTable {
 
     boolean isOpen() {
         return producer != null;
+    }
+
+    void freeze() {
+        isFrozen = true;
+    }
+
+    void thaw() {
+        isFrozen = false;
+    }
+
+    boolean isFrozen() {
+        return isFrozen;
     }
 
     String topic() {

@@ -1,12 +1,15 @@
 package io.millrace.serve.http;
 
+import io.millrace.serve.table.ChangeFilter;
 import io.millrace.serve.table.JsonBytes;
+import io.millrace.serve.table.QueryException;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableChange;
 import io.millrace.serve.table.TableMoment;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,6 +31,7 @@ final class ChangeStream implements TableChange.Listener {
     private static final long STEP_MILLIS = 250;
 
     private final ServedTable table;
+    private final ChangeFilter filter;
     private final Supplier<List<String>> staleness;
     private final StreamSlots slots;
     private final long heartbeatMillis;
@@ -37,12 +41,14 @@ final class ChangeStream implements TableChange.Listener {
 
     ChangeStream(
             ServedTable table,
+            ChangeFilter filter,
             Supplier<List<String>> staleness,
             StreamSlots slots,
             int queueLimit,
             long heartbeatMillis) {
         this.staleness = staleness;
         this.table = table;
+        this.filter = filter;
         this.slots = slots;
         this.queueLimit = queueLimit;
         this.heartbeatMillis = heartbeatMillis;
@@ -73,26 +79,31 @@ final class ChangeStream implements TableChange.Listener {
             long rows = 0;
             List<String> warnings = List.of();
             if (withSnapshot) {
-                for (StoredRow row : moment.recent().rows()) {
-                    events.event("snapshot", snapshotData(row));
-                    rows++;
+                TableMoment recent = moment.recent();
+                for (Iterator<StoredRow> each = filter.snapshot(recent); each.hasNext(); rows++) {
+                    events.event("snapshot", snapshotData(each.next()));
                 }
-                warnings = rows == moment.size()
+                warnings = recent.size() == moment.size()
                         ? moment.warnings()
                         : List.of(String.format(
                                 Locale.ROOT,
                                 "The snapshot has the newest %,d rows only. SQL reads the older ones.",
-                                rows));
+                                recent.size()));
+            } else {
+                filter.skip(moment);
             }
             events.event("ready", moment.sequence(), readyData(rows, moment.sequence(), warnings));
             events.flush();
             follow(events);
+        } catch (QueryException e) {
+            events.event("dropped", told(String.valueOf(e.getMessage()), e.hint()));
+            events.flush();
         } finally {
             table.unlisten(this);
         }
     }
 
-    private static void catchUp(EventStream events, @Nullable List<TableChange> missed) throws IOException {
+    private void catchUp(EventStream events, @Nullable List<TableChange> missed) throws IOException {
         if (missed == null) {
             events.event(
                     "missed",
@@ -102,8 +113,16 @@ final class ChangeStream implements TableChange.Listener {
             return;
         }
         for (TableChange change : missed) {
+            send(events, filter.applyEarlier(change));
+        }
+    }
+
+    /** Whether there was a change to send. */
+    private boolean send(EventStream events, @Nullable TableChange change) throws IOException {
+        if (change != null) {
             events.event("change", change.sequence(), changeData(change));
         }
+        return change != null;
     }
 
     private void follow(EventStream events) throws IOException, InterruptedException {
@@ -123,13 +142,16 @@ final class ChangeStream implements TableChange.Listener {
                 events.flush();
                 return;
             }
+            boolean hasSent = false;
             if (first != null) {
                 taken.add(first);
                 queue.drainTo(taken);
                 for (TableChange change : taken) {
-                    events.event("change", change.sequence(), changeData(change));
+                    hasSent |= send(events, filter.apply(change));
                 }
                 taken.clear();
+            }
+            if (hasSent) {
                 events.flush();
                 quietSince = System.nanoTime();
             } else if (System.nanoTime() - quietSince >= TimeUnit.MILLISECONDS.toNanos(heartbeatMillis)) {
@@ -175,7 +197,10 @@ final class ChangeStream implements TableChange.Listener {
     private byte[] snapshotData(StoredRow row) {
         JsonBytes json = new JsonBytes().ascii("{\"op\":\"snapshot\",\"key\":");
         json = table.descriptor().appendOnly() ? json.ascii("null") : json.raw(table.keyOf(row));
-        return json.ascii(",\"row\":").raw(row.json()).ascii("}").toByteArray();
+        return json.ascii(",\"row\":")
+                .raw(filter.project(row.json()))
+                .ascii("}")
+                .toByteArray();
     }
 
     private static byte[] readyData(long rows, long sequence, List<String> warnings) {
@@ -190,7 +215,7 @@ final class ChangeStream implements TableChange.Listener {
         return json.ascii("}").toByteArray();
     }
 
-    private static byte[] changeData(TableChange change) {
+    private byte[] changeData(TableChange change) {
         byte[] key = change.key();
         byte[] row = change.row();
         JsonBytes json =
@@ -198,7 +223,7 @@ final class ChangeStream implements TableChange.Listener {
         json.ascii(",\"key\":");
         json = key == null ? json.ascii("null") : json.raw(key);
         json.ascii(",\"row\":");
-        json = row == null ? json.ascii("null") : json.raw(row);
+        json = row == null ? json.ascii("null") : json.raw(filter.project(row));
         return json.ascii(",\"timestamp\":")
                 .number(change.timestampMillis())
                 .ascii("}")

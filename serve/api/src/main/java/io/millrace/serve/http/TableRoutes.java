@@ -3,14 +3,17 @@ package io.millrace.serve.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.javalin.http.Context;
 import io.millrace.data.MillraceException;
+import io.millrace.data.NearestName;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineView;
 import io.millrace.serve.pipeline.StatusSampler;
 import io.millrace.serve.rights.UserRights;
+import io.millrace.serve.table.ChangeFilter;
 import io.millrace.serve.table.JsonBytes;
 import io.millrace.serve.table.KeySpelling;
+import io.millrace.serve.table.QueryException;
 import io.millrace.serve.table.QueryResult;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTable;
@@ -429,13 +432,40 @@ final class TableRoutes {
                     "snapshot takes true or false, not '" + snapshot + "'.",
                     "Write ?snapshot=true to get the current rows first.");
         }
+        ChangeFilter filter = changeFilter(table.descriptor(), context.queryParamMap());
         Long known = lastEvent(context);
         Supplier<UserRights> user = rights.following(context);
         return events -> {
             events.endUnless(() -> user.get().mayRead(table.descriptor()));
-            new ChangeStream(table, () -> staleness(table), slots, queueLimit, heartbeatMillis)
+            new ChangeStream(table, filter, () -> staleness(table), slots, queueLimit, heartbeatMillis)
                     .write(events, "true".equals(snapshot), known);
         };
+    }
+
+    /** A misspelled filter must not give all rows. Only a name with a leading underscore, as against caches, is ignored. */
+    private static ChangeFilter changeFilter(TableDescriptor table, Map<String, List<String>> given) {
+        Map<String, List<String>> parameters = new LinkedHashMap<>(given);
+        parameters.remove("snapshot");
+        parameters
+                .keySet()
+                .removeIf(name -> name.startsWith("_") && table.column(name.replaceFirst("\\.\\w+$", "")) == null);
+        if (parameters.containsKey("limit") || parameters.containsKey("order")) {
+            throw new QueryException(
+                    "A change stream has no limit and no order.",
+                    "To filter by a column of that name, write limit.eq= or order.eq=.");
+        }
+        List<String> names = table.columns().stream().map(TableColumn::name).toList();
+        List<String> columns = Objects.requireNonNullElse(parameters.remove("columns"), List.<String>of()).stream()
+                .flatMap(list -> names.contains(list) ? Stream.of(list) : Stream.of(list.split(",", -1)))
+                .toList();
+        for (String column : columns) {
+            if (!names.contains(column)) {
+                throw new QueryException(
+                        "Table '" + table.name() + "' has no column '" + column + "'.",
+                        NearestName.hint(column, names, "GET /api/tables lists its columns."));
+            }
+        }
+        return new ChangeFilter(table, TableQuery.parse(table, parameters, 1).filters(), columns);
     }
 
     /** The last change that a client had before its connection broke; browsers send it by themselves. */

@@ -155,6 +155,22 @@ public final class BrokerAcls {
         }
     }
 
+    /** Gives a topic the ACLs of another one, in addition to its own. */
+    public void copy(String from, String to) {
+        synchronized (changing) {
+            List<AclBinding> has = current(to);
+            ResourcePattern target = new ResourcePattern(ResourceType.TOPIC, to, PatternType.LITERAL);
+            List<AclBinding> copies = current(from).stream()
+                    .filter(rule -> !has.contains(rule))
+                    .map(rule -> new AclBinding(target, rule.entry()))
+                    .distinct()
+                    .toList();
+            if (!copies.isEmpty()) {
+                store(to, copies, List.of());
+            }
+        }
+    }
+
     private void change(String topic, List<String> added, List<String> removed) {
         List<AclBinding> created = added.stream()
                 .distinct()
@@ -162,6 +178,10 @@ public final class BrokerAcls {
                 .toList();
         List<AclBinding> deleted =
                 removed.stream().map(reader -> allowRead(topic, reader)).toList();
+        store(topic, created, deleted);
+    }
+
+    private void store(String topic, List<AclBinding> created, List<AclBinding> deleted) {
         LogAnswers.await(clients.admin().createAcls(created).all(), "store the rights");
         if (!deleted.isEmpty()) {
             LogAnswers.await(

@@ -4,6 +4,8 @@ import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.table.ProjectRelations.Kind;
+import io.millrace.sql.table.ProjectRelations.Relation;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
@@ -21,7 +23,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Keeps a view in DuckDB for each served table, and the rows from which {@code catalog.sql} makes PostgreSQL's catalog. */
+/** Keeps a view in DuckDB for each served table, view and source, and the rows from which {@code catalog.sql} makes PostgreSQL's catalog. */
 final class Catalog {
     static final String SEARCH_PATH = "SET search_path = 'public,millrace_catalog'";
     static final String INFORMATION = "millrace_information";
@@ -38,6 +40,8 @@ final class Catalog {
     private final CatalogRelations relations;
     private final Map<String, Integer> ids = new HashMap<>();
     private List<TableDescriptor> shown = List.of();
+    private List<TableDescriptor> shownTables = List.of();
+    private List<Relation> shownOfProject = List.of();
 
     Catalog(Connection connection) throws SQLException {
         this.connection = connection;
@@ -70,30 +74,30 @@ final class Catalog {
         relations.provide(query);
     }
 
-    /** Takes up tables that have come, gone or changed. */
+    /** Takes up tables, views and sources that have come, gone or changed. */
     @SuppressWarnings("try") // making a view binds its scan
-    synchronized void update(ServedTables tables) throws SQLException {
-        List<ServedTable> all = tables.all();
-        List<TableDescriptor> now = all.stream().map(ServedTable::descriptor).toList();
-        if (now.equals(shown)) {
+    synchronized void update(ServedTables tables, List<Relation> ofProject) throws SQLException {
+        List<TableDescriptor> served =
+                tables.all().stream().map(ServedTable::descriptor).toList();
+        if (served.equals(shownTables) && ofProject.equals(shownOfProject)) {
             return;
         }
+        List<Relation> all = merged(served, ofProject);
+        List<TableDescriptor> now = all.stream()
+                .flatMap(each -> Stream.ofNullable(each.descriptor()))
+                .toList();
         StringBuilder sql = new StringBuilder("DELETE FROM served_tables; DELETE FROM served_columns;");
         replaceViews(now, sql);
-        if (!now.isEmpty()) {
-            insert(sql, "served_tables", now.stream().map(this::tableRow).toList());
-            insert(
-                    sql,
-                    "served_columns",
-                    now.stream().flatMap(table -> columnRows(table).stream()).toList());
-        }
+        insert(sql, "served_tables", all.stream().map(this::tableRow).toList());
+        insert(
+                sql,
+                "served_columns",
+                now.stream().flatMap(table -> columnRows(table).stream()).toList());
         sql.append("""
                 DELETE FROM known_relations WHERE relation_schema = 'public';
                 INSERT INTO known_relations SELECT oid, relname, 'public' FROM pg_class_rows;""");
         Map<String, Scannable> bySignature = new HashMap<>();
-        tables.moment(all)
-                .values()
-                .forEach(table -> bySignature.put(TableScan.signature(table.descriptor()), Scannable.of(table)));
+        now.forEach(table -> bySignature.put(TableScan.signature(table), Scannable.of(table, List.of())));
         execute("BEGIN");
         try (TableScan.Reading unused = new TableScan.Reading(bySignature::get, () -> {})) {
             execute(sql.toString());
@@ -103,6 +107,24 @@ final class Catalog {
         }
         execute("COMMIT");
         shown = now;
+        shownTables = served;
+        shownOfProject = ofProject;
+    }
+
+    /** A served table hides a view or source whose name differs in case only. */
+    private static List<Relation> merged(List<TableDescriptor> served, List<Relation> ofProject) {
+        Map<String, Kind> kinds = new HashMap<>();
+        ofProject.stream().filter(each -> each.kind().isServed()).forEach(each -> kinds.put(each.name(), each.kind()));
+        Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        List<Relation> all = new ArrayList<>();
+        for (TableDescriptor table : served) {
+            names.add(table.name());
+            all.add(new Relation(table.name(), kinds.getOrDefault(table.name(), Kind.TABLE), "", table));
+        }
+        ofProject.stream()
+                .filter(each -> !each.kind().isServed() && names.add(each.name()))
+                .forEach(all::add);
+        return all;
     }
 
     /** Only those that change, since the tables of a project come one by one. DuckDB ignores the case of their names. */
@@ -122,22 +144,27 @@ final class Catalog {
                         + TableScan.select(table) + ";"));
     }
 
-    private int id(TableDescriptor table) {
+    private int id(String name) {
         int next = FIRST_ID + IDS_PER_TABLE * ids.size();
-        return ids.computeIfAbsent(table.name(), name -> next);
+        return ids.computeIfAbsent(name, added -> next);
     }
 
-    private String tableRow(TableDescriptor table) {
-        List<String> names = table.columns().stream().map(TableColumn::name).toList();
+    private String tableRow(Relation relation) {
+        TableDescriptor table = relation.descriptor();
+        List<String> names = table == null
+                ? List.of()
+                : table.columns().stream().map(TableColumn::name).toList();
+        List<String> key = table == null ? List.of() : table.visibleKey();
         return row(
-                id(table),
-                table.name(),
+                id(relation.name()),
+                relation.name(),
+                relation.kind().letter(),
                 names.size(),
-                table.visibleKey().stream().map(key -> names.indexOf(key) + 1).toList());
+                key.stream().map(column -> names.indexOf(column) + 1).toList());
     }
 
     private List<String> columnRows(TableDescriptor table) {
-        int id = id(table);
+        int id = id(table.name());
         List<String> columns = new ArrayList<>();
         for (TableColumn column : table.columns()) {
             SqlType type = SqlType.ofFlink(column.type());
@@ -156,7 +183,9 @@ final class Catalog {
     }
 
     private static void insert(StringBuilder sql, String table, List<String> rows) {
-        sql.append("INSERT INTO " + table + " VALUES " + String.join(", ", rows) + ";");
+        if (!rows.isEmpty()) {
+            sql.append("INSERT INTO " + table + " VALUES " + String.join(", ", rows) + ";");
+        }
     }
 
     private static String row(Object... values) {

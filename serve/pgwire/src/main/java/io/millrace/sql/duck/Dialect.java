@@ -175,8 +175,15 @@ final class Dialect {
                 && in.peek().isOneOf(Set.of("with", "without"))
                 && in.peek(3).kind() == Token.Kind.STRING) {
             out.addAll(List.of(name, in.next(), in.next(), in.next(), in.next()));
+        } else if (name.is("typreceive")
+                && (in.peek().isOneOf(Set.of(",", "from")) || in.peek(1).is("text"))) {
+            // A regproc is a name where it is shown, and a number where it is compared.
+            out.add(name.as("receive_name(typreceive)"
+                    + (in.peek().is("::") || !clause.equals("select") ? "" : " AS typreceive")));
         } else if (!in.peek().is("(")) {
             out.add(name);
+        } else if (name.is("current_setting") && in.peek(1).kind() != Token.Kind.STRING) {
+            call(name.as("pg_settings_value"));
         } else if (name.isOneOf(SessionValues.FUNCTIONS)) {
             out.add(name.as(values.ofCall(name, in.inBrackets())));
         } else if (in.peek(-2).is("tablesample")

@@ -3,6 +3,7 @@ package io.millrace.sql.duck;
 import io.millrace.base.Threads;
 import io.millrace.base.WorkFolder;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -37,6 +38,7 @@ public final class DuckDatabase implements AutoCloseable {
     private final ServedTables tables;
     private final long memoryBytes;
     private final Pace pace;
+    private final ProjectRelations relations;
     private final Deque<DuckConnection> idle = new ArrayDeque<>();
     private final ScheduledThreadPoolExecutor watcher =
             new ScheduledThreadPoolExecutor(1, Threads.daemonFactory("millrace-sql-watcher"));
@@ -46,6 +48,12 @@ public final class DuckDatabase implements AutoCloseable {
 
     /** @param memoryBytes what all queries together may take, outside of Java's heap */
     public DuckDatabase(ServedTables tables, long memoryBytes, Pace pace) {
+        this(tables, memoryBytes, pace, ProjectRelations.NONE);
+    }
+
+    /** The same with the views and sources of a project. */
+    public DuckDatabase(ServedTables tables, long memoryBytes, Pace pace, ProjectRelations relations) {
+        this.relations = relations;
         this.tables = tables;
         this.memoryBytes = memoryBytes;
         this.pace = pace;
@@ -108,7 +116,7 @@ public final class DuckDatabase implements AutoCloseable {
             if (opened == null) {
                 opened = open();
             }
-            opened.catalog().update(tables);
+            opened.catalog().update(tables, relations.list());
             opened.catalog().provide(query);
             return idle.isEmpty() ? new DuckConnection(opened.database()) : idle.pop();
         } catch (SQLException e) {
@@ -118,6 +126,17 @@ public final class DuckDatabase implements AutoCloseable {
                     SqlState.SQL_UNAVAILABLE,
                     "DuckDB cannot be loaded on this machine: " + Objects.requireNonNullElse(e.getCause(), e),
                     "Its library is unpacked into the folder java.io.tmpdir, and must be allowed to run from there.");
+        }
+    }
+
+    ProjectRelations relations() {
+        return relations;
+    }
+
+    /** Takes up views and sources that have been described since a query borrowed its connection. */
+    synchronized void updateCatalog() throws SQLException {
+        if (opened != null && !isClosed()) {
+            opened.catalog().update(tables, relations.list());
         }
     }
 

@@ -18,6 +18,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.Future;
 import org.duckdb.DuckDBPreparedStatement;
@@ -34,6 +35,7 @@ final class DuckQuery implements Rows {
     private final boolean isExplained;
     private final DuckConnection connection;
     private final NativeMemory memory;
+    private final UnservedRelations unserved;
     private final Future<?> watch;
 
     private DuckText text;
@@ -66,6 +68,7 @@ final class DuckQuery implements Rows {
         this.database = database;
         this.context = context;
         this.betweenChunks = betweenChunks;
+        this.unserved = new UnservedRelations(database, context);
         this.query = Dialect.translate(tokens.rest(), context);
         this.text = isExplained ? query.between(explain, "") : query;
         this.memory = new NativeMemory(database.memoryBytes());
@@ -105,18 +108,21 @@ final class DuckQuery implements Rows {
 
     /** Closes the query if it fails. */
     <T> T prepare(Use<T> use) {
+        isWorking = true;
         TableScan.Reading reading = new TableScan.Reading(this::table, betweenChunks);
         scans = reading;
-        isWorking = true;
         try (reading) {
             JsonNode tree = new QueryGuard(query, context.tables().keySet()).check(connection.jdbc());
+            unserved.provide(tree);
             Scripts.requireSmallExpansion(tree);
             limits = ValueSizes.limits(tree, this::rowsOf, database.memoryBytes());
             connection.setValueLimit(valueLimitBytes());
             connection.setZone(context.zone());
             if (SessionValues.needsVariable(text.sql())) {
                 DuckConnection.execute(
-                        connection.jdbc(), "SET VARIABLE session = " + Token.string(SessionValues.variable(context)));
+                        connection.jdbc(),
+                        "SET VARIABLE session = "
+                                + Token.string(SessionValues.variable(context, database.relations(), text.sql())));
             }
             if (isStrict) {
                 new StrictTypes(query).check(tree, connection.jdbc());
@@ -146,10 +152,14 @@ final class DuckQuery implements Rows {
         TableMoment table = context.tables().values().stream()
                 .filter(one -> TableScan.signature(one.descriptor()).equals(signature))
                 .findFirst()
-                .orElseThrow(() -> new SqlFailure(
-                        SqlState.TABLE_CHANGED,
-                        "a table was added or got other columns during the transaction",
-                        "Run it again."));
+                .orElse(null);
+        if (table == null) {
+            return Optional.ofNullable(unserved.find(signature))
+                    .orElseThrow(() -> new SqlFailure(
+                            SqlState.TABLE_CHANGED,
+                            "a table was added or got other columns during the transaction",
+                            "Run it again."));
+        }
         context.rights().require(table.descriptor());
         String name = table.descriptor().name();
         SqlTable.requireReadable(name, table.state(), table.isSettled());
@@ -257,7 +267,7 @@ final class DuckQuery implements Rows {
                     ValueSizes.maxValueBytes(database.memoryBytes())));
         }
         SqlFailure ofScan = scans == null ? null : scans.failure();
-        return ofScan != null ? ofScan : text.failure(cause, context.tables().keySet());
+        return ofScan != null ? ofScan : text.failure(cause, unserved::unknown);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.millrace.sql.duck;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Json;
-import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
@@ -11,9 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -65,8 +64,8 @@ final class DuckText {
         return "millrace " + failure.state() + ": " + failure.getMessage();
     }
 
-    /** @param tables the names that there are */
-    SqlFailure failure(SQLException cause, Collection<String> tables) {
+    /** @param unknown makes the failure for the name of a table that DuckDB does not have, and its offset */
+    SqlFailure failure(SQLException cause, BiFunction<String, Integer, SqlFailure> unknown) {
         String text = String.valueOf(cause.getMessage());
         JsonNode error = details(text);
         String[] lines = error.path("exception_message").asText(text).strip().split("\n", 2);
@@ -85,7 +84,7 @@ final class DuckText {
         SqlState state = state(
                 error.path("exception_type").asText(text.split(" Error", 2)[0]), lines[0].toLowerCase(Locale.ROOT));
         return switch (state) {
-            case UNKNOWN_TABLE -> SqlTables.unknown(error.path("name").asText(), tables, offset);
+            case UNKNOWN_TABLE -> unknown.apply(error.path("name").asText(), offset);
             case NOT_ALLOWED -> QueryGuard.refused("reading files", offset);
             case OUT_OF_MEMORY ->
                 new SqlFailure(

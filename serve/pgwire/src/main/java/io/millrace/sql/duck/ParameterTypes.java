@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -44,16 +45,16 @@ final class ParameterTypes {
                     && tokens.peek(2).is(")")) {
                 // DuckDB cannot tell the type of the list, but that of one element in its place.
                 arrays.set(tokens.peek(1).parameter());
+            } else if (isOpen(token)
+                    && castAhead(tokens)
+                            .filter(type -> type.name().startsWith("reg"))
+                            .isPresent()) {
+                question.add(
+                        token.as(Arguments.literal(null, BaseType.TEXT.single()))); // these take a name or a number
             } else if (isOpen(token)) {
                 numbers.putIfAbsent(token.parameter(), numbers.size() + 1);
                 question.add(token.as("$" + numbers.get(token.parameter())));
-                if (tokens.peek().is("::")
-                        || (tokens.peek().is("as") && tokens.peek(-3).is("cast"))) {
-                    casts.putIfAbsent(
-                            token.parameter(),
-                            TypeName.read(new Tokens(
-                                    tokens.rest().subList(1, tokens.rest().size()))));
-                }
+                castAhead(tokens).ifPresent(type -> casts.putIfAbsent(token.parameter(), type));
                 if (tokens.peek().isOneOf(ARITHMETIC) || tokens.peek(-2).isOneOf(ARITHMETIC)) {
                     computedWith.set(token.parameter());
                 }
@@ -64,6 +65,16 @@ final class ParameterTypes {
                                 : token);
             }
         }
+    }
+
+    /** The type that the token before is cast to. */
+    private static Optional<TypeName> castAhead(Tokens tokens) {
+        boolean isCast = tokens.peek().is("::")
+                || (tokens.peek().is("as") && tokens.peek(-3).is("cast"));
+        return isCast
+                ? Optional.of(TypeName.read(
+                        new Tokens(tokens.rest().subList(1, tokens.rest().size()))))
+                : Optional.empty();
     }
 
     private boolean isOpen(Token token) {
@@ -95,7 +106,6 @@ final class ParameterTypes {
 
     /** After {@link #from}: a query with a column for each parameter that is cast and still unknown; empty if there is none. */
     List<Token> castsOfUnknown() {
-        casts.values().removeIf(type -> type.name().startsWith("reg")); // these take a name or a number
         List<Token> query = new ArrayList<>();
         for (TypeName type : casts.values()) {
             query.addAll(Lexer.statements(query.isEmpty() ? "SELECT NULL::" : ", NULL::")

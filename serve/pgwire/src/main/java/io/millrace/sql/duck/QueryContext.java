@@ -6,6 +6,7 @@ import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.TableRights;
 import java.time.ZoneId;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -16,6 +17,7 @@ import java.util.function.Predicate;
  * @param rows what the query sees of such a table
  * @param isWritable whether the session may write the table of a name, if it may read it
  * @param settings by name, whatever its case
+ * @param warn tells the client something about the result
  */
 public record QueryContext(
         Map<String, TableMoment> tables,
@@ -25,7 +27,8 @@ public record QueryContext(
         Map<String, String> settings,
         ZoneId zone,
         int processId,
-        Cancellation cancellation) {
+        Cancellation cancellation,
+        Consumer<String> warn) {
 
     /** The same with other rows for one table. */
     public QueryContext replacing(Scannable other) {
@@ -37,6 +40,7 @@ public record QueryContext(
                 settings,
                 zone,
                 processId,
-                cancellation);
+                cancellation,
+                warn);
     }
 }

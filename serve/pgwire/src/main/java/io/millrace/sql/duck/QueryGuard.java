@@ -29,6 +29,7 @@ final class QueryGuard {
             "json_each",
             "json_tree",
             "pg_get_keywords",
+            "pg_options_to_table",
             "pg_partition_ancestors");
     private static final Pattern INTERNAL_FUNCTION = Pattern.compile(
             "millrace_(format|text|sum_type|noted?)|current_setting|getvariable|write_log|setseed|(next|set|curr)val|json_(de)?serialize_.*|get_block_size|duckdb_.*");

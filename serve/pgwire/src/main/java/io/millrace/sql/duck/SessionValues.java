@@ -1,6 +1,8 @@
 package io.millrace.sql.duck;
 
+import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -10,8 +12,10 @@ import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.type.TextValues;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -23,7 +27,8 @@ final class SessionValues {
     static final Set<String> USERS = Set.of("current_user", "session_user", "current_role");
     static final Set<String> FUNCTIONS = Set.of("millrace_epoch", "current_setting", "pg_backend_pid");
 
-    private static final Pattern READING_VARIABLE = Pattern.compile("(?i)pg_settings|pg_stat_|_privilege");
+    private static final Pattern READING_VARIABLE =
+            Pattern.compile("(?i)pg_settings|pg_stat_|_privilege|views|viewdef");
 
     private final QueryContext context;
     private final List<TableMoment> named;
@@ -40,9 +45,20 @@ final class SessionValues {
         return READING_VARIABLE.matcher(sql).find();
     }
 
-    /** The settings, and the rights and sizes of the tables that the session may read, as JSON. */
-    static String variable(QueryContext context) {
+    /** The settings, the rights and sizes of the tables that the session may read, and for operators the queries of views, as JSON. */
+    static String variable(QueryContext context, ProjectRelations project, String sql) {
         Map<String, Object> tables = new LinkedHashMap<>();
+        Map<String, String> queries = new HashMap<>();
+        UserRights user = context.rights().now();
+        boolean asksForRights = sql.toLowerCase(Locale.ROOT).contains("_privilege");
+        for (ProjectRelations.Relation relation : project.list()) {
+            if (user.isOperator()) {
+                queries.put(relation.name(), relation.query());
+            }
+            if (asksForRights && !relation.kind().isServed() && project.mayRead(relation.name(), user)) {
+                tables.put(relation.name(), Map.of("rights", List.of("select")));
+            }
+        }
         context.tables().forEach((name, table) -> {
             if (context.rights().mayRead(table.descriptor())) {
                 List<String> rights = context.isWritable().test(name)
@@ -51,7 +67,7 @@ final class SessionValues {
                 tables.put(name, Map.of("rows", table.size(), "rights", rights));
             }
         });
-        return JsonValues.write(Map.of("settings", context.settings(), "tables", tables))
+        return JsonValues.write(Map.of("settings", context.settings(), "tables", tables, "queries", queries))
                 .toString();
     }
 

@@ -47,6 +47,7 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
         private final Function<String, Scannable> tables;
         private final Queue<Scannable.Scan> open = new ConcurrentLinkedQueue<>();
         private final Runnable betweenChunks;
+        private final @Nullable Reading outer = READING.get();
         private volatile @Nullable SqlFailure failure;
 
         /** @param tables by {@link #signature} */
@@ -58,7 +59,7 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
 
         @Override
         public void close() {
-            READING.remove();
+            READING.set(outer);
         }
 
         /** The query has ended, perhaps before its scans. */
@@ -94,7 +95,7 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
         /** Moves to the next chunk that has any rows, and returns where these are in its columns; none at the end. */
         int[] advance(Bound bound, int capacity) {
             if (scan == null) {
-                scan = bound.table().open();
+                scan = bound.table().scans().get();
                 bound.reading().open.add(scan);
             }
             while (true) {

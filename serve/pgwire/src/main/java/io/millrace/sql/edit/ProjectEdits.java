@@ -2,6 +2,7 @@ package io.millrace.sql.edit;
 
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.table.ProjectRelations;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,17 +19,28 @@ public interface ProjectEdits {
      */
     void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled);
 
-    /**
-     * Runs {@code CREATE} or {@code DROP MATERIALIZED VIEW}. The offset of a failure counts code points of the text.
-     *
-     * @param checkCanceled called while it waits; throws if the client no longer does
-     */
-    Defined define(String text, Runnable checkCanceled);
+    /** Runs {@code CREATE}, {@code DROP} or {@code ALTER … RENAME}. The offset of a failure counts code points of the text. */
+    Defined define(String text, DdlClient client);
+
+    default ProjectRelations relations() {
+        return ProjectRelations.NONE;
+    }
 
     /** Whether clients that have not logged in may call {@link #define}. */
     boolean allowsAnonymousDdl();
 
-    record Defined(String name, List<String> warnings) {}
+    /** @param undo the statement that removes what was created; null for any other change */
+    record Defined(
+            String name, List<String> warnings, @Nullable String undo) {}
+
+    /** The session that has sent DDL. */
+    interface DdlClient {
+        /** Called while the statement waits; throws if the client no longer does. */
+        void checkCanceled();
+
+        /** Called before a table gets a new name, and with it another topic. */
+        void copyRights(String fromTopic, String toTopic);
+    }
 
     /** A table that clients write. */
     interface EditableTable {

@@ -107,8 +107,8 @@ final class PreparedWrite implements Prepared {
 
     /** All rows are computed at once, so that an error in one of them fails the write. */
     private Rows returned(List<Token> query, WriteSet changes, ReadPoint point, TableMoment read, String tag) {
-        Scannable written =
-                Scannable.only(read, syntax.deletes() ? changes.deleted(read, writes.pending()) : changes.inserted());
+        Scannable written = Scannable.of(
+                read.descriptor(), syntax.deletes() ? changes.deleted(read, writes.pending()) : changes.inserted());
         List<@Nullable Object[]> all = new ArrayList<>();
         try (Rows rows = session.database().run(query, session.context(point).replacing(written))) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {

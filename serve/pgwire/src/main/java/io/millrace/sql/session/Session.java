@@ -13,7 +13,6 @@ import io.millrace.sql.table.IndexScan;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.SqlTables;
-import io.millrace.sql.table.Subscription;
 import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The statements of one client, for one thread. */
@@ -154,8 +152,8 @@ public final class Session implements AutoCloseable {
         cancellation.check();
     }
 
-    void checkWaiting() {
-        cancellation.checkWaiting();
+    Cancellation cancellation() {
+        return cancellation;
     }
 
     void warn(String warning) {
@@ -167,14 +165,17 @@ public final class Session implements AutoCloseable {
         sendWarnings = send;
     }
 
-    private void warnAtOnce(String warning) {
+    void warnAtOnce(String warning) {
         warn(warning);
         sendWarnings.run();
     }
 
-    /** The message whose statements were prepared has ended. */
+    /** A query message has ended, or the messages up to a Sync. */
     public void endMessage() {
         mayRollBack = false;
+        if (writes != null) {
+            writes.endMessage();
+        }
     }
 
     /** @param declared the types of parameters, as far as the client has named them */
@@ -221,19 +222,16 @@ public final class Session implements AutoCloseable {
                     ? new ConfigCalls(this, statement, declared)
                     : new PreparedQuery(this, statement, declared);
         } else if (tokens.take("subscribe")) {
-            Supplier<Subscription.Request> request = () -> Subscription.Request.of(statement, tables);
-            return Prepared.giving(
-                    () -> request.get().columns(),
-                    () -> new Subscription(request.get(), tables, cancellation, this::warnAtOnce));
+            return new PreparedSubscription(this, statement, declared);
         } else if (editor != null && tokens.peek().isOneOf(Set.of("grant", "revoke"))) {
             return new PreparedGrant(this, editor, tokens);
-        } else if (editor != null && !ddlText.isEmpty()) {
-            return new PreparedDdl(this, editor, tokens.peek(), ddlText);
+        } else if (writes != null && !ddlText.isEmpty()) {
+            return new PreparedDdl(this, writes, statement, ddlText);
         } else if (editor != null && tokens.peek().isOneOf(WRITING)) {
             throw new SqlFailure(
                     SqlState.READ_ONLY,
                     "cannot execute " + verb + ": the project's files define its tables",
-                    "INSERT, UPDATE and DELETE write editable tables. CREATE and DROP MATERIALIZED VIEW are the only DDL.");
+                    "The only DDL is CREATE, DROP and ALTER … RENAME TO of tables, views, materialized views and functions.");
         } else if (tokens.peek().isOneOf(WRITING)) {
             throw SqlFailure.readOnly(verb);
         } else if (tokens.peek().isOneOf(FOREIGN)) {
@@ -330,7 +328,8 @@ public final class Session implements AutoCloseable {
                 settings().all(),
                 settings().zone(),
                 processId,
-                cancellation);
+                cancellation,
+                this::warn);
     }
 
     private boolean mayWrite(String table) {

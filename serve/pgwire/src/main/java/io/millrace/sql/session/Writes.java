@@ -28,6 +28,8 @@ final class Writes {
     /** By name, the tables that a serializable transaction has read, at the moment that it reads. */
     private final Map<String, TableMoment> read = new HashMap<>();
 
+    private boolean keepsDefinitions;
+
     Writes(Session session, Editor editor, RowLocks locks) {
         this.session = session;
         this.editor = editor;
@@ -89,7 +91,7 @@ final class Writes {
         long timeoutMillis = session.settings().lockMillis();
         AtomicLong sinceNanos = new AtomicLong();
         return () -> {
-            session.checkWaiting();
+            session.cancellation().checkWaiting();
             sinceNanos.compareAndSet(0, System.nanoTime());
             if (timeoutMillis > 0
                     && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos.get()) >= timeoutMillis) {
@@ -104,6 +106,26 @@ final class Writes {
     /** A serializable transaction commits its writes only if no editable table that it has read has changed. */
     void noteSerializableRead(TableMoment table) {
         read.put(table.descriptor().name(), table);
+    }
+
+    /**
+     * A definition is about to be dropped or replaced, which nothing undoes. What the same message creates then stays too, since it may be what
+     * takes its place.
+     */
+    void keepDefinitions() {
+        commit();
+        keepsDefinitions = true;
+    }
+
+    /** Has something that was created removed if the transaction rolls back. */
+    void onRollback(Runnable removal) {
+        if (!keepsDefinitions || session.transaction().isOpen()) {
+            pending.onRollback(removal);
+        }
+    }
+
+    void endMessage() {
+        keepsDefinitions = false;
     }
 
     void commit() {

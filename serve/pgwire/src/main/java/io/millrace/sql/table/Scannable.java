@@ -22,22 +22,20 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Rows that a query can scan any number of times: a served table at one moment, or what stands in for one. */
-public interface Scannable {
-
-    TableDescriptor descriptor();
-
-    /** About how many rows it has; -1 if that is not known. */
-    long size();
-
-    Scan open();
+/**
+ * Rows that a query can scan any number of times: a served table at one moment, or what stands in for one.
+ *
+ * @param size about how many rows it has; -1 if that is not known
+ */
+public record Scannable(TableDescriptor descriptor, long size, Supplier<Scan> scans) {
 
     /** One pass over the rows. */
-    interface Scan extends AutoCloseable {
+    public interface Scan extends AutoCloseable {
 
         /** The next rows; null at the end. It may wait, and throws {@code SqlFailure}. */
         @Nullable
@@ -50,7 +48,7 @@ public interface Scannable {
     }
 
     /** @param isHidden tells, by its position in a chunk, a row that does not count; null if all do */
-    record Part(RowSnapshot rows, @Nullable BiPredicate<ChunkReader, Integer> isHidden) {
+    public record Part(RowSnapshot rows, @Nullable BiPredicate<ChunkReader, Integer> isHidden) {
 
         /** Rows in the JSON of a table's topic. */
         public static Part of(TableDescriptor table, Iterable<byte[]> rows) {
@@ -63,12 +61,12 @@ public interface Scannable {
     }
 
     /** A table as it is at a moment. */
-    static Scannable of(TableMoment table) {
+    public static Scannable of(TableMoment table) {
         return of(table, table.size(), () -> List.of(new Part(table.columns(), null)));
     }
 
     /** A table with changes that are not committed: its rows with these keys give way to the new rows. */
-    static Scannable of(TableMoment table, Collection<String> keys, Collection<String> rows) {
+    public static Scannable of(TableMoment table, Collection<String> keys, Collection<String> rows) {
         TableDescriptor descriptor = table.descriptor();
         return of(table, table.size() + rows.size(), () -> {
             RowCodec codec = codec(descriptor);
@@ -92,38 +90,29 @@ public interface Scannable {
     }
 
     /** These rows alone, in place of those of a table. */
-    static Scannable only(TableMoment table, Collection<String> rows) {
-        return of(table, rows.size(), () -> List.of(Part.of(table.descriptor(), bytes(rows))));
+    public static Scannable of(TableDescriptor table, Collection<String> rows) {
+        return of(table, rows.size(), () -> List.of(Part.of(table, bytes(rows))), visited -> {});
     }
 
     private static Scannable of(TableMoment table, long size, Supplier<List<Part>> parts) {
-        return new Scannable() {
-            @Override
-            public TableDescriptor descriptor() {
-                return table.descriptor();
-            }
+        return of(table.descriptor(), size, parts, table::noteVisited);
+    }
 
-            @Override
-            public long size() {
-                return size;
-            }
+    private static Scannable of(TableDescriptor table, long size, Supplier<List<Part>> parts, IntConsumer onVisit) {
+        return new Scannable(table, size, () -> {
+            Iterator<Part> remaining = parts.get().iterator();
+            return new Scan() {
+                @Override
+                public @Nullable Part next() {
+                    return remaining.hasNext() ? remaining.next() : null;
+                }
 
-            @Override
-            public Scan open() {
-                Iterator<Part> remaining = parts.get().iterator();
-                return new Scan() {
-                    @Override
-                    public @Nullable Part next() {
-                        return remaining.hasNext() ? remaining.next() : null;
-                    }
-
-                    @Override
-                    public void noteVisited(int rows) {
-                        table.noteVisited(rows);
-                    }
-                };
-            }
-        };
+                @Override
+                public void noteVisited(int rows) {
+                    onVisit.accept(rows);
+                }
+            };
+        });
     }
 
     private static Iterable<byte[]> bytes(Collection<String> rows) {

@@ -59,7 +59,8 @@ public final class SqlTables {
         return new SqlFailure(
                 SqlState.UNKNOWN_TABLE,
                 "there is no served table \"" + name + "\"",
-                NearestName.hint(name, names, "Only served tables can be read here; SHOW TABLES lists them."),
+                NearestName.hint(
+                        name, names, "SHOW TABLES lists the served tables, and psql's \\d also views and sources."),
                 offset);
     }
 

@@ -1,18 +1,17 @@
 package io.millrace.sql.table;
 
 import io.millrace.serve.store.UnreadableRowsException;
+import io.millrace.serve.table.ChangeFilter;
+import io.millrace.serve.table.QueryException;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableChange;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
-import io.millrace.sql.text.Tokens;
-import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
-import io.millrace.sql.type.TextValues;
-import java.util.ArrayList;
+import io.millrace.sql.type.SqlType;
+import java.time.ZoneId;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -23,99 +22,88 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code SUBSCRIBE [TO] table [WITH (SNAPSHOT = false)]}: the rows that are there, then every change, without an end. */
+/** The result of a {@code SUBSCRIBE}: the rows that are there, then every change, without an end. */
 public final class Subscription implements Rows {
+
     private static final long MAX_WAITING_BYTES = 64 << 20;
     private static final int CHANGE_OVERHEAD_BYTES = 100;
     private static final long CHECK_MILLIS = 100;
 
-    private final Request request;
+    private final SubscribeSyntax request;
     private final ServedTable served;
-    private final int[] allColumns;
+    private final ChangeFilter filter;
+    private final int[] selected;
     private final Cancellation cancellation;
     private final Supplier<List<String>> staleness;
     private final Consumer<String> warn;
     private final TableChange.Listener listener = this::changed;
-    private final BlockingQueue<Change> waiting = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Waiting> waiting = new LinkedBlockingQueue<>();
     private final AtomicLong waitingBytes = new AtomicLong();
-
     private Iterator<StoredRow> snapshot = Collections.emptyIterator();
     private @Nullable Long snapshotEpoch;
+    private @Nullable Change ahead;
     private long checkedNanos = System.nanoTime();
     private List<String> reported = List.of();
     private volatile boolean isTooSlow;
+
+    /** Changes are filtered when they are taken, since the table is locked while they are added. */
+    private record Waiting(@Nullable Long epoch, TableChange change) {}
 
     /** @param json the row, or the key of one that was deleted unless the key is hidden */
     private record Change(
             @Nullable Long epoch,
             String operation,
             byte[] json,
-            @Nullable String opaqueKey) {
-        static Change of(@Nullable Long epoch, String operation, StoredRow row) {
-            return new Change(epoch, operation, row.json(), row.opaqueKey());
-        }
-    }
+            @Nullable String opaqueKey) {}
 
-    /** What a client has asked for. */
-    public record Request(SqlTable table, boolean hasSnapshot) {
-        public static Request of(List<Token> statement, SqlTables tables) {
-            Tokens tokens = new Tokens(statement);
-            tokens.expect("subscribe");
-            tokens.take("to");
-            if (!tokens.peek().isName() || tokens.peek().is("select")) {
-                throw new SqlFailure(
-                        SqlState.NOT_SUPPORTED,
-                        "SUBSCRIBE takes the name of a served table",
-                        "To follow a query, make it a table in a pipeline: CREATE TABLE name AS SELECT …");
-            }
-            SqlTable table = tables.read(tokens);
-            if (table == null) {
-                throw tables.unknown(tokens.peek(-1));
-            }
-            boolean hasSnapshot = true;
-            if (tokens.take("with", "(", "snapshot")) {
-                tokens.take("=");
-                hasSnapshot =
-                        tokens.peek().is(")") || TextValues.bool(tokens.next().text());
-                tokens.expect(")");
-            }
-            tokens.expectEnd();
-            return new Request(table, hasSnapshot);
-        }
-
-        public List<ResultColumn> columns() {
-            List<ResultColumn> columns = new ArrayList<>();
-            columns.add(new ResultColumn("_epoch", BaseType.INT8.single()));
-            columns.add(new ResultColumn("_op", BaseType.TEXT.single()));
-            if (table.served().descriptor().hasHiddenKey()) {
-                columns.add(new ResultColumn("_key", BaseType.TEXT.single()));
-            }
-            columns.addAll(table.columns());
-            return columns;
-        }
-    }
+    /** The values of a statement's parameters. */
+    public record Parameters(List<SqlType> types, List<@Nullable Object> values, ZoneId zone) {}
 
     /** @param warn sends a warning to the client; called on the thread that takes the rows */
-    public Subscription(Request request, SqlTables tables, Cancellation cancellation, Consumer<String> warn) {
+    public Subscription(
+            SubscribeSyntax request,
+            Parameters parameters,
+            SqlTables tables,
+            Cancellation cancellation,
+            Consumer<String> warn) {
         this.staleness = () -> tables.staleness(request.table().served());
         this.warn = warn;
         this.request = request;
         this.served = request.table().served();
-        this.allColumns = IntStream.range(0, request.table().columns().size()).toArray();
+        this.selected = request.selected();
         this.cancellation = cancellation;
+        this.filter = checked(() -> request.filter(parameters.types(), parameters.values(), parameters.zone()));
         request.table().requireReadable();
-        served.atOnce(() -> {
-            TableMoment moment = served.listen(listener).moment();
-            if (request.hasSnapshot()) {
-                snapshot = moment.rows().iterator();
-                moment.warnings().forEach(warn);
-            }
-            snapshotEpoch = served.epoch();
-        });
-        reportStaleness();
+        TableMoment moment = served.listen(listener).moment();
+        snapshotEpoch = moment.epoch();
+        try {
+            snapshot = checked(() -> begin(moment));
+            reportStaleness();
+        } catch (RuntimeException e) {
+            served.unlisten(listener);
+            throw e;
+        }
+    }
+
+    private Iterator<StoredRow> begin(TableMoment moment) {
+        if (!request.hasSnapshot()) {
+            filter.skip(moment);
+            return Collections.emptyIterator();
+        }
+        moment.warnings().forEach(warn);
+        return filter.snapshot(moment);
+    }
+
+    private static <T> T checked(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (UnreadableRowsException e) {
+            throw SqlTable.unreadable(e);
+        } catch (QueryException e) {
+            throw new SqlFailure(SqlState.LIMIT_EXCEEDED, String.valueOf(e.getMessage()), e.hint());
+        }
     }
 
     private void reportStaleness() {
@@ -125,15 +113,21 @@ public final class Subscription implements Rows {
     }
 
     private void changed(TableChange change) {
-        StoredRow affected = change.affected();
-        byte[] json = affected != null ? affected.json() : Objects.requireNonNullElse(change.row(), change.key());
-        if (isTooSlow || waitingBytes.addAndGet((long) json.length + CHANGE_OVERHEAD_BYTES) > MAX_WAITING_BYTES) {
+        if (isTooSlow || waitingBytes.addAndGet(bytes(change)) > MAX_WAITING_BYTES) {
             isTooSlow = true;
             waiting.clear();
         } else {
-            waiting.add(new Change(
-                    served.epoch(), change.operation().word(), json, affected == null ? null : affected.opaqueKey()));
+            waiting.add(new Waiting(served.epoch(), change));
         }
+    }
+
+    private static long bytes(TableChange change) {
+        return (long) json(change).length + CHANGE_OVERHEAD_BYTES;
+    }
+
+    private static byte[] json(TableChange change) {
+        StoredRow affected = change.affected();
+        return affected != null ? affected.json() : Objects.requireNonNullElse(change.row(), change.key());
     }
 
     @Override
@@ -143,39 +137,54 @@ public final class Subscription implements Rows {
 
     @Override
     public boolean wouldWait() {
-        return !hasSnapshotRow() && waiting.isEmpty();
+        return !checked(() -> advance(0));
     }
 
     @Override
     public @Nullable Object[] next() {
-        check();
-        Change change = hasSnapshotRow() ? Change.of(snapshotEpoch, "snapshot", snapshot.next()) : awaitChange();
+        do {
+            check();
+        } while (!checked(() -> advance(CHECK_MILLIS)));
+        Change change = Objects.requireNonNull(ahead);
+        ahead = null;
         int first = change.opaqueKey() == null ? 2 : 3;
-        Object[] row = new Object[first + allColumns.length];
+        Object[] row = new Object[first + selected.length];
         row[0] = change.epoch();
         row[1] = change.operation();
         row[2] = change.opaqueKey();
-        System.arraycopy(request.table().values(change.json(), allColumns), 0, row, first, allColumns.length);
+        System.arraycopy(request.table().values(change.json(), selected), 0, row, first, selected.length);
         return row;
     }
 
-    private boolean hasSnapshotRow() {
-        try {
-            return snapshot.hasNext();
-        } catch (UnreadableRowsException e) {
-            throw SqlTable.unreadable(e);
+    /** Looks for the next row among those that are there, or that arrive first within a time; whether it has one. */
+    private boolean advance(long waitMillis) {
+        if (ahead == null && snapshot.hasNext()) {
+            StoredRow row = snapshot.next();
+            ahead = new Change(snapshotEpoch, "snapshot", row.json(), row.opaqueKey());
         }
+        for (int left = Math.max(1, waiting.size()); ahead == null && left > 0; left--) {
+            snapshot = Collections.emptyIterator(); // lets its rows go
+            Waiting next = poll(waitMillis);
+            if (next == null) {
+                break;
+            }
+            waitingBytes.addAndGet(-bytes(next.change()));
+            TableChange change = filter.apply(next.change());
+            if (change != null) {
+                StoredRow affected = change.affected();
+                ahead = new Change(
+                        next.epoch(),
+                        change.operation().word(),
+                        json(change),
+                        affected == null ? null : affected.opaqueKey());
+            }
+        }
+        return ahead != null;
     }
 
-    private Change awaitChange() {
-        snapshot = Collections.emptyIterator(); // lets its rows go
+    private @Nullable Waiting poll(long waitMillis) {
         try {
-            Change change;
-            while ((change = waiting.poll(CHECK_MILLIS, TimeUnit.MILLISECONDS)) == null) {
-                check();
-            }
-            waitingBytes.addAndGet(-(long) change.json().length - CHANGE_OVERHEAD_BYTES);
-            return change;
+            return waiting.poll(waitMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new SqlFailure(SqlState.CANCELED, "the server is stopping");

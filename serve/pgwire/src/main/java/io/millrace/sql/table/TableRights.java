@@ -19,7 +19,7 @@ public record TableRights(Supplier<UserRights> current) {
         return now().mayRead(table);
     }
 
-    private UserRights now() {
+    public UserRights now() {
         try {
             return current.get();
         } catch (LogUnavailableException e) {

@@ -102,12 +102,16 @@ final class Conversation implements AutoCloseable {
     private void fail(SqlFailure failure) throws IOException {
         isSkipping = true;
         session.transaction().fail();
+        for (String warning : session.takeWarnings()) {
+            wire.warning(warning);
+        }
         wire.error("ERROR", failure);
         wire.flush();
     }
 
     void ready() throws IOException {
         isSkipping = false;
+        session.endMessage();
         Transaction transaction = session.transaction();
         if (!transaction.isOpen()) {
             close();
@@ -133,12 +137,8 @@ final class Conversation implements AutoCloseable {
         if (statements.isEmpty()) {
             wire.begin('I').end();
         }
-        try {
-            for (int i = 0; i < statements.size(); i++) {
-                run(session.prepare(text, statements, i, List.of()), i == statements.size() - 1);
-            }
-        } finally {
-            session.endMessage();
+        for (int i = 0; i < statements.size(); i++) {
+            run(session.prepare(text, statements, i, List.of()), i == statements.size() - 1);
         }
     }
 

@@ -14,7 +14,8 @@ CREATE TYPE one_byte AS ENUM (SELECT CASE WHEN code < 32 THEN '' ELSE chr(code::
 CREATE TABLE known_types (type_id INT, array_id INT, short_name TEXT, sql_name TEXT, type_bytes SMALLINT);
 CREATE TABLE known_relations (relation_id INT, relation_name TEXT, relation_schema TEXT);
 CREATE TABLE reserved_words (keyword_name TEXT);
-CREATE TABLE served_tables (table_id INT, served_name TEXT, column_count SMALLINT, key_numbers SMALLINT[]);
+-- With the views and sources of a project. The kind is a relkind.
+CREATE TABLE served_tables (table_id INT, served_name TEXT, served_kind TEXT, column_count SMALLINT, key_numbers SMALLINT[]);
 CREATE TABLE served_columns (table_id INT, column_number SMALLINT, column_name TEXT, type_id INT, modifier INT, column_bytes SMALLINT,
   is_required BOOL, key_position SMALLINT);
 
@@ -54,7 +55,7 @@ SELECT *, 11 AS typnamespace, 10 AS typowner, 'b' AS typtype, ',' AS typdelim, -
   if(ltrim(typname, '_') IN ('text', 'varchar', 'bpchar', 'name'), 950, 0) AS typcollation
 FROM (
   SELECT type_id AS oid, short_name AS typname, type_bytes AS typlen, 0 AS typelem, array_id AS typarray,
-    short_name || if(short_name ~ 'date|time|interval|numeric|uuid|json', '_in', 'in') AS typinput, 0 AS typreceive,
+    short_name || if(short_name ~ 'date|time|interval|numeric|uuid|json', '_in', 'in') AS typinput, type_id + 100000 AS typreceive,
     CASE WHEN short_name ~ '^(int\d$|float|numeric|oid)' THEN 'N' WHEN short_name ~ 'date|time' THEN 'D' WHEN short_name = 'interval' THEN 'T'
       WHEN short_name ~ 'text|.char|name' THEN 'S' WHEN short_name = 'bool' THEN 'B' ELSE 'U' END AS typcategory
   FROM known_types
@@ -62,9 +63,10 @@ FROM (
 
 CREATE VIEW pg_class_rows AS
 SELECT *, 2200 AS relnamespace, 10 AS relowner, -1 AS reltuples, 'p' AS relpersistence, true AS relispopulated,
-  if(relkind = 'r', 'd', 'n') AS relreplident
+  if(relkind IN ('r', 'm'), 'd', 'n') AS relreplident
 FROM (
-  SELECT table_id AS oid, served_name AS relname, 'r' AS relkind, 2 AS relam, column_count AS relnatts, key_numbers <> [] AS relhasindex
+  SELECT table_id AS oid, served_name AS relname, served_kind AS relkind, if(served_kind IN ('r', 'm'), 2, 0) AS relam,
+    column_count AS relnatts, key_numbers <> [] AS relhasindex
   FROM served_tables
   UNION ALL SELECT table_id + 1, served_name || '_pkey', 'i', 405, len(key_numbers), false FROM served_tables WHERE key_numbers <> []);
 
@@ -89,9 +91,27 @@ SELECT table_id + 2 AS oid, served_name || '_pkey' AS conname, 2200 AS connamesp
 FROM served_tables WHERE key_numbers <> [];
 
 CREATE VIEW pg_tables_rows AS
-SELECT 'public' AS schemaname, served_name AS tablename, 'millrace' AS tableowner, key_numbers <> [] AS hasindexes FROM served_tables;
+SELECT 'public' AS schemaname, served_name AS tablename, 'millrace' AS tableowner, key_numbers <> [] AS hasindexes FROM served_tables
+WHERE served_kind IN ('r', 'm');
+
+CREATE VIEW session_views AS
+SELECT table_id, served_name, served_kind, key_numbers, value ->> '$' AS view_query
+FROM served_tables LEFT JOIN json_each(getvariable('session')::JSON, '$.queries') ON key = served_name WHERE served_kind IN ('m', 'v');
+
+CREATE VIEW pg_matviews_rows AS
+SELECT 'public' AS schemaname, served_name AS matviewname, 'millrace' AS matviewowner, key_numbers <> [] AS hasindexes, true AS ispopulated,
+  view_query AS definition
+FROM session_views WHERE served_kind = 'm';
+
+CREATE VIEW pg_views_rows AS
+SELECT 'public' AS schemaname, served_name AS viewname, 'millrace' AS viewowner, view_query AS definition FROM session_views
+WHERE served_kind = 'v';
+
+-- Sources are foreign tables, for which psql expects a server.
+CREATE VIEW pg_foreign_server_rows AS SELECT 13001 AS oid, 'connectors' AS srvname, 10 AS srvowner FROM served_tables WHERE served_kind = 'f' LIMIT 1;
+CREATE VIEW pg_foreign_table_rows AS SELECT table_id AS ftrelid, 13001 AS ftserver FROM served_tables WHERE served_kind = 'f';
 
 CREATE VIEW pg_stat_user_tables_rows AS
 SELECT table_id AS relid, 'public' AS schemaname, served_name AS relname, session_rows AS n_live_tup
-FROM served_tables LEFT JOIN session_tables ON session_table = served_name;
+FROM served_tables LEFT JOIN session_tables ON session_table = served_name WHERE served_kind IN ('r', 'm');
 CREATE VIEW pg_stat_all_tables_rows AS FROM pg_stat_user_tables_rows;

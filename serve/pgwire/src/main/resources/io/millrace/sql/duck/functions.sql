@@ -47,6 +47,9 @@ CREATE MACRO regtype_name(given) AS
     FROM millrace_catalog.known_types)[regtype_id(given)];
 CREATE MACRO regnamespace_name(given) AS
   (SELECT map(list(oid::UINTEGER), list(nspname)) FROM millrace_catalog.pg_namespace_rows)[regnamespace_id(given)];
+CREATE MACRO pg_settings_value(given, missing_ok := false) AS coalesce(
+  (SELECT map(list(lower(name)), list(setting)) FROM millrace_catalog.pg_settings_rows)[lower(given::TEXT)],
+  CASE WHEN given IS NOT NULL AND NOT missing_ok THEN error('millrace UNKNOWN_SETTING: there is no setting "' || given || '"') END);
 CREATE MACRO as_regclass(given TEXT) AS regclass_id(given), (id BIGINT) AS regclass_name(id);
 CREATE MACRO as_regtype(given TEXT) AS regtype_id(given), (id BIGINT) AS regtype_name(id);
 CREATE MACRO as_regnamespace(given TEXT) AS regnamespace_id(given), (id BIGINT) AS regnamespace_name(id);
@@ -63,6 +66,14 @@ CREATE MACRO pg_get_indexdef(id, place := 0, pretty := false) AS (
 CREATE VIEW pg_indexes_rows AS
 SELECT 'public' AS schemaname, tablename, tablename || '_pkey' AS indexname, pg_get_indexdef(index_id) AS indexdef
 FROM (SELECT served_name AS tablename, table_id + 1 AS index_id FROM served_keys);
+
+CREATE MACRO pg_get_viewdef(id, pretty := false) AS
+  (SELECT map(list(table_id::UINTEGER), list(view_query)) FROM millrace_catalog.session_views)[regclass_id(id)];
+
+-- The name of a type's function for binary input, by which Arrow's driver tells types apart.
+CREATE MACRO receive_name(id) AS coalesce((
+  SELECT map(list(type_id + 100000), list(short_name || if(short_name ~ 'date|time|interval|numeric|uuid|json', '_recv', 'recv')))
+  FROM millrace_catalog.known_types)[id::INT], 'array_recv');
 
 -- A session knows only its own rights.
 CREATE MACRO has_rights(who, held, wanted) AS
@@ -86,13 +97,12 @@ CREATE MACRO has_database_privilege
   (id, wanted) AS has_rights(NULL, ['connect'], wanted),
   (who, id, wanted) AS has_rights(who, ['connect'], wanted);
 
--- About what there is none of: locks, defaults, comments, views, sequences, statistics, stored functions, triggers, partitions, files.
+-- About what there is none of: locks, defaults, comments, sequences, statistics, stored functions, triggers, partitions, files.
 CREATE MACRO pg_advisory_unlock_all() AS '';
 CREATE MACRO pg_get_expr(tree, id, pretty := false) AS NULL::TEXT;
 CREATE MACRO obj_description(id, kind := '') AS NULL::TEXT;
 CREATE MACRO shobj_description(id, kind) AS NULL::TEXT;
 CREATE MACRO col_description(id, place) AS NULL::TEXT;
-CREATE MACRO pg_get_viewdef(id, pretty := false) AS NULL::TEXT;
 CREATE MACRO pg_get_ruledef(id, pretty := false) AS NULL::TEXT;
 CREATE MACRO pg_get_triggerdef(id, pretty := false) AS NULL::TEXT;
 CREATE MACRO pg_get_partkeydef(id) AS NULL::TEXT;
@@ -105,6 +115,7 @@ CREATE MACRO pg_get_function_arguments(id) AS NULL::TEXT;
 CREATE MACRO pg_get_function_identity_arguments(id) AS NULL::TEXT;
 CREATE MACRO pg_relation_is_publishable(id) AS false;
 CREATE MACRO pg_partition_ancestors(id) AS TABLE SELECT 0 AS relid WHERE false;
+CREATE MACRO pg_options_to_table(options) AS TABLE (SELECT '' AS option_name, '' AS option_value WHERE false);
 CREATE MACRO pg_tablespace_location(id) AS '';
 CREATE MACRO pg_stat_get_numscans(id) AS 0::BIGINT;
 CREATE MACRO pg_table_size(id) AS NULL::BIGINT;

@@ -3,9 +3,14 @@ CREATE VIEW schemata_rows AS
 SELECT 'millrace' AS catalog_name, nspname AS schema_name, 'millrace' AS schema_owner FROM pg_namespace_rows;
 
 CREATE VIEW tables_rows AS
-SELECT 'millrace' AS table_catalog, 'public' AS table_schema, served_name AS table_name, 'BASE TABLE' AS table_type,
-  'NO' AS is_insertable_into, 'NO' AS is_typed
+SELECT 'millrace' AS table_catalog, 'public' AS table_schema, served_name AS table_name,
+  CASE served_kind WHEN 'v' THEN 'VIEW' WHEN 'f' THEN 'FOREIGN' ELSE 'BASE TABLE' END AS table_type, 'NO' AS is_insertable_into, 'NO' AS is_typed
 FROM served_tables;
+
+CREATE VIEW views_rows AS
+SELECT 'millrace' AS table_catalog, 'public' AS table_schema, viewname AS table_name, definition AS view_definition, 'NONE' AS check_option,
+  'NO' AS is_updatable, 'NO' AS is_insertable_into
+FROM pg_views_rows;
 
 CREATE VIEW columns_rows AS
 SELECT 'millrace' AS table_catalog, 'public' AS table_schema, served_name AS table_name, column_name, column_number AS ordinal_position,

@@ -33,7 +33,8 @@ class DuckQueryTest {
                     Map.of(),
                     ZoneOffset.UTC,
                     1,
-                    cancellation),
+                    cancellation,
+                    warning -> {}),
             () -> {});
 
     @AfterEach

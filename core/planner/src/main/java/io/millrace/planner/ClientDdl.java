@@ -1,0 +1,392 @@
+package io.millrace.planner;
+
+import io.millrace.data.SecretOptions;
+import io.millrace.planner.collect.CollectTableFactory;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's {@code CREATE}, {@code DROP} or {@code ALTER … RENAME TO}. A client may do less than a file: it cannot name files, classes or other
+ * systems, or use variables and secrets. Loads no class of Flink.
+ *
+ * @param name for a RENAME, the old one
+ * @param isConditional whether it has {@code IF EXISTS} or {@code IF NOT EXISTS}
+ * @param definition the plain {@code CREATE} for a file; empty for other actions
+ * @param newName empty unless it is a RENAME
+ * @param spelling the name that it creates, as it was written
+ * @param shift what to add to an offset in the definition for the offset in the client's text
+ */
+public record ClientDdl(
+        Action action,
+        Kind kind,
+        String name,
+        boolean isConditional,
+        String definition,
+        String newName,
+        String spelling,
+        int shift) {
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,99}");
+    private static final String USE_A_FILE = "Write this statement into a file of the project.";
+
+    private static final String SERVERS = "properties.bootstrap.servers";
+
+    /** Stands for the one variable that a client may use, and has its length. */
+    private static final String MASKED_BROKER = "#{BROKER}";
+
+    /** Options that reach nothing but a topic of the project's broker, or generate rows. */
+    private static final Pattern HARMLESS_OPTION = Pattern.compile("connector=(kafka|upsert-kafka|datagen)"
+            + "|((key|value)\\.)?format=(json|csv|raw|avro|(debezium|canal|maxwell|ogg)-json)"
+            + "|(topic|scan\\.[\\w.-]+|key\\.fields(-prefix)?|value\\.fields-include|rows-per-second|number-of-rows|fields\\.[\\w.-]+"
+            + "|((key|value)\\.)?(json|csv|raw|(debezium|canal|maxwell|ogg)-json)\\.[\\w.-]+)=.*");
+
+    public enum Action {
+        CREATE,
+        REPLACE,
+        DROP,
+        RENAME
+    }
+
+    public enum Kind {
+        TABLE,
+        VIEW,
+        MATERIALIZED_VIEW,
+        FUNCTION;
+
+        /** As it is written in SQL. */
+        public String words() {
+            return name().replace('_', ' ');
+        }
+
+        /** For messages. */
+        public String noun() {
+            return words().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Whether a statement creates, drops or alters a materialized view. */
+    public static boolean isOfMaterializedView(SqlStatement statement) {
+        Reader reader = new Reader(statement);
+        return reader.action() != null && reader.kind() == Kind.MATERIALIZED_VIEW;
+    }
+
+    /**
+     * @param variables those of the project, which say what its dialect is
+     * @throws SqlError if the text is not exactly one such statement, or uses what a client may not
+     */
+    public static ClientDdl parse(String text, Map<String, String> variables) {
+        SqlFile file =
+                new SqlFile("statement", text.replaceFirst(Pattern.quote("'${BROKER}'"), "'" + MASKED_BROKER + "'"));
+        // On the text, not on tokens: Flink's parser knows kinds of comment that could hide these from a lexer.
+        refuse(file, "${", "Variables and secrets");
+        refuse(file, "/*+", "Hints");
+        refuse(file, SqlDialect.MARK, "The marks of stored SQL");
+        List<SqlStatement> statements = Script.read(List.of(file), variables).statements();
+        Reader reader = statements.size() == 1 ? new Reader(statements.get(0)) : null;
+        Action action = reader == null ? null : reader.action();
+        Kind kind = reader == null ? null : reader.kind();
+        if (reader == null || action == null || kind == null) {
+            throw SqlError.at(
+                    file,
+                    SourceText.positionInFile(file, 0, 1),
+                    "In the project's dialect, this text is not one CREATE, DROP or ALTER statement",
+                    "Send one statement at a time.");
+        }
+        boolean isConditional = action == Action.CREATE
+                ? reader.take("IF", "NOT", "EXISTS")
+                : action != Action.REPLACE && reader.take("IF", "EXISTS");
+        SqlToken name = reader.name(action == Action.CREATE || action == Action.REPLACE);
+        if (action == Action.DROP || action == Action.RENAME) {
+            SqlToken newName = reader.restOfChange(action, kind);
+            return new ClientDdl(
+                    action,
+                    kind,
+                    name.value(),
+                    isConditional,
+                    "",
+                    newName == null ? "" : newName.value(),
+                    newName == null ? "" : newName.text(),
+                    0);
+        }
+        reader.checkDefinition(action, kind);
+        if (!reader.namesBroker) {
+            refuse(new SqlFile("statement", text), "${", "Variables and secrets");
+        }
+        String create = "CREATE " + kind.words() + " ";
+        String definition =
+                create + text.substring(name.start(), statements.get(0).end());
+        return new ClientDdl(
+                action, kind, name.value(), isConditional, definition, "", name.text(), name.start() - create.length());
+    }
+
+    /**
+     * Whether a client may give a table this option.
+     *
+     * @param broker the address of the project's broker
+     */
+    public static boolean allowsOption(String key, String value, String broker) {
+        return key.equals(SERVERS)
+                ? value.equals(broker)
+                : HARMLESS_OPTION.matcher(key + "=" + value).matches();
+    }
+
+    /** Whether the file of a statement has nothing else, not even a comment around it. */
+    public static boolean isAlone(SqlStatement create) {
+        List<SqlToken> tokens = create.tokens();
+        String text = create.file().text();
+        return text.substring(0, create.position(tokens.get(0)).offset()).isBlank()
+                && text.substring(create.endOffset(tokens.get(tokens.size() - 1)))
+                        .matches("[\\s;]*");
+    }
+
+    /** The text after the AS of a view or a maintained table; empty for other statements. */
+    public static String queryOf(SqlStatement create) {
+        if (create.kind() != StatementKind.CREATE_VIEW && create.kind() != StatementKind.CREATE_TABLE_AS) {
+            return "";
+        }
+        Reader reader = new Reader(create);
+        while (!reader.isAtEnd() && !reader.take("AS")) {
+            reader.skip();
+        }
+        if (reader.isAtEnd()) {
+            return "";
+        }
+        // From the file, so that it has variables in place of their values.
+        List<SqlToken> tokens = create.tokens();
+        return SecretOptions.hideInHints(create.file()
+                .text()
+                .substring(create.position(reader.peek()).offset(), create.endOffset(tokens.get(tokens.size() - 1))));
+    }
+
+    /** A statement in Flink's dialect whose plan gives every change of a table or view to one sink. */
+    public static String readerOf(String name) {
+        return collecting("SELECT * FROM " + SqlToken.quoted(name));
+    }
+
+    /** A statement in Flink's dialect that calls a function, so that planning it checks the function; empty for one in Java. */
+    public static Optional<String> callerOf(SqlStatement create) {
+        return InlineFunctions.isDefinition(create)
+                ? Optional.of(collecting(
+                        "SELECT " + SqlToken.quoted(create.definedName().orElseThrow()) + "("
+                                + String.join(", ", Collections.nCopies(InlineFunctions.parameterCount(create), "NULL"))
+                                + ") IS NULL AS checked"))
+                : Optional.empty();
+    }
+
+    private static String collecting(String query) {
+        return "CREATE TABLE `$query` WITH ('connector' = '" + CollectTableFactory.IDENTIFIER
+                + "', 'collection' = 'none') AS " + query;
+    }
+
+    private static void refuse(SqlFile file, String marker, String what) {
+        int at = file.text().indexOf(marker);
+        if (at >= 0) {
+            throw SqlError.at(
+                    file,
+                    SourceText.positionInFile(file, at, at + marker.length()),
+                    what + " are not allowed in what a client creates",
+                    USE_A_FILE);
+        }
+    }
+
+    /** Reads the tokens of a statement from left to right. */
+    private static final class Reader {
+        private final SqlStatement statement;
+        private final List<SqlToken> tokens;
+        private int at;
+        private boolean namesBroker;
+
+        Reader(SqlStatement statement) {
+            this.statement = statement;
+            this.tokens = statement.tokens();
+        }
+
+        @Nullable
+        Action action() {
+            if (take("CREATE")) {
+                return take("OR", "REPLACE") ? Action.REPLACE : Action.CREATE;
+            }
+            return take("DROP") ? Action.DROP : take("ALTER") ? Action.RENAME : null;
+        }
+
+        @Nullable
+        Kind kind() {
+            return Stream.of(Kind.values())
+                    .filter(kind -> take(kind.words().split(" ")))
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        /** @param isNew whether a file and a topic are going to be named after it */
+        SqlToken name(boolean isNew) {
+            for (String part : List.of("millrace", "public")) {
+                if (at + 1 < tokens.size()
+                        && peek().value().equalsIgnoreCase(part)
+                        && tokens.get(at + 1).isSymbol(".")) {
+                    at += 2;
+                }
+            }
+            SqlToken name = peek();
+            if (isAtEnd()
+                    || !name.isIdentifier()
+                    || (isNew && !NAME.matcher(name.value()).matches())) {
+                throw error(
+                        "A name of at most 100 ASCII letters, digits and underscores is expected here",
+                        name.isSymbol("\"")
+                                ? "Flink's dialect quotes names with backticks. For PostgreSQL's, put 'dialect: postgres' into millrace.yaml."
+                                : "Its file and topic are named after it.");
+            }
+            at++;
+            if (isSymbol(".")) {
+                throw error("There is only the schema public", "Leave the schema out.");
+            }
+            return name;
+        }
+
+        /** Returns the new name of a RENAME. */
+        @Nullable
+        SqlToken restOfChange(Action action, Kind kind) {
+            if (kind == Kind.FUNCTION && isSymbol("(")) {
+                skip(); // a name has only one function
+            }
+            SqlToken newName = null;
+            if (action == Action.DROP) {
+                boolean unused =
+                        take("RESTRICT") || take("CASCADE"); // either way, it is refused while anything depends on it
+            } else if (take("RENAME", "TO")) {
+                newName = name(true);
+            } else {
+                throw error("ALTER can only RENAME TO here", "Edit the file that has the definition.");
+            }
+            if (!isAtEnd()) {
+                throw error("'" + peek().text() + "' is not supported here", "Name one at a time, readers first.");
+            }
+            return newName;
+        }
+
+        void checkDefinition(Action action, Kind kind) {
+            if (kind == Kind.MATERIALIZED_VIEW) {
+                new MaterializedSyntax(statement).asCreateTable();
+            }
+            boolean hasList = isSymbol("(");
+            if (hasList) {
+                skip();
+            }
+            if (kind == Kind.TABLE) {
+                checkTable(action, hasList);
+            } else if (kind == Kind.FUNCTION) {
+                if (!hasList) {
+                    throw error(
+                            "A function that a client creates has a list of parameters and RETURN with an expression",
+                            "Declare a Java function in a file of the project.");
+                }
+            } else if (!take("AS")) {
+                throw error(
+                        "AS is expected here: a view that a client creates has a plain name and no options",
+                        USE_A_FILE);
+            }
+            List<FileName> files = FileName.in(tokens);
+            if (!files.isEmpty()) {
+                throw SqlError.in(
+                        statement,
+                        files.get(0).literal(),
+                        "What a client creates cannot read files",
+                        "Declare the file as a table in the project, and read that table.");
+            }
+        }
+
+        private void checkTable(Action action, boolean hasColumns) {
+            if (action == Action.REPLACE) {
+                throw error("A table cannot be replaced", "Drop it first, or edit its file.");
+            } else if (statement.kind() == StatementKind.CREATE_TABLE_AS) {
+                throw error(
+                        "CREATE TABLE … AS is not supported here",
+                        "CREATE MATERIALIZED VIEW keeps a result up to date. For a copy, create a table with a PRIMARY KEY and use INSERT … SELECT.");
+            } else if (!hasColumns) {
+                throw error("The columns of the table are expected here", USE_A_FILE);
+            }
+            if (take("COMMENT")) {
+                at++;
+            }
+            if (take("WITH") && isSymbol("(")) {
+                checkOptions();
+            } else if (isAtEnd() && !EditableSyntax.isEditable(statement)) {
+                throw error(
+                        "A table needs a PRIMARY KEY, or a connector",
+                        "For pandas, create the table first, and call to_sql with if_exists='append'.");
+            }
+            if (!isAtEnd()) {
+                throw error("'" + peek().text() + "' is not supported in a table that a client creates", USE_A_FILE);
+            }
+        }
+
+        private void checkOptions() {
+            do {
+                at++;
+                SqlToken first = peek();
+                String key = textUpTo("=");
+                at++;
+                String value = textUpTo(",", ")");
+                namesBroker |= key.equals(SERVERS);
+                if (!allowsOption(key, value, MASKED_BROKER)) {
+                    throw SqlError.in(
+                            statement,
+                            first,
+                            "A table that a client creates cannot have this option",
+                            "It may read a topic of '${BROKER}', or use the connector datagen. Write any other table into a file of the project.");
+                }
+            } while (isSymbol(","));
+            at++;
+        }
+
+        private String textUpTo(String... symbols) {
+            StringBuilder text = new StringBuilder();
+            for (; !isAtEnd() && Stream.of(symbols).noneMatch(this::isSymbol); at++) {
+                text.append(peek().value());
+            }
+            return text.toString();
+        }
+
+        /** Passes over one token, or a pair of parentheses. */
+        void skip() {
+            int depth = 0;
+            do {
+                depth += isSymbol("(") ? 1 : isSymbol(")") ? -1 : 0;
+                at++;
+            } while (depth > 0 && !isAtEnd());
+        }
+
+        boolean take(String... words) {
+            for (int i = 0; i < words.length; i++) {
+                if (at + i >= tokens.size() || !tokens.get(at + i).isWord(words[i])) {
+                    return false;
+                }
+            }
+            at += words.length;
+            return true;
+        }
+
+        private boolean isSymbol(String symbol) {
+            return !isAtEnd() && peek().isSymbol(symbol);
+        }
+
+        boolean isAtEnd() {
+            return at >= tokens.size();
+        }
+
+        /** The last token at the end. */
+        SqlToken peek() {
+            return tokens.get(Math.min(at, tokens.size() - 1));
+        }
+
+        private SqlError error(String reason, String hint) {
+            return SqlError.in(statement, peek(), reason, hint);
+        }
+    }
+}

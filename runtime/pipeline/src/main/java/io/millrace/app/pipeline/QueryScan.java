@@ -1,0 +1,291 @@
+package io.millrace.app.pipeline;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.data.Batch;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.dataflow.Sink;
+import io.millrace.dataflow.Source;
+import io.millrace.dataflow.SourceReader;
+import io.millrace.engine.NativePipeline;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.graph.NodeCoverage;
+import io.millrace.engine.run.PipelineSettings;
+import io.millrace.engine.run.ShadowMemory;
+import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.table.ProjectRelations;
+import io.millrace.sql.table.Scannable;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a planned query up to the present end of its input, as fast as its rows are taken. It changes nothing outside: it commits no
+ * offsets, starts no feed, and keeps no dead letters. For one thread.
+ */
+public final class QueryScan implements Scannable.Scan {
+
+    private static final int PART_ROWS = 2_048;
+    private static final long POLL_MILLIS = 10;
+    private static final long MAX_HELD_BYTES = Runtime.getRuntime().maxMemory() / 16;
+    private static final int ENTRY_BYTES = 150;
+
+    /** The options with which files and Iceberg tables are followed. Without them, what exists now is read. */
+    private static final List<String> FOLLOWING = List.of("source.monitor-interval", "streaming", "monitor-interval");
+
+    private final String name;
+    private final TableDescriptor table;
+    private final ProjectRelations.Reader reader;
+    private final Runnable onClose;
+    private final BlockingQueue<Epoch> epochs = new LinkedBlockingQueue<>();
+    private final DeadLetterReport deadLetters = new DeadLetterReport(null);
+    private final ShadowMemory memory;
+    private final GraphNode.SinkRows sinkRows;
+    private final JsonRows json;
+    private final NativePipeline pipeline;
+    private @Nullable Iterator<byte[]> rows;
+    private volatile boolean isClosed;
+
+    /** @param taken lets the pipeline continue */
+    private record Epoch(List<Batch> batches, CompletableFuture<Void> taken) {}
+
+    private record Change(byte[] row, boolean isAddition) {}
+
+    /** @param onClose runs once, unless this throws */
+    public QueryScan(
+            PipelineRuntime runtime,
+            PlannedScript query,
+            TableDescriptor table,
+            ProjectRelations.Reader reader,
+            Runnable onClose) {
+        this.name = table.name();
+        this.table = table;
+        this.reader = reader;
+        this.onClose = onClose;
+        PlannedScript bounded = untilNow(query, runtime.traits());
+        if (!runtime.coverage(bounded).stream().allMatch(NodeCoverage::isNative)) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "\"" + name + "\" runs only on Flink, so it cannot be computed for a query",
+                    "Read it with 'millrace sql', or through a materialized view.");
+        }
+        Graph graph = withoutFeeds(runtime.link(bounded), query, runtime.traits())
+                .withSinks(sink -> {
+                    sink.sink().close();
+                    return ResultSink.ofBatches(this::deliver);
+                });
+        this.sinkRows = graph.sinks().get(0).rows();
+        this.json = new JsonRows(sinkRows.type(), sinkRows.type().getFieldNames());
+        checkEnds(graph);
+        this.memory = ShadowMemory.forCopyOf("query of " + name);
+        try {
+            this.pipeline = NativePipeline.start(memory.name(), graph, PipelineSettings.of(1, deadLetters));
+        } catch (RuntimeException e) {
+            memory.close();
+            throw e;
+        }
+    }
+
+    private static PlannedScript untilNow(PlannedScript query, TableTraits traits) {
+        CompiledPlanJson plan = CompiledPlanJson.parseExact(query.planJson());
+        for (ObjectNode options : plan.options()) {
+            Map<String, String> given = new HashMap<>();
+            options.properties()
+                    .forEach(option ->
+                            given.put(option.getKey(), option.getValue().asText()));
+            if (!traits.isInKafka(new PlannedTable("", "", false, List.of(), List.of(), given, false, false))) {
+                options.remove(FOLLOWING);
+                continue;
+            }
+            options.remove("properties.group.id");
+            if (!Set.of("timestamp", "specific-offsets")
+                    .contains(options.path("scan.bounded.mode").asText())) {
+                options.put("scan.bounded.mode", "latest-offset");
+            }
+            if (!traits.startsAtBeginning(new PlannedTable("", "", false, List.of(), List.of(), given, false, false))) {
+                options.put("scan.startup.mode", "earliest-offset");
+            }
+        }
+        return new PlannedScript(
+                plan.toJson(),
+                query.configuration(),
+                query.tables(),
+                query.inserts(),
+                query.jars(),
+                query.functions(),
+                query.files(),
+                query.sql());
+    }
+
+    /** A table with a feed is read from the feed's topic, as a standby does. */
+    private static Graph withoutFeeds(Graph graph, PlannedScript query, TableTraits traits) {
+        List<GraphNode> nodes = new ArrayList<>(graph.nodes());
+        for (GraphNode.SourceNode node : graph.sources()) {
+            if (query.sources().stream().anyMatch(table -> table.name().equals(node.table()) && traits.isFed(table))) {
+                nodes.set(
+                        node.index(),
+                        new GraphNode.SourceNode(
+                                node.index(),
+                                node.planNodeId(),
+                                node.name(),
+                                node.table(),
+                                new Followed(node.source()),
+                                node.alignment(),
+                                true));
+            }
+        }
+        return nodes.equals(graph.nodes()) ? graph : new Graph(nodes, graph.onError());
+    }
+
+    private record Followed(Source source) implements Source {
+        @Override
+        public List<SourceReader> createReaders(Map<String, Long> positions) throws Exception {
+            return source.follow(positions).orElseThrow();
+        }
+
+        @Override
+        public void close() {
+            source.close();
+        }
+    }
+
+    private void checkEnds(Graph graph) {
+        for (GraphNode.SourceNode source : graph.sources()) {
+            if (!source.isBounded() && !sinkRows.isInsertOnly()) {
+                graph.close();
+                throw new SqlFailure(
+                        SqlState.NOT_SUPPORTED,
+                        "\"" + name + "\" has no final rows, because table " + source.table() + " has no end",
+                        "Read it through a materialized view.");
+            } else if (!source.isBounded()) {
+                reader.warn()
+                        .accept("Table " + source.table()
+                                + " has no end, so only LIMIT or a timeout ends a query that reads it.");
+            }
+        }
+    }
+
+    private CompletableFuture<Void> deliver(List<Batch> batches) {
+        Epoch epoch = new Epoch(batches, new CompletableFuture<>());
+        epochs.add(epoch);
+        return isClosed ? Sink.DELIVERED : epoch.taken();
+    }
+
+    @Override
+    public Scannable.@Nullable Part next() {
+        try {
+            if (rows == null && !sinkRows.isInsertOnly()) {
+                rows = finalRows();
+            }
+            while (rows == null || !rows.hasNext()) {
+                Stream<Change> changes = sinkRows.isInsertOnly() ? nextEpoch() : null;
+                if (changes == null) {
+                    close();
+                    return null;
+                }
+                rows = changes.map(Change::row).iterator();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SqlFailure(SqlState.CANCELED, "the server is stopping");
+        }
+        List<byte[]> part = new ArrayList<>();
+        while (part.size() < PART_ROWS && rows.hasNext()) {
+            part.add(rows.next());
+        }
+        return Scannable.Part.of(table, part);
+    }
+
+    /** Null at the end. */
+    private @Nullable Stream<Change> nextEpoch() throws InterruptedException {
+        while (!isClosed) {
+            boolean hasEnded = pipeline.await(0);
+            Epoch epoch = epochs.poll(hasEnded ? 0 : POLL_MILLIS, TimeUnit.MILLISECONDS);
+            if (epoch != null) {
+                epoch.taken().complete(null);
+                return epoch.batches().stream().flatMap(batch -> IntStream.range(0, batch.size())
+                        .mapToObj(row -> new Change(json.of(batch, row), Batch.isAddition(batch.rowKind(row)))));
+            } else if (hasEnded) {
+                break;
+            }
+            reader.cancellation().checkWaiting();
+        }
+        MillraceException failure = pipeline.failure();
+        if (failure != null) {
+            throw failure(name, failure);
+        }
+        return null;
+    }
+
+    public static SqlFailure failure(String name, MillraceException cause) {
+        return new SqlFailure(
+                cause.code() == ErrorCode.EXHAUSTED ? SqlState.OUT_OF_MEMORY : SqlState.SQL_UNAVAILABLE,
+                "\"" + name + "\" cannot be read: " + cause.getMessage(),
+                cause.hint());
+    }
+
+    private Iterator<byte[]> finalRows() throws InterruptedException {
+        Map<ByteBuffer, Integer> counts = new LinkedHashMap<>();
+        long bytes = 0;
+        for (Stream<Change> changes = nextEpoch(); changes != null; changes = nextEpoch()) {
+            for (Iterator<Change> each = changes.iterator(); each.hasNext(); ) {
+                Change change = each.next();
+                int before = counts.size();
+                counts.merge(
+                        ByteBuffer.wrap(change.row()),
+                        change.isAddition() ? 1 : -1,
+                        (a, b) -> a + b == 0 ? null : a + b);
+                bytes += (long) (counts.size() - before) * (change.row().length + ENTRY_BYTES);
+            }
+            if (bytes > MAX_HELD_BYTES) {
+                throw new SqlFailure(
+                        SqlState.OUT_OF_MEMORY,
+                        "the rows of \"" + name + "\" change, and are too many to collect for one query",
+                        "Read it through a materialized view.");
+            }
+        }
+        return counts.entrySet().stream()
+                .flatMap(row -> Collections.nCopies(
+                        Math.max(0, row.getValue()), row.getKey().array())
+                        .stream())
+                .iterator();
+    }
+
+    @Override
+    public void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        epochs.forEach(epoch -> epoch.taken().complete(null));
+        try {
+            pipeline.close();
+        } finally {
+            memory.close();
+            onClose.run();
+        }
+        String leftOut = deadLetters.text(pipeline.rowsIn());
+        if (!leftOut.isEmpty()) {
+            reader.warn().accept("In " + name + ": " + leftOut);
+        }
+    }
+}

@@ -1,0 +1,472 @@
+package io.millrace.app.service;
+
+import io.millrace.backbone.BrokerException;
+import io.millrace.backbone.Topics;
+import io.millrace.data.MillraceException;
+import io.millrace.kafka.ServedFormat;
+import io.millrace.planner.ClientDdl;
+import io.millrace.planner.Definitions.Definition;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
+import io.millrace.planner.SqlError;
+import io.millrace.planner.SqlStatement;
+import io.millrace.planner.StatementKind;
+import io.millrace.planner.StatementNames;
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.serve.pipeline.PipelineStatus;
+import io.millrace.serve.table.ServedTable;
+import io.millrace.serve.table.ServedTables;
+import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.table.ProjectRelations;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a client's DDL by writing and removing files, one statement at a time. Everything that a change affects is planned before that. */
+final class DefinitionFiles {
+
+    private final ProjectPipelineFactory factory;
+    private final ServedTables served;
+    private final FileChanges files;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** See {@link FileChanges} for the parameters. */
+    DefinitionFiles(
+            ProjectPipelineFactory factory,
+            Supplier<@Nullable ProjectCatalog> applied,
+            Supplier<List<PipelineStatus>> statuses) {
+        this.factory = factory;
+        this.served = factory.servedTables();
+        this.files = new FileChanges(factory, applied, statuses);
+    }
+
+    ProjectEdits.Defined run(String text, ProjectEdits.DdlClient client) {
+        FileChanges.await(lock::tryLock, client::checkCanceled);
+        try {
+            ClientDdl ddl = parse(text);
+            ProjectCatalog catalog = factory.plans().catalog();
+            Definition existing = find(catalog, ddl.kind(), ddl.name());
+            if (ddl.action() == ClientDdl.Action.CREATE || ddl.action() == ClientDdl.Action.REPLACE) {
+                return create(ddl, text, catalog, existing, client);
+            } else if (existing == null) {
+                return skipped(
+                        ddl, SqlState.UNKNOWN_TABLE, ddl.kind().noun() + " \"" + ddl.name() + "\" does not exist");
+            }
+            return new ProjectEdits.Defined(
+                    nameOf(existing),
+                    ddl.action() == ClientDdl.Action.DROP
+                            ? drop(ddl, catalog, existing)
+                            : rename(ddl, catalog, existing, client),
+                    null);
+        } catch (IOException e) {
+            throw new SqlFailure(SqlState.IO_ERROR, "the project's folder cannot be changed: " + e);
+        } catch (SqlError e) {
+            throw new SqlFailure(SqlState.MALFORMED_QUERY, String.valueOf(e.getMessage()), e.hint());
+        } catch (MillraceException e) {
+            throw new SqlFailure(SqlState.SQL_UNAVAILABLE, String.valueOf(e.getMessage()), e.hint());
+        } catch (BrokerException e) {
+            throw new SqlFailure(SqlState.SQL_UNAVAILABLE, String.valueOf(e.getMessage()));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private ClientDdl parse(String text) {
+        try {
+            return ClientDdl.parse(text, factory.project().variables());
+        } catch (SqlError e) {
+            throw located(e, text, 0);
+        }
+    }
+
+    private static SqlFailure located(SqlError error, String text, int shift) {
+        int offset = Math.max(0, Math.min(text.length(), error.position().offset() + shift));
+        return new SqlFailure(
+                SqlState.MALFORMED_QUERY,
+                String.valueOf(error.getMessage()).replace(error.position() + ": ", ""),
+                error.hint(),
+                text.codePointCount(0, offset));
+    }
+
+    private static ProjectEdits.Defined skipped(ClientDdl ddl, SqlState state, String reason) {
+        if (!ddl.isConditional()) {
+            throw new SqlFailure(state, reason);
+        }
+        return new ProjectEdits.Defined(ddl.name(), List.of(reason + ", skipping"), null);
+    }
+
+    /** Names match in any case, as in queries. */
+    private static @Nullable Definition find(ProjectCatalog catalog, ClientDdl.Kind kind, String name) {
+        Stream<Definition> all = kind != ClientDdl.Kind.FUNCTION
+                ? catalog.definitions().relations().stream()
+                : catalog.files().stream()
+                        .flatMap(file -> Stream.ofNullable(file.script()))
+                        .flatMap(script -> script.statements().stream())
+                        .filter(statement -> statement.kind() == StatementKind.CREATE_FUNCTION)
+                        .flatMap(statement -> StatementNames.subject(statement).stream())
+                        .flatMap(place -> catalog.definitions().resolve(place).stream());
+        return all.filter(each -> each.isInUse() && nameOf(each).equalsIgnoreCase(name))
+                .max(Comparator.comparing(Definition::isWritten)
+                        .thenComparing(each -> nameOf(each).equals(name)))
+                .orElse(null);
+    }
+
+    private static String nameOf(Definition definition) {
+        return definition.place().name().text();
+    }
+
+    private static ClientDdl.Kind kindOf(Definition definition) {
+        if (definition.place().name().kind() == StatementNames.Kind.FUNCTION) {
+            return ClientDdl.Kind.FUNCTION;
+        }
+        return switch (DefinedRelations.kindOf(definition)) {
+            case MATERIALIZED_VIEW -> ClientDdl.Kind.MATERIALIZED_VIEW;
+            case VIEW -> ClientDdl.Kind.VIEW;
+            case TABLE, SOURCE -> ClientDdl.Kind.TABLE;
+        };
+    }
+
+    /** Why a name cannot be given to something new; null if it can. */
+    private @Nullable String conflict(ProjectCatalog catalog, ClientDdl.Kind kind, String name) {
+        Definition existing = find(catalog, kind, name);
+        boolean isFunction = kind == ClientDdl.Kind.FUNCTION;
+        boolean exists = existing != null
+                || (!isFunction
+                        && (catalog.mayBeInUnreadableFile(name)
+                                || served.names().stream().anyMatch(name::equalsIgnoreCase)));
+        return !exists
+                ? null
+                : (isFunction ? "function" : "relation") + " \"" + name + "\" already exists"
+                        + (existing == null
+                                ? ""
+                                : " in " + catalog.fileOf(existing).path());
+    }
+
+    private ProjectEdits.Defined create(
+            ClientDdl ddl,
+            String text,
+            ProjectCatalog catalog,
+            @Nullable Definition existing,
+            ProjectEdits.DdlClient client)
+            throws IOException {
+        Definition replaced = ddl.action() == ClientDdl.Action.REPLACE ? existing : null;
+        String conflict = replaced != null ? null : conflict(catalog, ddl.kind(), ddl.name());
+        if (conflict != null) {
+            return skipped(ddl, SqlState.DUPLICATE_TABLE, conflict);
+        } else if (replaced != null
+                && ddl.kind() != ClientDdl.Kind.FUNCTION
+                && !nameOf(replaced).equals(ddl.name())) {
+            throw new SqlFailure(SqlState.DUPLICATE_TABLE, "the existing name is spelled " + nameOf(replaced));
+        }
+        ProjectFile file = files.file(
+                replaced == null ? files.freePath(ddl.name()) : ownFile(catalog, replaced, ddl.kind()),
+                ddl.definition() + ";\n");
+        ProjectCatalog next = catalog.with(file);
+        List<String> notices = new ArrayList<>();
+        Definition created;
+        try {
+            if (file.error() != null) {
+                throw Objects.requireNonNull(file.error());
+            }
+            created = Objects.requireNonNull(find(next, ddl.kind(), ddl.name()));
+            PlannedScript planned = plan(next, created);
+            if (planned != null) {
+                checkOptions(planned, created);
+                planned.warnings().stream()
+                        .filter(warning ->
+                                warning.position().file().equals(file.source().name()))
+                        .forEach(warning -> notices.add(warning.message() + ". " + warning.hint()));
+            }
+            if (replaced != null) {
+                planDependents(next, created, new HashSet<>());
+            } else if (planned != null && DefinedRelations.kindOf(created) == ProjectRelations.Kind.SOURCE) {
+                factory.prepare(ddl.name(), planned);
+            }
+        } catch (SqlError e) {
+            throw e.position().file().equals(file.source().name()) ? located(e, text, ddl.shift()) : e;
+        }
+        if (replaced == null) {
+            requireNoForeignRows(next, created);
+        }
+        client.checkCanceled();
+        long startMillis = System.currentTimeMillis();
+        files.apply(catalog, List.of(file), Set.of());
+        notices.addAll(awaitReadable(next, created, startMillis, client));
+        return new ProjectEdits.Defined(
+                ddl.name(),
+                notices,
+                replaced != null ? null : "DROP " + ddl.kind().words() + " IF EXISTS " + ddl.spelling());
+    }
+
+    /** Null for a function, which has no plan. */
+    private @Nullable PlannedScript plan(ProjectCatalog catalog, Definition definition) {
+        if (kindOf(definition) == ClientDdl.Kind.FUNCTION) {
+            factory.plans()
+                    .runtime()
+                    .checkSyntax(
+                            Objects.requireNonNull(catalog.fileOf(definition).script()));
+            var unused = ClientDdl.callerOf(definition.create())
+                    .map(caller -> DefinedRelations.planStatement(factory.plans(), catalog, caller));
+            return null;
+        }
+        return catalog.writerOf(definition.create())
+                .map(pipeline -> factory.plans().tryOut(catalog, pipeline))
+                .orElseGet(() -> DefinedRelations.plan(factory.plans(), catalog, nameOf(definition)));
+    }
+
+    /** Plans the pipelines and views that use a definition, directly or through views and functions. */
+    private void planDependents(ProjectCatalog catalog, Definition definition, Set<SqlStatement> seen) {
+        for (StatementNames.Mention use : catalog.usesOf(definition)) {
+            SqlStatement user = use.statement();
+            Definition defined = StatementNames.subject(user)
+                    .flatMap(catalog.definitions()::resolve)
+                    .orElse(null);
+            if (!seen.add(user)) {
+                continue;
+            } else if (defined != null && !user.kind().fillsTables() && defined.isInUse()) {
+                var unused = plan(catalog, defined);
+                planDependents(catalog, defined, seen);
+                continue;
+            }
+            catalog.pipelines().stream()
+                    .filter(pipeline -> pipeline.statements().stream()
+                            .anyMatch(
+                                    each -> each.equals(user) || each.members().contains(user)))
+                    .forEach(pipeline -> factory.plans().tryOut(catalog, pipeline));
+        }
+    }
+
+    /** The options as the planner has read them, in case that differs from the tokens. */
+    private void checkOptions(PlannedScript planned, Definition created) {
+        for (PlannedTable table : planned.tables()) {
+            if (table.name().equals(nameOf(created)) && !table.isServed()) {
+                table.options().forEach((key, value) -> {
+                    if (!ClientDdl.allowsOption(
+                            key, value, factory.project().variables().getOrDefault("BROKER", ""))) {
+                        throw new SqlFailure(
+                                SqlState.NOT_ALLOWED, "a table that a client creates cannot have the option " + key);
+                    }
+                });
+            }
+        }
+    }
+
+    /** A pipeline that has run before replaces its own rows. Any others may be the only copy of something. */
+    private void requireNoForeignRows(ProjectCatalog catalog, Definition table) {
+        String topic = ServedFormat.topic(nameOf(table));
+        boolean hasRun = catalog.writerOf(table.create())
+                .filter(pipeline -> factory.project().states().pipelines().contains(pipeline.name()))
+                .isPresent();
+        if (hasRun || !(table.isMaintained() || table.isEditable())) {
+            return;
+        }
+        try (Topics topics = new Topics(factory.project().bootstrapServers(), Duration.ofSeconds(10))) {
+            if (topics.list().contains(topic)) {
+                throw new SqlFailure(
+                        SqlState.DUPLICATE_TABLE,
+                        "topic " + topic + " holds an earlier table \"" + nameOf(table) + "\"",
+                        "Choose another name, or delete the topic.");
+            }
+        }
+    }
+
+    /** Returns the warnings. */
+    private List<String> awaitReadable(
+            ProjectCatalog catalog, Definition table, long sinceMillis, ProjectEdits.DdlClient client) {
+        String name = nameOf(table);
+        if (table.isEditable()) {
+            var unused = factory.editable().writer(name).present();
+        }
+        Pipeline pipeline = catalog.writerOf(table.create()).orElse(null);
+        if (pipeline == null) {
+            return List.of();
+        }
+        files.awaitRunning(pipeline, sinceMillis, client::checkCanceled);
+        try {
+            served.read(served.find(name).stream().toList(), true);
+            return List.of();
+        } catch (MillraceException e) {
+            return List.of("Table " + name + " is still catching up with its input.");
+        }
+    }
+
+    private List<String> drop(ClientDdl ddl, ProjectCatalog catalog, Definition dropped) throws IOException {
+        String path = ownFile(catalog, dropped, ddl.kind());
+        String name = nameOf(dropped);
+        requireUnused(catalog, dropped, "drop");
+        files.apply(catalog, List.of(), Set.of(path));
+        if (dropped.isMaintained()) {
+            factory.deleteTable(
+                    catalog.writerOf(dropped.create()).map(Pipeline::name).orElse(name), name);
+        } else if (dropped.isEditable()) {
+            deleteRows(name);
+        }
+        return List.of();
+    }
+
+    private void deleteRows(String table) {
+        FileChanges.await(() -> served.find(table).isEmpty(), () -> {});
+        try (Topics topics = new Topics(factory.project().bootstrapServers(), Duration.ofSeconds(10))) {
+            if (topics.list().contains(ServedFormat.topic(table))) {
+                topics.delete(ServedFormat.topic(table));
+            }
+        }
+    }
+
+    private void requireUnused(ProjectCatalog catalog, Definition definition, String verb) {
+        ClientDdl.Kind kind = kindOf(definition);
+        Set<String> users =
+                new TreeSet<>(kind == ClientDdl.Kind.FUNCTION ? List.of() : factory.readersOf(nameOf(definition)));
+        catalog.usesOf(definition)
+                .forEach(use -> users.add(
+                        use.statement().definedName().orElse(use.position().toString())));
+        if (!users.isEmpty()) {
+            throw new SqlFailure(
+                    SqlState.HAS_DEPENDENTS,
+                    "cannot " + verb + " " + kind.noun() + " \"" + nameOf(definition) + "\" because it is "
+                            + (kind == ClientDdl.Kind.FUNCTION ? "called" : "read") + " by " + String.join(", ", users),
+                    "Drop or change those first. CASCADE does not do that.");
+        }
+    }
+
+    private static void requireKind(ProjectCatalog catalog, Definition definition, ClientDdl.Kind kind) {
+        if (kindOf(definition) != kind) {
+            throw new SqlFailure(
+                    SqlState.WRONG_OBJECT_TYPE,
+                    "\"" + nameOf(definition) + "\" is not a " + kind.noun(),
+                    catalog.fileOf(definition).path() + " defines it as a "
+                            + kindOf(definition).noun() + ".");
+        }
+    }
+
+    /** The path of a definition's file, if nothing else would be lost with it. */
+    private String ownFile(ProjectCatalog catalog, Definition definition, ClientDdl.Kind kind) throws IOException {
+        requireKind(catalog, definition, kind);
+        ProjectFile file = catalog.fileOf(definition);
+        files.requireUnchanged(file);
+        if (!ClientDdl.isAlone(definition.create()) || hasOwnTopic(definition)) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    file.path() + " holds more than a plain definition of \"" + nameOf(definition) + "\"",
+                    "Edit " + file.path() + " instead.");
+        }
+        return file.path();
+    }
+
+    private static boolean hasOwnTopic(Definition view) {
+        return view.isMaintained()
+                && StatementNames.option(view.create(), "topic").isPresent();
+    }
+
+    private List<String> rename(ClientDdl ddl, ProjectCatalog catalog, Definition old, ProjectEdits.DdlClient client)
+            throws IOException {
+        if (ddl.kind() != ClientDdl.Kind.TABLE) { // as in PostgreSQL, ALTER TABLE renames any relation
+            requireKind(catalog, old, ddl.kind());
+        }
+        String conflict = conflict(catalog, ddl.kind(), ddl.newName());
+        if (conflict != null) {
+            throw new SqlFailure(SqlState.DUPLICATE_TABLE, conflict);
+        }
+        requireRenamable(catalog, old);
+        ProjectFile own = catalog.fileOf(old);
+        String oldPath = nameOf(old) + ProjectFiles.ENDING;
+        boolean moves = ClientDdl.isAlone(old.create())
+                && (own.path().equals(oldPath) || own.path().endsWith("/" + oldPath));
+        String folder = moves ? own.path().substring(0, own.path().length() - oldPath.length()) : "";
+        List<ProjectFile> written = new ArrayList<>();
+        ProjectCatalog next = moves ? catalog.with(files.file(own.path(), "")) : catalog;
+        for (Map.Entry<ProjectFile, String> edit :
+                RenamedFiles.of(catalog, old, ddl.spelling()).entrySet()) {
+            files.requireUnchanged(edit.getKey());
+            ProjectFile file = files.file(
+                    moves && edit.getKey().equals(own)
+                            ? files.freePath(folder + ddl.newName())
+                            : edit.getKey().path(),
+                    edit.getValue());
+            written.add(file);
+            next = next.with(file);
+        }
+        Definition renamed = find(next, ddl.kind(), ddl.newName());
+        if (renamed == null) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    own.path() + " cannot be read with that name",
+                    "Choose a name that needs no quotes.");
+        }
+        var unused = plan(next, renamed);
+        planDependents(next, renamed, new HashSet<>());
+        requireNoForeignRows(next, renamed);
+        client.checkCanceled();
+        if (old.isMaintained() || old.isEditable()) {
+            client.copyRights(ServedFormat.topic(nameOf(old)), ServedFormat.topic(ddl.newName()));
+        }
+        long startMillis = System.currentTimeMillis();
+        Set<String> deleted = moves ? Set.of(own.path()) : Set.of();
+        if (old.isEditable()) {
+            moveRows(catalog, nameOf(old), nameOf(renamed), written, deleted);
+        } else {
+            files.apply(catalog, written, deleted);
+        }
+        return awaitReadable(next, renamed, startMillis, client);
+    }
+
+    /** Where the rows are is named after the table, and readers would not follow them. */
+    private void requireRenamable(ProjectCatalog catalog, Definition table) {
+        if (table.isEditable()) {
+            requireUnused(catalog, table, "rename");
+        } else if (kindOf(table) == ClientDdl.Kind.TABLE
+                && (table.isWritten() || served.find(nameOf(table)).isPresent())) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "the sink \"" + nameOf(table) + "\" cannot be renamed here",
+                    "Edit " + catalog.fileOf(table).path() + ", and see 'millrace plan' for what that costs.");
+        }
+    }
+
+    /** The old topic is deleted last, so a crash leaves the rows there. */
+    private void moveRows(
+            ProjectCatalog catalog, String from, String to, List<ProjectFile> written, Set<String> deleted)
+            throws IOException {
+        EditableTables tables = factory.editable();
+        TableWriter source = tables.writer(from);
+        List<ProjectEdits.Change> rows = new ArrayList<>();
+        try {
+            TableMoment last = tables.log().freeze(source);
+            ServedTable table = served.find(from).orElseThrow();
+            last.rows()
+                    .forEach(row -> rows.add(new ProjectEdits.Change(
+                            new String(table.keyOf(row), StandardCharsets.UTF_8),
+                            new String(row.json(), StandardCharsets.UTF_8))));
+            files.apply(catalog, written, deleted);
+        } finally {
+            source.thaw();
+        }
+        if (!rows.isEmpty()) {
+            tables.log()
+                    .commit(
+                            List.of(new ProjectEdits.TableChanges(
+                                    tables.writer(to).descriptor(), rows)),
+                            () -> {},
+                            () -> {});
+        }
+        deleteRows(from);
+    }
+}

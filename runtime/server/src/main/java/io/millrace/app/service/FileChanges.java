@@ -1,0 +1,164 @@
+package io.millrace.app.service;
+
+import io.millrace.base.AtomicFile;
+import io.millrace.planner.SqlFile;
+import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.serve.pipeline.PipelineStatus;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Changes a project's files, and waits until the server has taken the change up. Its methods throw {@code SqlFailure}. */
+final class FileChanges {
+
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final ProjectPipelineFactory factory;
+    private final Supplier<@Nullable ProjectCatalog> applied;
+    private final Supplier<List<PipelineStatus>> statuses;
+    private final Path folder;
+
+    /** @param applied the newest catalog whose changes have been handed to the pipelines; null when the server stops */
+    FileChanges(
+            ProjectPipelineFactory factory,
+            Supplier<@Nullable ProjectCatalog> applied,
+            Supplier<List<PipelineStatus>> statuses) {
+        this.factory = factory;
+        this.applied = applied;
+        this.statuses = statuses;
+        this.folder = factory.project().folder();
+    }
+
+    ProjectFile file(String path, String text) {
+        SqlFile source = new SqlFile(folder.resolve(path).toString(), text);
+        return ProjectFile.read(path, () -> source, factory.project().variables());
+    }
+
+    /** @param name a path without its ending */
+    String freePath(String name) {
+        String path = name + ProjectFiles.ENDING;
+        for (int n = 2; Files.exists(folder.resolve(path), LinkOption.NOFOLLOW_LINKS); n++) {
+            path = name + "_" + n + ProjectFiles.ENDING;
+        }
+        return path;
+    }
+
+    /** Fails if the file has been edited since the server read it. */
+    void requireUnchanged(ProjectFile file) throws IOException {
+        if (!Files.readString(folder.resolve(file.path())).equals(file.source().text())) {
+            throw new SqlFailure(
+                    SqlState.TABLE_CHANGED, file.path() + " has just been edited", "Run the statement again.");
+        }
+    }
+
+    /**
+     * Creates files, replaces others and deletes some, in this order. Files that change together are taken up together.
+     *
+     * @param before tells which files exist
+     */
+    void apply(ProjectCatalog before, Collection<ProjectFile> written, Set<String> deleted) throws IOException {
+        Set<String> existing = before.files().stream().map(ProjectFile::path).collect(Collectors.toSet());
+        for (ProjectFile file : written.stream()
+                .sorted(Comparator.comparing(each -> existing.contains(each.path())))
+                .toList()) {
+            if (existing.contains(file.path())) {
+                AtomicFile.write(folder.resolve(file.path()), file.source().text());
+            } else {
+                writeNew(folder.resolve(file.path()), file.source().text());
+            }
+        }
+        for (String path : deleted) {
+            Files.delete(folder.resolve(path));
+            AtomicFile.sync(folder);
+        }
+        await(
+                () -> written.stream()
+                                .allMatch(
+                                        file -> isApplied(each -> each.source().equals(file.source())))
+                        && !isApplied(each -> deleted.contains(each.path())),
+                () -> {});
+    }
+
+    /** The move fails if the file has appeared meanwhile. */
+    private void writeNew(Path file, String text) throws IOException {
+        Path hidden = folder.resolve("." + UUID.randomUUID() + ".tmp");
+        try {
+            AtomicFile.write(hidden, text);
+            Files.move(hidden, file);
+            AtomicFile.sync(folder);
+        } finally {
+            Files.deleteIfExists(hidden);
+        }
+    }
+
+    /** Waits until readers see the tables of a pipeline as its file defines them, and fails if it has had a problem since a time. */
+    void awaitRunning(Pipeline pipeline, long sinceMillis, Runnable checkCanceled) {
+        await(() -> runs(pipeline, sinceMillis), checkCanceled);
+    }
+
+    private boolean runs(Pipeline pipeline, long sinceMillis) {
+        PipelineStatus status = statuses.get().stream()
+                .filter(each -> each.name().equals(pipeline.name()))
+                .findFirst()
+                .orElse(null);
+        if (status == null) {
+            return false;
+        }
+        PipelineStatus.Problem problem = status.problem();
+        String saved = pipeline.file().path() + " is saved, but ";
+        if (problem != null && problem.sinceMillis() >= sinceMillis) {
+            throw new SqlFailure(
+                    SqlState.SQL_UNAVAILABLE, saved + "does not run: " + problem.message(), problem.hint());
+        } else if (status.state() == PipelineStatus.State.STOPPED) {
+            throw new SqlFailure(
+                    SqlState.SQL_UNAVAILABLE,
+                    saved + "its pipeline is stopped",
+                    "Run 'millrace start " + pipeline.name() + "'.");
+        }
+        return (status.state() == PipelineStatus.State.RUNNING || status.state() == PipelineStatus.State.FINISHED)
+                && Optional.ofNullable(factory.plans().plan(pipeline.name()))
+                        .filter(planned -> factory.shows(pipeline.name(), planned))
+                        .isPresent();
+    }
+
+    private boolean isApplied(Predicate<ProjectFile> isWanted) {
+        ProjectCatalog catalog = applied.get();
+        if (catalog == null) {
+            throw new SqlFailure(SqlState.SQL_UNAVAILABLE, "the server is stopping");
+        }
+        return catalog.files().stream().anyMatch(isWanted);
+    }
+
+    static void await(BooleanSupplier condition, Runnable checkCanceled) {
+        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(5);
+        while (!condition.getAsBoolean()) {
+            checkCanceled.run();
+            if (System.nanoTime() - deadline > 0) {
+                throw new SqlFailure(
+                        SqlState.SQL_UNAVAILABLE,
+                        "the change has not taken effect within 5 minutes",
+                        "See 'millrace status'.");
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.millrace.sql.duck;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.table.ProjectRelations;
+import io.millrace.sql.table.ProjectRelations.Relation;
+import io.millrace.sql.table.Scannable;
+import io.millrace.sql.table.SqlTables;
+import io.millrace.sql.text.SqlFailure;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The views and sources that one query reads. Their columns are known only once they are planned, which the first query to ask does. */
+final class UnservedRelations {
+
+    private static final Set<String> LISTS_OF_COLUMNS = Set.of("pg_attribute", "columns");
+
+    private final DuckDatabase database;
+    private final QueryContext context;
+    private final Map<String, SqlFailure> failures = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+    UnservedRelations(DuckDatabase database, QueryContext context) {
+        this.database = database;
+        this.context = context;
+    }
+
+    private List<Relation> all() {
+        return database.relations().list().stream()
+                .filter(each -> !each.kind().isServed())
+                .toList();
+    }
+
+    /** Has DuckDB know those that a parse tree names, and all if it reads columns from the catalog. */
+    void provide(JsonNode tree) throws SQLException {
+        List<Relation> all = all();
+        if (all.isEmpty()) {
+            return;
+        }
+        Set<String> named = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        addTables(tree, named);
+        boolean listsColumns = LISTS_OF_COLUMNS.stream().anyMatch(named::contains);
+        for (Relation relation : all) {
+            if (listsColumns || named.contains(relation.name())) {
+                context.cancellation().check();
+                try {
+                    database.relations().describe(relation.name(), named.contains(relation.name()));
+                } catch (SqlFailure e) {
+                    failures.put(relation.name(), e); // the name may as well be that of a common table
+                }
+            }
+        }
+        database.updateCatalog();
+    }
+
+    private static void addTables(JsonNode node, Set<String> names) {
+        if (node.path("type").asText().equals("BASE_TABLE")) {
+            names.add(node.path("table_name").asText());
+        }
+        node.forEach(child -> addTables(child, names));
+    }
+
+    /** Null if none has this {@linkplain TableScan#signature signature}. */
+    @Nullable
+    Scannable find(String signature) {
+        for (Relation relation : all()) {
+            TableDescriptor columns = relation.descriptor();
+            if (columns != null && TableScan.signature(columns).equals(signature)) {
+                Scannable rows = database.relations()
+                        .rows(
+                                relation.name(),
+                                new ProjectRelations.Reader(
+                                        context.rights().now(), context.cancellation(), context.warn()));
+                return rows.descriptor().equals(columns) ? rows : null;
+            }
+        }
+        return null;
+    }
+
+    /** Why DuckDB does not know a table. The planner's message quotes the project's SQL, which only operators see. */
+    SqlFailure unknown(String name, int offset) {
+        SqlFailure failure = failures.get(name);
+        if (failure == null) {
+            List<String> names = new ArrayList<>(context.tables().keySet());
+            all().forEach(relation -> names.add(relation.name()));
+            return SqlTables.unknown(name, names, offset);
+        }
+        boolean isOperator = context.rights().now().isOperator();
+        return new SqlFailure(
+                failure.state(),
+                "\"" + name + "\" cannot be read" + (isOperator ? ": " + failure.getMessage() : ""),
+                isOperator ? failure.hint() : "An operator sees why.",
+                offset);
+    }
+}

@@ -1,0 +1,81 @@
+package io.millrace.sql.table;
+
+import io.millrace.serve.rights.UserRights;
+import io.millrace.serve.table.TableDescriptor;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a project's files define, as far as the served tables do not tell: which of them are materialized views, and the plain views and
+ * sources, which are computed when a query reads them. Methods throw {@code SqlFailure}. Thread-safe.
+ */
+public interface ProjectRelations {
+
+    /** Where no project runs. */
+    ProjectRelations NONE = new ProjectRelations() {
+        @Override
+        public List<Relation> list() {
+            return List.of();
+        }
+
+        @Override
+        public void describe(String name, boolean isRead) {}
+
+        @Override
+        public boolean mayRead(String name, UserRights rights) {
+            return false;
+        }
+
+        @Override
+        public Scannable rows(String name, Reader reader) {
+            throw SqlTables.unknown(name, List.of(), -1);
+        }
+    };
+
+    /** With its {@code relkind} in PostgreSQL's catalog. */
+    enum Kind {
+        TABLE("r"),
+        MATERIALIZED_VIEW("m"),
+        VIEW("v"),
+        SOURCE("f");
+
+        private final String letter;
+
+        Kind(String letter) {
+            this.letter = letter;
+        }
+
+        public String letter() {
+            return letter;
+        }
+
+        public boolean isServed() {
+            return this == TABLE || this == MATERIALIZED_VIEW;
+        }
+    }
+
+    /**
+     * @param query the text of a view's query; empty for other relations
+     * @param descriptor its columns; null until it has been {@linkplain #describe described}
+     */
+    record Relation(
+            String name, Kind kind, String query, @Nullable TableDescriptor descriptor) {}
+
+    /** @param warn tells the client something about the result; it is called on the session's thread */
+    record Reader(UserRights rights, Cancellation cancellation, Consumer<String> warn) {}
+
+    List<Relation> list();
+
+    /**
+     * Finds the columns of a view or source, which may take seconds.
+     *
+     * @param isRead false if only the catalog is going to show them
+     */
+    void describe(String name, boolean isRead);
+
+    boolean mayRead(String name, UserRights rights);
+
+    /** The rows of a view or source up to the present end of its input. Fails unless the client may read all of that input. */
+    Scannable rows(String name, Reader reader);
+}

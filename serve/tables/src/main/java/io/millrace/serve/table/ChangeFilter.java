@@ -1,0 +1,201 @@
+package io.millrace.serve.table;
+
+import io.millrace.serve.store.Selection;
+import io.millrace.serve.store.ValueType;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.Spliterators;
+import java.util.function.Predicate;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Some rows and columns of a table, for one reader of its changes. A row that enters the selection is an insert, and one that leaves it a
+ * delete. Changes do not say what a row was before, so unless the key alone decides, this remembers the keys of the selected rows. For one
+ * thread.
+ */
+public final class ChangeFilter {
+
+    /** How many keys it remembers. */
+    public static final int MAX_KEYS = 250_000;
+
+    private static final byte[] NO_COLUMNS = {'{', '}'};
+
+    private final TableDescriptor table;
+    private final List<RowFilter> filters;
+    private final List<String> columns;
+    private final List<String> tested;
+    private final List<Predicate<@Nullable String>> tests = new ArrayList<>();
+    private final RowFields testedFields;
+    private final RowFields keyFields;
+    private final RowFields shownFields;
+    private final boolean remembersKeys;
+    private final Set<List<@Nullable String>> selected = new HashSet<>();
+
+    /**
+     * @param filters all must hold
+     * @param columns empty for all
+     */
+    public ChangeFilter(TableDescriptor table, List<RowFilter> filters, List<String> columns) {
+        this.table = table;
+        this.filters = List.copyOf(filters);
+        this.columns = columns.stream().distinct().toList();
+        this.tested = filters.stream()
+                .map(filter -> filter.column().name())
+                .distinct()
+                .toList();
+        this.testedFields = new RowFields(tested);
+        this.keyFields = new RowFields(table.visibleKey());
+        this.shownFields = new RowFields(this.columns);
+        this.remembersKeys = !table.appendOnly() && !table.visibleKey().containsAll(tested);
+        for (RowFilter filter : filters) {
+            ValueType type = ValueType.of(filter.column().type());
+            Selection.Test test = filter.test(type);
+            tests.add(text -> test.accepts(text == null ? null : type.parse(text)));
+        }
+    }
+
+    /**
+     * The selected rows of the moment at which the changes begin, with all columns. They have to be read to the end before the first change is
+     * {@linkplain #apply applied}, or else {@link #skip} has to be called.
+     *
+     * @throws QueryException while they are read, if there are too many to remember
+     */
+    public Iterator<StoredRow> snapshot(TableMoment moment) {
+        if (filters.isEmpty()) {
+            return moment.rows().iterator();
+        }
+        Selection wanted =
+                new TableQuery(filters, List.of(), 1).selection(moment.columns().layout());
+        TableMoment candidates = wanted.equalities().isEmpty()
+                ? moment
+                : moment.narrowedTo(new Selection(wanted.equalities(), List.of(), List.of(), Integer.MAX_VALUE));
+        return StreamSupport.stream(
+                        Spliterators.spliteratorUnknownSize(candidates.rows().iterator(), 0), false)
+                .filter(this::select)
+                .iterator();
+    }
+
+    private boolean select(StoredRow row) {
+        boolean isSelected = accepts(row.json());
+        if (isSelected && remembersKeys) {
+            remember(keyOf(row.opaqueKey(), row.json()));
+        }
+        return isSelected;
+    }
+
+    /** In place of {@link #snapshot}, for a reader that wants only the changes. */
+    public void skip(TableMoment moment) {
+        if (remembersKeys) {
+            snapshot(moment).forEachRemaining(row -> {});
+        }
+    }
+
+    /** What a change means for the selection; null if nothing. Its row has all columns. */
+    public @Nullable TableChange apply(TableChange change) {
+        if (!remembersKeys) {
+            byte[] known = change.row() != null ? change.row() : change.key();
+            return known == null || accepts(known) ? change : null;
+        }
+        StoredRow affected = change.affected();
+        List<@Nullable String> key =
+                keyOf(affected == null ? null : affected.opaqueKey(), Objects.requireNonNull(change.key()));
+        byte[] row = change.row();
+        if (row != null && accepts(row)) {
+            return remember(key) ? as(TableChange.Operation.INSERT, change, row, affected) : change;
+        }
+        return selected.remove(key) ? deletion(change) : null;
+    }
+
+    /** The same for a change from before the snapshot. Nobody knows whether its row was selected then, so it may be deleted needlessly. */
+    public @Nullable TableChange applyEarlier(TableChange change) {
+        byte[] row = change.row();
+        if (!remembersKeys) {
+            return apply(change);
+        } else if (row != null && accepts(row)) {
+            return change;
+        }
+        return change.operation() == TableChange.Operation.INSERT ? null : deletion(change);
+    }
+
+    /** A row that has left the selection does not show its new values. */
+    private static TableChange deletion(TableChange change) {
+        StoredRow affected = change.affected();
+        return change.row() == null
+                ? change
+                : as(
+                        TableChange.Operation.DELETE,
+                        change,
+                        null,
+                        affected == null ? null : new StoredRow(NO_COLUMNS, 0, 0, 0, 0, affected.opaqueKey()));
+    }
+
+    private static TableChange as(
+            TableChange.Operation operation, TableChange change, byte @Nullable [] row, @Nullable StoredRow affected) {
+        return new TableChange(change.sequence(), operation, change.key(), row, change.timestampMillis(), affected);
+    }
+
+    /** The JSON of a row with the wanted columns only. */
+    public byte[] project(byte[] row) {
+        if (columns.isEmpty()) {
+            return row;
+        }
+        try {
+            byte[][] values = Objects.requireNonNull(shownFields.slices(row));
+            JsonBytes json = new JsonBytes();
+            for (int i = 0; i < values.length; i++) {
+                json.ascii(i == 0 ? "{" : ",").quoted(columns.get(i)).ascii(":");
+                json.raw(Objects.requireNonNullElse(values[i], JsonBytes.NULL));
+            }
+            return json.ascii("}").toByteArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean accepts(byte[] json) {
+        if (filters.isEmpty()) {
+            return true;
+        }
+        @Nullable String[] texts = texts(testedFields, json);
+        for (int i = 0; i < tests.size(); i++) {
+            if (!tests.get(i).test(texts[tested.indexOf(filters.get(i).column().name())])) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether the key is new. */
+    private boolean remember(List<@Nullable String> key) {
+        boolean isNew = selected.add(key);
+        if (selected.size() > MAX_KEYS) {
+            throw new QueryException(
+                    String.format(
+                            Locale.ROOT, "The filter selects more than %,d rows of '%s'.", MAX_KEYS, table.name()),
+                    "Filter by columns of the primary key only, or follow a materialized view that has the filter.");
+        }
+        return isNew;
+    }
+
+    private List<@Nullable String> keyOf(@Nullable String opaqueKey, byte[] json) {
+        return opaqueKey != null ? Collections.singletonList(opaqueKey) : Arrays.asList(texts(keyFields, json));
+    }
+
+    private static @Nullable String[] texts(RowFields fields, byte[] json) {
+        try {
+            return fields.texts(json);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // the table has checked it
+        }
+    }
+}
