@@ -127,6 +127,28 @@ class DeployTest {
         }
     }
 
+    /** The job's jar has to bring the dialect's functions along. */
+    @Test
+    @Tag("extended")
+    void theExampleInPostgresDialectRuns() throws Exception {
+        for (String name : List.of("millrace.yaml", "sources.sql", "daily_sales.sql")) {
+            Files.copy(Path.of("../../examples/webshop", name), folder.resolve(name));
+        }
+        String order = """
+                {"id": %d, "email": "ada@example.com", "cents": %d, "timestamp": "2026-03-08 10:05:00", "details": {"payment": {"method": "card"}}}""";
+        try (EmbeddedBroker broker = broker()) {
+            String brokers = broker.bootstrapServers();
+            run("send", "checkouts", order.formatted(1, 1999), order.formatted(2, 500), "--broker", brokers);
+            run("deploy", folder.resolve("daily_sales.sql").toString(), "--to", flink.place(), "--broker", brokers);
+            Await.until(
+                    "both orders are counted",
+                    () -> TopicContents.allEvents(brokers, "millrace.served.daily_sales")
+                                    .count("\"method\":\"card\",\"orders\":2,\"revenue\":24.99,\"mean_order\":12.5")
+                            > 0);
+            run("stop", "daily_sales", "-C", folder.toString());
+        }
+    }
+
     @Test
     void alertsAndDeadLettersLeaveTheCluster() throws Exception {
         Queue<String> alerts = new ConcurrentLinkedQueue<>();
@@ -247,6 +269,7 @@ class DeployTest {
         EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort());
         try (Topics topics = Topics.of(broker)) {
             topics.create(TopicSpec.of("tides"));
+            topics.create(TopicSpec.of("checkouts"));
             for (String topic : List.of(RetailReplay.TOPIC, "clean-orders")) {
                 topics.create(TopicSpec.of(topic).withPartitions(RetailReplay.PARTITIONS));
             }

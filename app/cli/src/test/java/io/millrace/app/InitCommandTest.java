@@ -21,6 +21,20 @@ class InitCommandTest {
     }
 
     @Test
+    void aProjectInPostgresDialectUsesItEverywhere() throws IOException {
+        TestProjectFolder project = new TestProjectFolder(folder);
+        assertThat(CommandRun.of("init", folder.toString(), "--dialect", "postgres")
+                        .exitCode())
+                .isZero();
+        project.with("sources.sql", project.read("sources.sql").replace("topic = 'orders'", "topic = '${TOPIC}'"));
+
+        assertThat(project.run("test").out()).endsWith("2 passed, 0 failed\n");
+        assertThat(CommandRun.of("sql", "--project", folder.toString(), "SELECT 2.678::int * 1000 + 4")
+                        .out())
+                .contains("?column?", "3004");
+    }
+
+    @Test
     void noFileIsOverwritten() throws IOException {
         TestProjectFolder project = new TestProjectFolder(folder).with("revenue.sql", "mine");
         CommandRun run = project.run("init");

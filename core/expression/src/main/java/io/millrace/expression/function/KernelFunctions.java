@@ -22,10 +22,16 @@ final class KernelFunctions {
     private static final String VALUES = KernelValues.class.getName();
     private static final Set<Class<?>> DIRECT = Set.of(String.class, BigDecimal.class, byte[].class);
 
+    /** These work on the bytes of ASCII text, without making a string. */
+    private static final Set<String> BYTEWISE = Set.of("upper", "lower");
+
     private KernelFunctions() {}
 
     static Code generate(CallSite site, Kernel kernel) {
         Method method = kernel.method();
+        if (site.fastPaths() && BYTEWISE.contains(method.getName())) {
+            return site.strict("StringKernels." + method.getName() + "ByCharacter($0, $r)");
+        }
         boolean isDirect = !kernel.acceptsNull()
                 && Stream.concat(Stream.of(method.getReturnType()), Stream.of(method.getParameterTypes()))
                         .allMatch(type -> type.isPrimitive() || DIRECT.contains(type));

@@ -1,5 +1,6 @@
 package io.millrace.expression.runtime;
 
+import io.millrace.plan.postgres.TextKernels;
 import java.nio.charset.Charset;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
@@ -151,6 +152,16 @@ public final class StringKernels {
         return mapAscii(text, 'A', 'Z', 32, result)
                 ? result
                 : result.set(text.toBinaryString().toLowerCase());
+    }
+
+    /** PostgreSQL's {@code upper}, which differs beyond ASCII. */
+    public static Slice upperByCharacter(Slice text, Slice result) {
+        return mapAscii(text, 'a', 'z', -32, result) ? result : result.set(TextKernels.upper(text.toString()));
+    }
+
+    /** PostgreSQL's {@code lower}. */
+    public static Slice lowerByCharacter(Slice text, Slice result) {
+        return mapAscii(text, 'A', 'Z', 32, result) ? result : result.set(TextKernels.lower(text.toString()));
     }
 
     /** False if a character is not ASCII: then the result is not set. */

@@ -287,6 +287,10 @@ final class ExpressionTranslator {
     private void requireKnown(String name) {
         if (Windows.FUNCTIONS.contains(name)) {
             throw new Invalid("The window function " + name + " needs an OVER clause", null);
+        } else if (name.equals("mz_now")) {
+            throw new Invalid(
+                    "Function 'mz_now' does not exist",
+                    "Write now(), which a materialized view follows in a condition.");
         } else if (!Functions.has(name)
                 && !SetFunctions.has(name)
                 && !translation.generic.names().contains(name)) {

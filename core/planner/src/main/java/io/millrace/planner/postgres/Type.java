@@ -142,7 +142,6 @@ record Type(Kind kind, LogicalType flink) {
     private static String hintForType(String name) {
         return switch (name) {
             case "string" -> "Write text.";
-            case "double" -> "Write double precision.";
             default ->
                 NearestName.hint(
                         name,

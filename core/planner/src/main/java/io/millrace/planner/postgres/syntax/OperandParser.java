@@ -172,7 +172,9 @@ final class OperandParser {
     private Expr nameOrCall() {
         Span start = in.peek().at();
         boolean isFunctionKeyword = in.isAny("left", "right") && in.peek(1).is("(");
-        if (!isFunctionKeyword && !Tokens.isIdentifier(in.peek())) {
+        // A table can be named user. By itself the word is PostgreSQL's current role.
+        boolean isRole = in.is("user") && !in.peek(1).is(".");
+        if (isRole || (!isFunctionKeyword && !Tokens.isIdentifier(in.peek()))) {
             throw in.peek().isLabel() && !in.isAny("from", "where", "select")
                     ? start.error(
                             "'" + in.peek().text() + "' is not expected here",

@@ -17,7 +17,7 @@ final class Tokens {
             current_user default deferrable desc distinct do else end except false fetch for foreign freeze from full grant group having \
             ilike in initially inner intersect into is isnull join lateral leading left like limit localtime localtimestamp natural not \
             notnull null offset on only or order outer overlaps placing primary references returning right select session_user similar \
-            some symmetric table tablesample then to trailing true union unique user using variadic verbose when where window with""".split(" "));
+            some symmetric table tablesample then to trailing true union unique using variadic verbose when where window with""".split(" "));
 
     /** Keeps the recursion of the parser and the translation within the stack. */
     private static final int MAX_DEPTH = 150;

@@ -66,7 +66,10 @@ public record TypeName(Span at, String name, List<Integer> modifiers, List<TypeN
             case "int", "integer" -> "int4";
             case "bigint" -> "int8";
             case "real" -> "float4";
-            case "double" -> in.accept("precision") ? "float8" : word;
+            case "double" -> {
+                var unused = in.accept("precision"); // other streaming databases do without it
+                yield "float8";
+            }
             case "decimal", "dec" -> "numeric";
             case "boolean" -> "bool";
             case "char", "character" -> in.accept("varying") ? "varchar" : "bpchar";
