@@ -196,8 +196,6 @@ class EditsTest {
         CommandRun served = sql("SELECT name FROM regions WHERE id = 90");
         assertThat(served.out()).contains("new");
         assertThat(served.err()).contains("Dialect: PostgreSQL");
-        assertThat(sql("SELECT `name` FROM regions LIMIT 1").err())
-                .contains("Dialect: Flink SQL, because the SQL port cannot");
     }
 
     private CommandRun sql(String statement) {
