@@ -65,6 +65,11 @@ final class Session {
     private @Nullable Thread server;
 
     record Result(int exitCode, String output) {
+        /** The manual leaves out the note of {@code millrace sql} on its dialect, and says so. */
+        Result {
+            output = output.replaceAll("(?m)^Dialect: .*\n", "");
+        }
+
         /** The output, if the exit code is 0. */
         String requireSuccess() {
             if (exitCode != 0) {
