@@ -31,15 +31,12 @@ final class ClientScenarios {
 
     static void subscribe(ScenarioRun run) throws Exception {
         String row = "snapshot\\s+NO\\s+2\\s+49.90";
-        follow(
-                run,
-                run.next()
-                        .replace("millrace ", "exec " + java(Main.class.getName()) + " ")
-                        .text(),
-                row);
+        String millrace = "exec " + java(Main.class.getName()) + " ";
+        follow(run, run.next().replace("millrace ", millrace).text(), row);
         ManualExample psql =
                 run.next().replace(Session.SQL, run.session().place().sql());
         follow(run, "exec stdbuf -oL " + psql.text(), row); // line by line, as on a terminal
+        follow(run, run.next().replace("millrace ", millrace).text(), "snapshot\\s+NO\\s+49.90");
     }
 
     /** Kafka's script is not on Maven Central, but all that it does is start this class. */
