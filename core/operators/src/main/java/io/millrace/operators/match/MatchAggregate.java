@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 
-/** An aggregate over the rows that a match has taken for one variable, or over all its rows. It is computed anew each time, as in Flink. */
+/** An aggregate over the rows that a match has taken for one variable, or over all its rows. It is recomputed each time, as in Flink. */
 final class MatchAggregate implements AutoCloseable {
     private static final int[] SLOT = {0};
 
