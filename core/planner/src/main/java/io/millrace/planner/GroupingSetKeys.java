@@ -60,6 +60,8 @@ final class GroupingSetKeys {
             intercept(query, ofCalcite.getDeclaredField("columnUniquenessHandler"), arguments -> false);
             intercept(query, ofCalcite.getDeclaredField("uniqueKeysHandler"), arguments -> Set.of());
             intercept(query, query.getClass().getDeclaredField("uniqueGroupsHandler"), arguments -> arguments[2]);
+            Field distinctRows = ofCalcite.getDeclaredField("distinctRowCountHandler");
+            install(query, distinctRows, unknownIfFailing(new Handler(query, distinctRows.getType(), null)));
             return query;
         } catch (ReflectiveOperationException e) {
             throw otherPlanner(e);
@@ -69,22 +71,34 @@ final class GroupingSetKeys {
     /** @param answer for grouping sets, from the arguments of the handler's method; the first is the node */
     private void intercept(Object query, Field handler, Function<Object[], Object> answer)
             throws ReflectiveOperationException {
-        handler.setAccessible(true);
-        handler.set(
-                query,
-                Proxy.newProxyInstance(
-                        loader, new Class<?>[] {handler.getType()}, new Handler(query, handler.getType(), answer)));
+        install(query, handler, new Handler(query, handler.getType(), answer));
+    }
+
+    private void install(Object query, Field field, InvocationHandler handler) throws ReflectiveOperationException {
+        field.setAccessible(true);
+        field.set(query, Proxy.newProxyInstance(loader, new Class<?>[] {field.getType()}, handler));
+    }
+
+    /** If a key of grouping sets is also aggregated, Flink asks their input for the number of values in a column that it does not have. */
+    private static InvocationHandler unknownIfFailing(InvocationHandler estimate) {
+        return (proxy, method, arguments) -> {
+            try {
+                return estimate.invoke(proxy, method, arguments);
+            } catch (IndexOutOfBoundsException e) {
+                return null;
+            }
+        };
     }
 
     private final class Handler implements InvocationHandler {
         private final Object query;
         private final Class<?> type;
-        private final Function<Object[], Object> answer;
+        private final @Nullable Function<Object[], Object> answer;
 
         /** Calcite generates it when it is first needed. */
         private @Nullable Object usual;
 
-        Handler(Object query, Class<?> type, Function<Object[], Object> answer) {
+        Handler(Object query, Class<?> type, @Nullable Function<Object[], Object> answer) {
             this.query = query;
             this.type = type;
             this.answer = answer;
@@ -93,7 +107,8 @@ final class GroupingSetKeys {
         @Override
         public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
             try {
-                if (arguments != null
+                if (answer != null
+                        && arguments != null
                         && aggregate.isInstance(arguments[0])
                         && !call(arguments[0], "getGroupType").toString().equals("SIMPLE")) {
                     return answer.apply(arguments);

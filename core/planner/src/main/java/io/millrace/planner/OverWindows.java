@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Steps of the planner's program that get two kinds of {@code OVER} windows past Flink's checks: several windows in one {@code SELECT},
@@ -37,7 +38,7 @@ final class OverWindows {
     /** Replaces each logical node with several windows by a chain of nodes with one, and marks those that Flink's operators cannot run. */
     Object split(Object tree) throws ReflectiveOperationException {
         return bottomUp(
-                tree,
+                bottomUp(tree, PLAN + "nodes.logical.FlinkLogicalCalc", this::calcWithUniqueNames),
                 LOGICAL,
                 node -> groups(node).size() > 1
                                 || hasUnusualOffset(node, groups(node).get(0))
@@ -70,15 +71,10 @@ final class OverWindows {
 
     /** Each window names its results alike, and those of a subquery may reach it under these names. */
     private Object withUniqueNames(Object window) throws ReflectiveOperationException {
-        List<?> names = (List<?>) call(call(window, "getRowType"), "getFieldNames");
-        if (Set.copyOf(names).size() == names.size()) {
+        Object type = uniquelyNamed(window);
+        if (type == null) {
             return window;
         }
-        Object type = call(
-                call(call(window, "getCluster"), "getTypeFactory"),
-                "createStructType",
-                Relations.map(fields(window), field -> call(field, "getType")),
-                calcite.callStatic("org.apache.calcite.sql.validate.SqlValidatorUtil", "uniquify", names, true));
         return calcite.create(
                 LOGICAL,
                 call(window, "getCluster"),
@@ -87,6 +83,37 @@ final class OverWindows {
                 call(window, "getConstants"),
                 type,
                 groups(window));
+    }
+
+    /** The same for a projection that selects the results of several windows. */
+    private Object calcWithUniqueNames(Object calc) throws ReflectiveOperationException {
+        Object type = uniquelyNamed(calc);
+        if (type == null) {
+            return calc;
+        }
+        Object program = call(calc, "getProgram");
+        Object renamed = calcite.type(REX + "RexProgram")
+                .getConstructors()[0]
+                .newInstance(
+                        call(program, "getInputRowType"),
+                        call(program, "getExprList"),
+                        call(program, "getProjectList"),
+                        program.getClass().getMethod("getCondition").invoke(program),
+                        type);
+        return call(calc, "copy", call(calc, "getTraitSet"), call(calc, "getInput"), renamed);
+    }
+
+    /** The row type of a node with other names for repeated ones; null if none is repeated. */
+    private @Nullable Object uniquelyNamed(Object node) throws ReflectiveOperationException {
+        List<?> names = (List<?>) call(call(node, "getRowType"), "getFieldNames");
+        return Set.copyOf(names).size() == names.size()
+                ? null
+                : call(
+                        call(call(node, "getCluster"), "getTypeFactory"),
+                        "createStructType",
+                        Relations.map(fields(node), field -> call(field, "getType")),
+                        calcite.callStatic(
+                                "org.apache.calcite.sql.validate.SqlValidatorUtil", "uniquify", names, true));
     }
 
     /**

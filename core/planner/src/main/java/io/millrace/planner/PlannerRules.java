@@ -43,6 +43,9 @@ final class PlannerRules {
     /** Drops the sort keys of a window that a filter makes constant. A rank without any is then refused. */
     private static final String CONSTANT_SORT_KEYS = "ReduceExpressionsRule\\((Project|Calc|Window)\\)";
 
+    /** Drops the constant keys of a grouping, and fails if one is NULL where the type says that it cannot be. */
+    private static final String CONSTANT_GROUP_KEYS = "AggregateProjectPullUpConstantsRule";
+
     /** These offer a filter to a connector, and fail on a constant NULL of an event time. */
     static final String FILTERS_IN_SOURCES =
             "PushFilterIntoTableSourceScanRule|PushFilterInCalcIntoTableSourceScanRule|PushPartitionIntoTableSourceScanRule";
@@ -69,7 +72,9 @@ final class PlannerRules {
             "StreamPhysicalOverAggregateBase",
             CONSTANT_SORT_KEYS,
             "RexNodeToExpressionConverter",
-            FILTERS_IN_SOURCES);
+            FILTERS_IN_SOURCES,
+            CONSTANT_GROUP_KEYS,
+            CONSTANT_GROUP_KEYS);
 
     /** These rules only make a plan cheaper, so one that fails can be left out. */
     private static final Pattern FAILED_OPTIMIZATION =
@@ -86,7 +91,7 @@ final class PlannerRules {
         String plan;
         try {
             plan = plan(environment, pattern(rules), compile);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | AssertionError e) {
             int before = rules.size();
             FAILING.forEach((message, rule) -> {
                 if (String.valueOf(e.getMessage()).matches(message)
