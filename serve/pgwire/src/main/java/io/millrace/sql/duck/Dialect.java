@@ -201,6 +201,8 @@ final class Dialect {
             // A regproc is a name where it is shown, and a number where it is compared.
             out.add(name.as("receive_name(typreceive)"
                     + (in.peek().is("::") || !clause.equals("select") ? "" : " AS typreceive")));
+        } else if (name.is("at") && !in.peek().is("time")) {
+            out.add(name.as(Token.name("at"))); // DuckDB reserves it
         } else if (!in.peek().is("(")) {
             out.add(name);
         } else if (name.is("current_setting") && in.peek(1).kind() != Token.Kind.STRING) {

@@ -2,6 +2,7 @@ package io.millrace.sql.duck;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.serve.table.TableColumn;
+import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.Scannable;
@@ -15,8 +16,10 @@ import io.millrace.sql.type.ResultColumn;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -31,13 +34,14 @@ final class DuckQuery implements Rows {
     private final DuckDatabase database;
     private final QueryContext context;
     private final Runnable betweenChunks;
-    private final DuckText query;
     private final boolean isExplained;
     private final DuckConnection connection;
     private final NativeMemory memory;
     private final UnservedRelations unserved;
     private final Future<?> watch;
+    private final Map<String, TableDescriptor> scanned = new HashMap<>();
 
+    private DuckText query;
     private DuckText text;
     private TableScan.@Nullable Reading scans;
     private @Nullable PreparedStatement statement;
@@ -45,6 +49,7 @@ final class DuckQuery implements Rows {
     private List<ResultColumn> columns = List.of();
     private ValueSizes.Limits limits = new ValueSizes.Limits(0, false);
     private boolean isStrict;
+    private boolean isStarted;
     private boolean isClosed;
 
     /** Why DuckDB was interrupted. It may notice only at the next fetch, when the session's timeout has started again. */
@@ -109,7 +114,7 @@ final class DuckQuery implements Rows {
     /** Closes the query if it fails. */
     <T> T prepare(Use<T> use) {
         isWorking = true;
-        TableScan.Reading reading = new TableScan.Reading(this::table, betweenChunks);
+        TableScan.Reading reading = new TableScan.Reading(this::scan, betweenChunks);
         scans = reading;
         try (reading) {
             JsonNode tree = new QueryGuard(query, context.tables().keySet()).check(connection.jdbc());
@@ -128,6 +133,10 @@ final class DuckQuery implements Rows {
                 new StrictTypes(query).check(tree, connection.jdbc());
             }
             statement = connection.jdbc().prepareStatement(text.sql());
+            if (isStarted && !isExplained && correctByTypes(tree)) {
+                statement.close();
+                statement = connection.jdbc().prepareStatement(text.sql());
+            }
             return use.of(statement);
         } catch (SQLException e) {
             throw failed(e);
@@ -139,6 +148,32 @@ final class DuckQuery implements Rows {
         }
     }
 
+    /** Returns whether the text has changed; see {@link BoundPlan}. */
+    private boolean correctByTypes(JsonNode tree) throws SQLException {
+        boolean mayCountDays = !context.zone().getRules().isFixedOffset() && BoundPlan.subtracts(tree);
+        boolean mayRound = BoundPlan.combinesValues(tree) && mayHaveWideDecimals(tree);
+        if (!mayCountDays && !mayRound) {
+            return false;
+        }
+        BoundPlan plan = new BoundPlan(query, scanned.values(), connection.jdbc());
+        if (mayRound) {
+            plan.roundingWarning(tree).ifPresent(context.warn());
+        }
+        Optional<String> corrected = mayCountDays ? plan.withElapsedTimes() : Optional.empty();
+        if (corrected.isPresent()) {
+            query = new DuckText(List.of(new Token(Token.Kind.SQL, corrected.get(), -1)));
+            text = query;
+        }
+        return corrected.isPresent();
+    }
+
+    private boolean mayHaveWideDecimals(JsonNode tree) {
+        return tree.findValuesAsText("function_name").contains("sum")
+                || scanned.values().stream()
+                        .flatMap(table -> table.columns().stream())
+                        .anyMatch(column -> column.type().startsWith("DECIMAL(3"));
+    }
+
     private long valueLimitBytes() {
         return limits.generatorBytes() > 0 ? limits.generatorBytes() : ValueSizes.maxValueBytes(database.memoryBytes());
     }
@@ -146,6 +181,12 @@ final class DuckQuery implements Rows {
     private long rowsOf(String table) {
         TableMoment found = context.tables().get(table);
         return found == null ? Long.MAX_VALUE : found.size();
+    }
+
+    private Scannable scan(String signature) {
+        Scannable table = table(signature);
+        scanned.put(signature, table.descriptor());
+        return table;
     }
 
     private Scannable table(String signature) {
@@ -185,6 +226,7 @@ final class DuckQuery implements Rows {
     /** @param checksTypes see {@link StrictTypes} */
     void start(boolean checksTypes) {
         isStrict = checksTypes;
+        isStarted = true;
         columns = prepare(prepared -> {
             List<ResultColumn> found = isExplained ? PLAN : DuckValues.columns(prepared.getMetaData());
             String select = DuckValues.withoutZones(prepared.getMetaData());

@@ -44,6 +44,9 @@ CREATE MACRO quote_literal(given) AS [CASE WHEN contains(plain, '\') THEN 'E''' 
   || replace(replace(plain, '\', '\\'), '''', '''''') || '''' FOR plain IN [as_text(given)]][1];
 CREATE MACRO quote_nullable(given) AS coalesce(quote_literal(given), 'NULL');
 
+-- A difference of instants; see BoundPlan.
+CREATE MACRO elapsed_time(later, earlier) AS timezone('UTC', later::TIMESTAMPTZ) - timezone('UTC', earlier::TIMESTAMPTZ);
+
 -- Numbers
 CREATE MACRO div(dividend, divisor) AS ((dividend - dividend % divisor) / divisor)::HUGEINT;
 CREATE MACRO width_bucket(given, low, high, buckets) AS CASE WHEN low = high OR buckets <= 0
