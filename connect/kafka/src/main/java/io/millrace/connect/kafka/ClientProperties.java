@@ -49,6 +49,7 @@ final class ClientProperties {
         this.given = BrokerLogins.into(given);
         Map<String, String> forKafka = new HashMap<>(this.given);
         forKafka.keySet().removeAll(FLINKS);
+        forKafka.remove(MovedKeys.PROPERTY);
         this.clients = KafkaClients.of(forKafka, clientId);
         TokenAddresses.allow(this.given.get(TokenAddresses.PROPERTY));
     }
@@ -98,6 +99,7 @@ final class ClientProperties {
         known.addAll(ProducerConfig.configNames());
         known.addAll(AdminClientConfig.configNames());
         known.addAll(FLINKS);
+        known.add(MovedKeys.PROPERTY);
         for (String name : names) {
             if (!known.contains(name)) {
                 String meant = NearestName.of(name, known)
@@ -125,6 +127,11 @@ final class ClientProperties {
     /** Whether the positions of committed epochs are to be kept in the consumer group. */
     boolean commitsToGroup() {
         return groupId() != null && Boolean.parseBoolean(given.getOrDefault("commit.offsets.on.checkpoint", "true"));
+    }
+
+    /** See {@link MovedKeys}. */
+    boolean checksKeyPartitions() {
+        return !"false".equalsIgnoreCase(given.get(MovedKeys.PROPERTY));
     }
 
     /** What a group without a position does: {@code earliest}, {@code latest}; {@code none} fails. In any case, as in Flink. */

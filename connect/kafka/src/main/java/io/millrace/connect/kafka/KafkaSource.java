@@ -8,6 +8,7 @@ import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.LastEvent;
 import io.millrace.dataflow.SourceBatch;
+import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.kafka.ConsumerProfile;
@@ -58,6 +59,8 @@ final class KafkaSource implements DecodingSource {
     private volatile @Nullable OriginalEvents originalEvents;
     private Map<String, SplitNotes.Note> recalled = Map.of();
     private final Set<String> incompleteTopics = ConcurrentHashMap.newKeySet();
+
+    private final MovedKeys movedKeys = new MovedKeys();
 
     /** By split, the event that was last found in place before reading began. */
     private final Map<String, LastEvent> intactEvents = new HashMap<>();
@@ -136,6 +139,9 @@ final class KafkaSource implements DecodingSource {
         requireUnreplaced(starting.recreatedTopics(partitions));
         incompleteTopics.addAll(starting.goneTopicsWithEvents(partitions));
         List<PartitionSplit> splits = splits(partitions, starting, retries);
+        if (!isInsertOnly && splits.size() > 1 && scan.properties().checksKeyPartitions()) {
+            splits.forEach(split -> split.onNewEvents(this::checkKeys));
+        }
         int count = readerCount(splits.size());
         Assignment assignment = new Assignment(count);
         assignment.offer(partitions);
@@ -160,6 +166,19 @@ final class KafkaSource implements DecodingSource {
             groupOffsets = new GroupOffsets(scan.properties(), groupId);
         }
         return all;
+    }
+
+    private void checkKeys(Events events) {
+        if (initialRead() == InitialRead.INCOMPLETE) {
+            movedKeys.add(events);
+        }
+    }
+
+    @Override
+    public @Nullable SourceProblem problem() {
+        return scan.properties().checksKeyPartitions()
+                ? movedKeys.problem(request.table().name())
+                : null;
     }
 
     /** Says, before it is read, that an update that cannot be decoded deletes its row, besides being a dead letter. */
@@ -273,12 +292,14 @@ final class KafkaSource implements DecodingSource {
 
     @Override
     public String notes(Map<String, Long> positions) {
-        return SplitNotes.write(splitsByName.values(), topicIds, incompleteTopics);
+        return SplitNotes.write(splitsByName.values(), topicIds, incompleteTopics)
+                + SplitNotes.writeMovedKeys(movedKeys.topics());
     }
 
     @Override
     public void recall(String notes) {
         recalled = SplitNotes.read(notes);
+        movedKeys.report(SplitNotes.topicsWithMovedKeys(notes));
         incompleteTopics.clear();
         incompleteTopics.addAll(SplitNotes.incompleteTopics(notes));
     }
@@ -517,9 +538,11 @@ final class KafkaSource implements DecodingSource {
 
     @Override
     public InitialRead initialRead() {
-        return readers.stream().allMatch(KafkaReader::hasReachedInitialEnds)
-                ? InitialRead.COMPLETE
-                : InitialRead.INCOMPLETE;
+        if (!readers.stream().allMatch(KafkaReader::hasReachedInitialEnds)) {
+            return InitialRead.INCOMPLETE;
+        }
+        movedKeys.release();
+        return InitialRead.COMPLETE;
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.millrace.dataflow.SplitOutput;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -65,6 +66,9 @@ final class PartitionSplit {
 
     private Events waiting = Events.NONE;
 
+    /** Gets the events that are handed over for the first time. */
+    private Consumer<Events> onNewEvents = events -> {};
+
     /** Stand for events that cannot be read; they go with the next batch. */
     private List<DeadLetter> damaged = List.of();
 
@@ -101,6 +105,10 @@ final class PartitionSplit {
 
     PartitionCoverage coverage() {
         return coverage;
+    }
+
+    void onNewEvents(Consumer<Events> listener) {
+        onNewEvents = listener;
     }
 
     /** Sets what was read before a restart. */
@@ -355,6 +363,9 @@ final class PartitionSplit {
             int last = events.size() - 1;
             setLastEvent(new LastEvent(events.offset(last), Fingerprints.of(events, last), next));
             coverage = coverage.with(events);
+            if (!repeats) {
+                onNewEvents.accept(events);
+            }
         }
         position = next;
         hasBegun = true;

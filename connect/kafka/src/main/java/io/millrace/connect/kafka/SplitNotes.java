@@ -13,17 +13,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a source has to be told after a restart besides its positions, as text: a line for each partition with its name, the id
  * of its topic, where this run began, where reading ends if it does, and its {@link PartitionCoverage}. A line with {@code !} names a topic
- * that has lost events which the state includes, because it was deleted or truncated. Release c78e0081 wrote neither of the last two.
+ * that has lost events which the state includes, because it was deleted or truncated, and one with {@code ~} a topic
+ * with {@link MovedKeys}. Release c78e0081 wrote none of the last three.
  *
  * <pre>
  * orders-0 3Fh1aXgsQ0WJb5b7q2Jc7g 1200 read=90,1300,1210,1767225600000
  * orders-1 3Fh1aXgsQ0WJb5b7q2Jc7g 0 5000 read=0,0,0,
  * !orders
+ * ~orders
  * </pre>
  */
 final class SplitNotes {
     private static final String COVERAGE = "read=";
     private static final String INCOMPLETE = "!";
+    private static final String MOVED_KEYS = "~";
 
     private SplitNotes() {}
 
@@ -91,18 +94,32 @@ final class SplitNotes {
     /** By name of the split. */
     static Map<String, Note> read(String text) {
         Map<String, Note> notes = new TreeMap<>();
-        text.lines().filter(line -> !line.startsWith(INCOMPLETE)).forEach(line -> {
-            String[] words = line.split(" ");
-            notes.put(words[0], Note.parse(words));
-        });
+        text.lines()
+                .filter(line -> !line.startsWith(INCOMPLETE) && !line.startsWith(MOVED_KEYS))
+                .forEach(line -> {
+                    String[] words = line.split(" ");
+                    notes.put(words[0], Note.parse(words));
+                });
         return notes;
     }
 
     /** The topics that have lost events which the state includes. */
     static Set<String> incompleteTopics(String text) {
+        return marked(text, INCOMPLETE);
+    }
+
+    static String writeMovedKeys(Set<String> topics) {
+        return topics.stream().sorted().map(topic -> MOVED_KEYS + topic + "\n").collect(Collectors.joining());
+    }
+
+    static Set<String> topicsWithMovedKeys(String text) {
+        return marked(text, MOVED_KEYS);
+    }
+
+    private static Set<String> marked(String text, String mark) {
         return text.lines()
-                .filter(line -> line.startsWith(INCOMPLETE))
-                .map(line -> line.substring(INCOMPLETE.length()))
+                .filter(line -> line.startsWith(mark))
+                .map(line -> line.substring(mark.length()))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 }
