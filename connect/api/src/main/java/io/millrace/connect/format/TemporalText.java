@@ -95,6 +95,10 @@ public final class TemporalText {
         return millis;
     }
 
+    boolean hasDigitsAfterMillis() {
+        return nanoOfMillisecond != 0;
+    }
+
     /** The timestamp read last. */
     public TimestampData timestamp() {
         return TimestampData.fromEpochMillis(millis, nanoOfMillisecond);

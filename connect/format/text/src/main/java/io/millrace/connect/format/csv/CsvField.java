@@ -1,6 +1,7 @@
 package io.millrace.connect.format.csv;
 
 import com.fasterxml.jackson.core.Base64Variants;
+import io.millrace.connect.format.CutDigits;
 import io.millrace.connect.format.DateOrder;
 import io.millrace.connect.format.DecodeException;
 import io.millrace.connect.format.NumberText;
@@ -38,12 +39,14 @@ final class CsvField {
     private final DateOrder dates;
     private final TemporalText temporal = new TemporalText();
     private final WrongValue wrong;
+    private final CutDigits cutDigits;
 
     CsvField(LogicalType type, CsvOptions options) {
         this.type = type;
         this.numbers = options.numbers();
         this.dates = options.dates();
         this.wrong = WrongValue.ofCsv(type);
+        this.cutDigits = new CutDigits(type);
         this.root = type.getTypeRoot();
         switch (root) {
             case ARRAY, ROW, MAP, MULTISET, RAW, STRUCTURED_TYPE, DISTINCT_TYPE, VARIANT ->
@@ -186,7 +189,7 @@ final class CsvField {
         }
         temporal.readTimestamp(in, first, last, root == LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE);
         if (column instanceof LongColumnBuilder longs) {
-            longs.append(temporal.millis());
+            longs.append(cutDigits.millisOf(temporal));
         } else {
             column.appendInternal(temporal.timestamp());
         }

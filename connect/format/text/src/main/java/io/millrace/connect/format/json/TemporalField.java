@@ -1,5 +1,6 @@
 package io.millrace.connect.format.json;
 
+import io.millrace.connect.format.CutDigits;
 import io.millrace.connect.format.DecodeException;
 import io.millrace.connect.format.TemporalText;
 import io.millrace.connect.format.WrongValue;
@@ -19,6 +20,7 @@ final class TemporalField extends JsonField {
     private final LogicalTypeRoot root;
     private final boolean dropsOffset;
     private final WrongValue wrong;
+    private final CutDigits cutDigits;
     private final TemporalText text = new TemporalText();
 
     TemporalField(LogicalType type, JsonOptions options) {
@@ -26,13 +28,14 @@ final class TemporalField extends JsonField {
         root = type.getTypeRoot();
         dropsOffset = options.dropsOffsets() && root == LogicalTypeRoot.TIMESTAMP_WITHOUT_TIME_ZONE;
         wrong = new WrongValue(type);
+        cutDigits = new CutDigits(type);
     }
 
     @Override
     void appendValue(JsonCursor cursor, ColumnBuilder column) throws DecodeException {
         int value = parse(cursor);
         if (column instanceof LongColumnBuilder longs) {
-            longs.append(text.millis());
+            longs.append(cutDigits.millisOf(text));
         } else if (column instanceof IntColumnBuilder ints) {
             ints.append(value);
         } else {
