@@ -97,8 +97,8 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
             table.shareTransactionsWith(kafka);
         } else if (other instanceof TableSink table && table.route == null) {
             shareTransactionsWith(table.kafka);
-        } else if (other instanceof TableSink table && usesLogAt(table.properties.bootstrapServers())) {
-            commits = table.commits; // that table has met the same sinks
+        } else if (other instanceof TableSink table) {
+            var unused = shareCommitsWith(table); // that table has met the same sinks
         }
         return false;
     }
