@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -66,8 +67,10 @@ class BrokerFailoverTest {
                 for (int node = 0; node < KafkaCluster.NODES; node++) {
                     send(producer);
                     cluster.kill(node);
-                    addNorthernShop();
+                    assertReady(up);
+                    addNorthernShop(() -> assertReady(up));
                     checkResults(up, producer, brokers);
+                    assertReady(up);
                     cluster.start(node);
                 }
 
@@ -78,7 +81,7 @@ class BrokerFailoverTest {
                 RunningFolder.until("the outage is reported", () -> !isHealthy(up));
                 assertNoNegativeLag(up);
                 cluster.start(0, 1);
-                addNorthernShop();
+                addNorthernShop(() -> {});
                 checkResults(up, producer, brokers);
                 RunningFolder.until("it is healthy again", () -> isHealthy(up));
             }
@@ -94,14 +97,34 @@ class BrokerFailoverTest {
         }
     }
 
-    /** A write that fails during a failover may be repeated. */
-    private void addNorthernShop() throws Exception {
+    /**
+     * A write that fails during a failover may be repeated.
+     *
+     * @param meanwhile runs again and again until the write has succeeded
+     */
+    private void addNorthernShop(Check meanwhile) throws Exception {
         String insert = "INSERT INTO regions VALUES (" + northernShops++ + ", 'north') ON CONFLICT DO NOTHING";
-        RunningFolder.until(
-                "the write succeeds",
-                () -> CommandRun.of("sql", "--project", folder.toString(), insert)
-                                .exitCode()
-                        == 0);
+        RunningFolder.until("the write succeeds", () -> {
+            FutureTask<CommandRun> write =
+                    new FutureTask<>(() -> CommandRun.of("sql", "--project", folder.toString(), insert));
+            Thread writer = new Thread(write);
+            writer.start();
+            RunningFolder.until("the write has ended", () -> {
+                meanwhile.run();
+                return !writer.isAlive();
+            });
+            return write.get().exitCode() == 0;
+        });
+    }
+
+    private interface Check {
+        void run() throws Exception;
+    }
+
+    /** A load balancer would remove all instances at once. */
+    private static void assertReady(RunningFolder up) throws Exception {
+        JsonNode answer = up.get("/ready");
+        assertThat(answer.path("status").asText()).as(answer::toString).isEqualTo("ok");
     }
 
     private void checkResults(RunningFolder up, Producer<String, String> producer, String brokers) throws Exception {

@@ -348,6 +348,39 @@ class LayersTest {
         }
     }
 
+    @Test
+    @Tag("extended")
+    void aWindowViewEqualsItsQueryOrCountsItsLateRows() throws Exception {
+        String hourly = "CREATE TABLE %s AS SELECT window_start, COUNT(*) AS n"
+                + " FROM TABLE(TUMBLE(TABLE flights, DESCRIPTOR(departed), INTERVAL '1' HOUR)) GROUP BY window_start, window_end";
+        write(
+                "flights.sql",
+                "CREATE TABLE flights (delay INT, departed TIMESTAMP(3), WATERMARK FOR departed AS departed)"
+                        + topic("flights"));
+        write("before.sql", hourly.formatted("at_first"));
+        try (RunningFolder up = new RunningFolder(folder, 1)) {
+            fly(up, 0, "01 08:00");
+            fly(up, 0, "01 09:30");
+            RunningFolder.until(
+                    "the window has closed", () -> counts(up, "at_first").equals(List.of("1")));
+            fly(up, 0, "01 08:30");
+            RunningFolder.until("the row is counted as late", () -> lateRows(up, "before") == 1);
+
+            write("after.sql", hourly.formatted("later_on"));
+
+            RunningFolder.until(
+                    "the later view has the window",
+                    () -> up.get("/api/tables/later_on").path("rows").has(0));
+            long counted = Long.parseLong(counts(up, "later_on").get(0));
+            RunningFolder.until("every row is accounted for", () -> counted + lateRows(up, "after") == 2);
+            assertThat(counts(up, "at_first")).containsExactly("1");
+        }
+    }
+
+    private static long lateRows(RunningFolder up, String pipeline) throws Exception {
+        return up.get("/api/pipelines/" + pipeline).path("lateRows").asLong();
+    }
+
     private static void fly(RunningFolder up, int delay, String time) throws Exception {
         up.post("/api/topics/flights", List.of(Map.of("delay", delay, "departed", "2001-01-" + time + ":00")));
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.testkit.Await;
+import io.millrace.testkit.PostgresServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.ResultSet;
@@ -109,6 +110,36 @@ class LargerThanMemoryTest {
         Await.until("the new version is shown", LIMIT, () -> {
             assertThat(server.log()).doesNotContain("error:");
             return query("SELECT n, total FROM results").equals(expected);
+        });
+    }
+
+    /** A TRUNCATE deletes every key of the feed's topic. */
+    @Test
+    @Tag("programs")
+    void aCdcTableWhoseKeysExceedTheHeapIsTruncated() throws Exception {
+        long keys = HEAP_BYTES / TEXT_BYTES;
+        try (PostgresServer postgres = PostgresServer.start("wal_level=logical")) {
+            postgres.execute("CREATE TABLE wide (k text PRIMARY KEY, id bigint); INSERT INTO wide SELECT "
+                    + TEXT.formatted("id") + ", id FROM generate_series(1, " + keys + ") AS id");
+            start("""
+                    CREATE TABLE wide (k STRING, id BIGINT, PRIMARY KEY (k) NOT ENFORCED) WITH ('connector' = 'postgres-cdc',
+                      'hostname' = '127.0.0.1', 'port' = '%d', 'username' = '%s', 'password' = '', 'database-name' = 'postgres',
+                      'table-name' = 'wide');
+                    CREATE TABLE results AS SELECT COUNT(*) AS n, SUM(id) AS total FROM wide;
+                    """.formatted(postgres.port(), PostgresServer.USER));
+            awaitResults(keys, keys * (keys + 1) / 2);
+
+            postgres.execute("TRUNCATE wide; INSERT INTO wide VALUES ('new', 7)");
+
+            awaitResults(1, 7);
+            server.close();
+        }
+    }
+
+    private void awaitResults(long count, long total) throws Exception {
+        Await.until("the table has " + count + " rows", LIMIT, () -> {
+            assertThat(server.log()).doesNotContain("error:", "OutOfMemoryError");
+            return query("SELECT n, total FROM results").equals(List.of(count, total));
         });
     }
 

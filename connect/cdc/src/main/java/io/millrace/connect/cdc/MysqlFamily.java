@@ -75,7 +75,7 @@ final class MysqlFamily implements DebeziumConnector {
     }
 
     /** Debezium's classes for MySQL, seen from where its driver is: in {@code lib/}, among the jars of users. */
-    private static ClassLoader withDriver() {
+    static ClassLoader withDriver() {
         ClassLoader users = Thread.currentThread().getContextClassLoader();
         try {
             Class.forName(DRIVER, false, users);

@@ -1,9 +1,11 @@
 package io.millrace.connect.cdc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.connect.TableOptions;
 import io.millrace.data.BrokerLogins;
+import io.millrace.data.MillraceException;
 import io.millrace.dataflow.TableDefinition;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,5 +38,19 @@ class MysqlConnectorTest {
                                 new TableDefinition("t", "t", type, List.of("f0"), List.of(), options))))
                 .containsEntry("schema.history.internal.producer.security.protocol", "SASL_SSL")
                 .containsEntry("schema.history.internal.consumer.sasl.mechanism", "PLAIN");
+    }
+
+    @Test
+    void aMissingDriverIsReportedWithTheFolderThatIsRead() {
+        Thread thread = Thread.currentThread();
+        ClassLoader before = thread.getContextClassLoader();
+        thread.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+        try {
+            assertThatThrownBy(MysqlFamily::withDriver)
+                    .isInstanceOfSatisfying(MillraceException.class, e -> assertThat(e.hint())
+                            .contains("into " + Path.of(System.getProperty("user.dir"), "lib") + " "));
+        } finally {
+            thread.setContextClassLoader(before);
+        }
     }
 }
