@@ -304,6 +304,7 @@ final class DatabaseSeed implements AutoCloseable {
         DatabaseTable table = DatabaseTable.pick(followed, random);
         if (seed % 3 == 0 && database.hasTransactionalDdl()) {
             begin();
+            execute("SET CONSTRAINTS ALL IMMEDIATE; SET CONSTRAINTS ALL DEFERRED"); // TRUNCATE refuses pending checks
             change(table, 0, Integer.MAX_VALUE, "TRUNCATE " + table.name);
             ddl.add("TRUNCATE " + table.name);
             changeSome();
