@@ -811,7 +811,7 @@
         <configuration>
           <!-- Most code of a test runs once or twice: compiling it well costs more than it saves, and so does sweeping it away.
                ShortLivedJvm explains the options for huge pages and the symbol table. -->
-          <argLine>"-Djava.io.tmpdir=${test.tmpdir}" -Djdk.httpclient.keepalive.timeout=20 -Xmx2g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=512m -XX:-MethodFlushing -Xmn256m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:${verify.bytecode}BytecodeVerificationRemote -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:+UnlockExperimentalVMOptions -XX:SymbolTableSize=524288 --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</argLine>
+          <argLine>"-Djava.io.tmpdir=${test.tmpdir}" -Djdk.httpclient.keepalive.timeout=20 -da:org.apache.calcite... -Xmx2g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=512m -XX:-MethodFlushing -Xmn256m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:${verify.bytecode}BytecodeVerificationRemote -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:+UnlockExperimentalVMOptions -XX:SymbolTableSize=524288 --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</argLine>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>

@@ -129,18 +129,32 @@ final class OverWindows {
             if (takesUpdates || (!isMarked(window) && isInsertOnly(call(node, "getInput"), context))) {
                 return node;
             }
-            int column = 0;
-            while (isTime(window, sortKey(column))) {
-                if (++column == fields(call(node, "getInput")).size()) {
-                    return node;
-                }
-            }
-            Object keys = calcite.callStatic("org.apache.calcite.rel.RelCollations", "of", List.of(sortKey(column)));
-            Object standIn = withGroup(
-                    window, group(group, keys, 0, (List<?>) field(group, "aggCalls"), 0), call(window, "getConstants"));
+            // The planner merges windows that look alike, so the stand-in keeps its order, or gets one that no query
+            // has.
+            List<?> order = order(group).isEmpty() ? List.of(unusedSortKey()) : order(group);
+            Object keys = calcite.callStatic("org.apache.calcite.rel.RelCollations", "of", order);
+            Object standIn = calcite.create(
+                    LOGICAL,
+                    call(window, "getCluster"),
+                    call(window, "getTraitSet"),
+                    call(window, "getInput"),
+                    call(window, "getConstants"),
+                    withNumberAt(window, (int) call(order.get(0), "getFieldIndex")),
+                    List.of(group(group, keys, 0, (List<?>) field(group, "aggCalls"), 0)));
             disguised.put(standIn, withGroup(window, group, markedConstants(window)));
             return withWindow(node, standIn);
         });
+    }
+
+    /** The row type of a window, except that one column is certain not to be a time attribute. */
+    private Object withNumberAt(Object window, int column) throws ReflectiveOperationException {
+        List<Object> types = new ArrayList<>(Relations.map(fields(window), field -> call(field, "getType")));
+        types.set(column, call(new Relations(calcite, window).bigint(0), "getType"));
+        return call(
+                call(call(window, "getCluster"), "getTypeFactory"),
+                "createStructType",
+                types,
+                call(call(window, "getRowType"), "getFieldNames"));
     }
 
     /** Undoes {@link #disguise}. The windows are then marked as reading changing rows. */
@@ -295,8 +309,9 @@ final class OverWindows {
         return calcite.type(PLAN + "schema.TimeIndicatorRelDataType").isInstance(type);
     }
 
-    private Object sortKey(int column) throws ReflectiveOperationException {
-        return calcite.create("org.apache.calcite.rel.RelFieldCollation", column);
+    private Object unusedSortKey() throws ReflectiveOperationException {
+        String key = "org.apache.calcite.rel.RelFieldCollation";
+        return calcite.create(key, 0, calcite.callStatic(key + "$Direction", "valueOf", "STRICTLY_ASCENDING"));
     }
 
     private static List<?> groups(Object window) throws ReflectiveOperationException {

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /** The hash of everything that a plan is a function of. */
 final class PlanCacheKey {
     /** Raised when {@link PlannedScript} changes its shape, or scripts get other plans than before. */
-    private static final String FORMAT = "12";
+    private static final String FORMAT = "13";
 
     private final MessageDigest digest;
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The steps by which Flink plans streams, and two more, before and after the one that computes subqueries by joins. There the planner
  * takes a table that is read twice for one, so that a join is by another column where it is read for the second time; and it gives up
  * where a temporal join stands beside a subquery, since the time of that join refers to a row as well. Further steps are those of {@link OverWindows},
- * {@link SubquerySteps} and {@link TimeAttributes}.
+ * {@link SubquerySteps}, {@link SimilarNodes} and {@link TimeAttributes}.
  */
 final class PlannerProgram {
     private static final String PROGRAMS = "org.apache.flink.table.planner.plan.optimize.program.";
@@ -86,6 +86,8 @@ final class PlannerProgram {
                 SUBQUERIES_AS_JOINS,
                 step(step, (tree, context) -> subqueries.decorrelated(flinks, tree, context)));
         addBefore.invoke(program, AFTER_IT, "unmarked", step(step, (tree, context) -> trees.unmarked(tree)));
+        SimilarNodes similar = new SimilarNodes(loader);
+        addBefore.invoke(program, AFTER_IT, "separated", step(step, (tree, context) -> similar.separated(tree)));
         Calcite calcite = new Calcite(loader);
         addBefore.invoke(
                 program,

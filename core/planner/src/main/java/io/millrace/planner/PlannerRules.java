@@ -34,7 +34,7 @@ final class PlannerRules {
     /** Takes any filter on a rank for a top-N, and fails if it has no upper bound. */
     static final String ANY_RANK_AS_TOP_N = "FlinkLogicalRankRuleForRangeEnd";
 
-    /** Looks for a filter that all readers of an upsert table share, and fails if that is just a column. */
+    /** Looks for a filter that all readers of an upsert table share, and fails if that is just a column, or is all that a reader has. */
     static final String COMMON_FILTER = "FlinkMarkChangelogNormalizeProgram";
 
     /** Stands for interval joins over rows that change; see {@link TimeAttributes}. */
@@ -45,6 +45,9 @@ final class PlannerRules {
 
     /** Drops the constant keys of a grouping, and fails if one is NULL where the type says that it cannot be. */
     private static final String CONSTANT_GROUP_KEYS = "AggregateProjectPullUpConstantsRule";
+
+    /** Drops the arguments of {@code COALESCE} after one that is never NULL, and fails if the result then has another type. */
+    private static final String SHORTER_COALESCE = "RemoveUnreachableCoalesceArgumentsRule";
 
     /** These offer a filter to a connector, and fail on a constant NULL of an event time. */
     static final String FILTERS_IN_SOURCES =
@@ -69,12 +72,16 @@ final class PlannerRules {
     private static final Map<String, String> FAILING_CLASSES = Map.of(
             COMMON_FILTER,
             COMMON_FILTER,
+            "PushCalcPastChangelogNormalizeRule",
+            COMMON_FILTER,
             "StreamPhysicalOverAggregateBase",
             CONSTANT_SORT_KEYS,
             "RexNodeToExpressionConverter",
             FILTERS_IN_SOURCES,
             CONSTANT_GROUP_KEYS,
-            CONSTANT_GROUP_KEYS);
+            CONSTANT_GROUP_KEYS,
+            SHORTER_COALESCE,
+            SHORTER_COALESCE);
 
     /** These rules only make a plan cheaper, so one that fails can be left out. */
     private static final Pattern FAILED_OPTIMIZATION =
@@ -159,10 +166,15 @@ final class PlannerRules {
 
     private static String plan(
             TableEnvironment environment, @Nullable Pattern without, Supplier<CompiledPlan> compile) {
+        return withProgram(environment, without, () -> PlanJson.of(environment, compile.get()));
+    }
+
+    /** Runs what needs the optimizer with the steps of {@link PlannerProgram}. */
+    static <T> T withProgram(TableEnvironment environment, @Nullable Pattern without, Supplier<T> work) {
         PlannerConfig usual = environment.getConfig().getPlannerConfig();
         environment.getConfig().setPlannerConfig(PlannerProgram.of(environment, without));
         try {
-            return PlanJson.of(environment, compile.get());
+            return work.get();
         } finally {
             environment.getConfig().setPlannerConfig(usual);
         }
@@ -196,6 +208,9 @@ final class PlannerRules {
         if (CompiledPlanJson.type(node).matches("stream-exec-(exchange|calc)")) {
             return plan.inputs(node).stream().anyMatch(input -> isTotal(plan, input));
         }
-        return node.has("aggCalls") && node.path("grouping").isEmpty();
+        // Calcite writes a total without any function as one constant row.
+        return node.has("aggCalls")
+                ? node.path("grouping").isEmpty()
+                : node.has("tuples") && node.path("outputType").toString().contains("dummy");
     }
 }

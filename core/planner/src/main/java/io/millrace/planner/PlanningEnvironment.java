@@ -23,6 +23,7 @@ import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.StatementSet;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.TableResult;
+import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.catalog.GenericInMemoryCatalog;
 import org.apache.flink.table.catalog.ObjectIdentifier;
@@ -97,6 +98,12 @@ final class PlanningEnvironment {
         TableEnvironment environment = TableEnvironment.create(settings);
         if (IS_FIRST.getAndSet(false)) {
             WorkFolder.trackUnpackedLibraries();
+            // Flink's planner violates Calcite's assertions for valid queries, and users' tests run with -ea.
+            ((TableEnvironmentImpl) environment)
+                    .getPlanner()
+                    .getClass()
+                    .getClassLoader()
+                    .setPackageAssertionStatus("org.apache.calcite", false);
         }
         ConstantExpressions.leaveWhatFails(environment);
         NeighborTypes.correct(environment);
@@ -297,7 +304,9 @@ final class PlanningEnvironment {
                     && environment.getParser().parse(text).get(0) instanceof CreateTableOperation create) {
                 return environment.executeInternal(TransactionPrefix.addTo(create));
             }
-            return environment.executeSql(text);
+            return statement.kind() == StatementKind.EXPLAIN
+                    ? PlannerRules.withProgram(environment, null, () -> environment.executeSql(text))
+                    : environment.executeSql(text);
         } catch (Exception | LinkageError | AssertionError e) { // Flink lets a checked exception of its parser through.
             throw errors.translate(e, statement);
         }

@@ -288,6 +288,15 @@ final class Relations {
                 REL + "logical.LogicalProject", "create", input, List.of(), expressions, type, variables);
     }
 
+    /** Constant rows with a further column. */
+    Object valuesWith(Object values, Object literal) throws ReflectiveOperationException {
+        Object type = call(project(values, concat(columns(values, 0, width(values)), List.of(literal))), "getRowType");
+        List<Object> rows =
+                map(call(values, "getTuples"), row -> immutable("List", concat(list(row), List.of(literal))));
+        return calcite.callStatic(
+                REL + "logical.LogicalValues", "create", call(values, "getCluster"), type, immutable("List", rows));
+    }
+
     Object filter(Object input, Object condition) throws ReflectiveOperationException {
         return calcite.callStatic(REL + "logical.LogicalFilter", "create", input, condition);
     }

@@ -33,7 +33,7 @@ final class SubquerySteps {
         this.calcite = new Calcite(loader);
     }
 
-    /** Comes before Flink makes semi joins. If a correlated subquery has a limit, or a total that is tested, it leaves no subquery for that. */
+    /** Comes before Flink makes semi joins. It leaves no subquery for that if a correlated one has a form that Flink gets wrong. */
     Object prepared(Object given, Object context) throws ReflectiveOperationException {
         Relations relations = new Relations(calcite, given);
         Object tree = withFilters(relations, given);
@@ -43,7 +43,12 @@ final class SubquerySteps {
                 node -> relations.is(node, "Join") && readsJoinedRow(relations, call(node, "getCondition")))) {
             throw new Decorrelation.Unsupported();
         }
-        if (!any(relations, tree, node -> isCorrelatedLimit(relations, node) || testsTotal(relations, node))) {
+        if (!any(
+                relations,
+                tree,
+                node -> isCorrelatedLimit(relations, node)
+                        || testsTotal(relations, node)
+                        || comparesOuterWithSubquery(relations, node))) {
             return QuantifiedSubqueries.exact(relations, tree, true);
         }
         Class<?> rules = calcite.type("org.apache.calcite.rel.rules.CoreRules");
@@ -163,6 +168,30 @@ final class SubquerySteps {
             }
         }
         return false;
+    }
+
+    /** Whether a condition in a subquery has both a value of the outer row and a further subquery. Flink takes another column for the latter. */
+    private static boolean comparesOuterWithSubquery(Relations relations, Object node)
+            throws ReflectiveOperationException {
+        if (relations.is(node, "Filter")) {
+            for (Object conjunct : relations.conjuncts(call(node, "getCondition"))) {
+                if (!relations.subqueries(conjunct).isEmpty() && readsOuterRow(relations, conjunct)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** What the subqueries of the expression read does not count. */
+    private static boolean readsOuterRow(Relations relations, Object expression) throws ReflectiveOperationException {
+        if (relations.isExpression(expression, "RexFieldAccess")) {
+            return readsOuterRow(relations, call(expression, "getReferenceExpr"));
+        }
+        return relations.isExpression(expression, "RexCall")
+                ? Relations.map(call(expression, "getOperands"), each -> readsOuterRow(relations, each))
+                        .contains(true)
+                : relations.isExpression(expression, "RexCorrelVariable");
     }
 
     /** Flink drops such keys, and then has a group although there are no rows. An {@code EXISTS} without correlation has this form. */

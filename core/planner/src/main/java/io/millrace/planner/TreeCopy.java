@@ -37,7 +37,7 @@ final class TreeCopy {
     Object marked(Object tree) throws ReflectiveOperationException {
         if (scan.isInstance(tree)) {
             List<Object> hints = new ArrayList<>((List<?>) call(tree, "getHints"));
-            hints.add(mark());
+            hints.add(hint(new Calcite(loader), "OPTIONS", marks++));
             return scan(tree, hints);
         } else if (snapshot.isInstance(tree)
                 && call(tree, "getPeriod").toString().startsWith("$cor")) {
@@ -66,14 +66,10 @@ final class TreeCopy {
         return time == null ? copy(tree, inputs) : snapshot(tree, inputs.get(0), time);
     }
 
-    private Object mark() throws ReflectiveOperationException {
-        Object builder = loader.loadClass("org.apache.calcite.rel.hint.RelHint")
-                .getMethod("builder", String.class)
-                .invoke(null, "OPTIONS");
-        builder.getClass()
-                .getMethod("hintOption", String.class, String.class)
-                .invoke(builder, MARK, String.valueOf(marks++));
-        return call(builder, "build");
+    /** A hint that equals no other one, as long as the numbers differ. */
+    static Object hint(Calcite calcite, String name, int number) throws ReflectiveOperationException {
+        Object builder = calcite.callStatic("org.apache.calcite.rel.hint.RelHint", "builder", name);
+        return call(call(builder, "hintOption", MARK, String.valueOf(number)), "build");
     }
 
     /** A time that no other constant has. */

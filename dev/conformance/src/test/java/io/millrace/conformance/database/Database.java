@@ -105,6 +105,16 @@ final class Database implements AutoCloseable {
         return rows;
     }
 
+    /** The same without DuckDB's optimizer, which has given wrong answers. It is too slow for large tables. */
+    List<String> queryUnoptimized(String sql) throws SQLException {
+        run("PRAGMA disable_optimizer");
+        try {
+            return query(sql);
+        } finally {
+            run("PRAGMA enable_optimizer");
+        }
+    }
+
     @Override
     public void close() throws SQLException {
         connection.close();

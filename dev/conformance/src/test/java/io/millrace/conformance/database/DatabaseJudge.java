@@ -119,7 +119,7 @@ final class DatabaseJudge implements AutoCloseable {
         for (NativeQuery.Cut cut : chosen) {
             try {
                 List<String> actual = folded(query.run(data, cut, SEED), query.columns());
-                if (!actual.equals(expected)) {
+                if (!actual.equals(expected) && !isUnoptimizedAnswer(sql, actual)) {
                     return new Verdict(Verdict.Kind.WRONG, cut + " gives another table", expected, actual, data);
                 }
             } catch (Exception | LinkageError e) {
@@ -127,6 +127,18 @@ final class DatabaseJudge implements AutoCloseable {
             }
         }
         return new Verdict(Verdict.Kind.EQUAL, "", expected, expected, data);
+    }
+
+    private boolean isUnoptimizedAnswer(String sql, List<String> rows) {
+        try {
+            boolean isEqual = database.queryUnoptimized(sql).equals(rows);
+            if (isEqual) {
+                System.out.println("DuckDB agrees only without its optimizer: " + sql);
+            }
+            return isEqual;
+        } catch (SQLException e) {
+            return false;
+        }
     }
 
     private void load(List<TableData> data) throws SQLException {

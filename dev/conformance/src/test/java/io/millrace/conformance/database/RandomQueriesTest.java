@@ -28,6 +28,9 @@ class RandomQueriesTest {
     /** Over how many sets of streams a query is judged. */
     private static final int STREAMS = Integer.getInteger("oracle.streams", 3);
 
+    /** How often a query is united with {@linkplain EditedCopies an edited copy}. */
+    private static final int COPIES_PERCENT = Integer.getInteger("oracle.copies", 10);
+
     private static final int SHRINK_TRIES = 200;
     /** How many findings are made small; the others are likely to be the same ones. */
     private static final int MADE_SMALL = Integer.getInteger("oracle.small", 10);
@@ -89,7 +92,8 @@ class RandomQueriesTest {
     }
 
     private static String sql(Choices choices) {
-        return new QueryMaker(choices, InputTables.ALL).query().sql();
+        String sql = new QueryMaker(choices, InputTables.ALL).query().sql();
+        return choices.chance(COPIES_PERCENT) ? EditedCopies.united(sql, choices) : sql;
     }
 
     private static List<TableData> data(long seed) {

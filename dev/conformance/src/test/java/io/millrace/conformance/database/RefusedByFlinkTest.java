@@ -6,9 +6,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Valid queries on which Flink's planner fails, or in which it takes a timestamp for an event time, give a database's answers. */
+/** Valid queries on which Flink's planner fails, or for which it makes a wrong plan, give a database's answers. */
 @Tag("slow")
 @Tag("extended")
 class RefusedByFlinkTest {
@@ -27,6 +28,9 @@ class RefusedByFlinkTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "SELECT DISTINCT t.c FROM (SELECT id FROM items WHERE n = 7) e, (SELECT n, COUNT(b) c FROM notes GROUP BY n) t",
+                "SELECT t10.c7 AS c9, t5.c5 AS c10, t10.c7 AS c11 FROM (SELECT t4.c1 AS c3, t1.id AS c4, t2.n AS c5 FROM accounts AS t1 RIGHT JOIN stock AS t2 ON t1.id = t2.id CROSS JOIN LATERAL (SELECT t3.n AS c1, t3.m AS c2 FROM lines AS t3 WHERE t3.m = t2.m ORDER BY t3.m DESC, t3.n, t3.m LIMIT 3) AS t4 ORDER BY c4 ASC, c3, c5 LIMIT 4) AS t5 LEFT JOIN (SELECT CAST(CAST(t6.p - t6.n AS DECIMAL(10, 2)) + t6.n AS DECIMAL(10, 2)) AS c6, (t6.id - t6.n) AS c7, (t6.p > (SELECT COUNT(*) FROM rates AS t8 WHERE t8.g = t6.g)) AS c8 FROM items AS t6 WHERE (t6.n BETWEEN 1 AND 1 AND (t6.b <= t6.b OR t6.n = 3)) EXCEPT SELECT t9.p, t9.n, t9.b FROM items AS t9) AS t10 ON t5.c4 = t10.c7 WHERE (('a' LIKE 'a%' OR t5.c4 <> 0) AND t5.c3 <> COALESCE(t10.c7, t5.c4))",
+                "SELECT ts, COUNT(*) OVER (ORDER BY ts) AS n FROM rates",
                 "SELECT t1.d AS c1, (t2.n IN (SELECT t3.id FROM events AS t3 WHERE t3.x = t1.x AND (SELECT SUM(t5.m) FROM stock AS t5 WHERE t5.id > t3.id) > 1)) AS c2 FROM accounts AS t1 LEFT JOIN notes AS t2 ON t1.g = t2.g AND t1.d IS DISTINCT FROM t1.d",
                 "SELECT t10.c10 AS c13, COUNT(*) AS c14, SUM(t10.c8) AS c15, COUNT(t12.c12) AS c16 FROM (SELECT t9.c5 AS c7, SUM(DISTINCT t9.c6) AS c8, MAX(t7.c2) AS c9, PERCENTILE_DISC(0.25) WITHIN GROUP (ORDER BY t9.c5) AS c10 FROM (SELECT *, SUM(c3) OVER (PARTITION BY c2 ORDER BY c2) AS c4 FROM (SELECT c1, c2, c3 FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY c1 ORDER BY c2 ASC, c1) AS c3 FROM (SELECT t1.shelf AS c1, t1.shelf AS c2 FROM stock AS t1 EXCEPT SELECT t3.g, t3.g FROM rates AS t2 FULL JOIN lines AS t3 ON t2.g = t3.g) AS t4) AS t5 WHERE c3 = 1) AS t6) AS t7 CROSS JOIN LATERAL (SELECT t8.m AS c5, t8.m AS c6 FROM stock AS t8 WHERE t8.m = t7.c3 ORDER BY t8.shelf, t8.m, t8.m LIMIT 1 OFFSET 1) AS t9 GROUP BY GROUPING SETS ((t9.c5), ()) HAVING AVG(CAST(t9.c6 AS DOUBLE)) = CAST(-0.25 AS DOUBLE)) AS t10 LEFT JOIN LATERAL (SELECT COUNT(*) AS c11, COALESCE(MIN(t11.g), 'a') AS c12 FROM items AS t11 WHERE t11.id = CASE WHEN t11.id NOT IN (2, 2) THEN t11.n ELSE t11.id END) AS t12 ON TRUE WHERE EXISTS (SELECT 1 FROM items AS t13) GROUP BY t10.c10",
                 "SELECT c14 FROM (SELECT *, MAX(c9) OVER (ORDER BY c10) AS c14 FROM (SELECT c9, c10, c11, c12 FROM (SELECT *, ROW_NUMBER() OVER (ORDER BY c11 DESC NULLS LAST, c9, c10, c12) AS c13 FROM (SELECT *, MAX(c11) OVER (PARTITION BY c10 ORDER BY c9) AS c12 FROM (SELECT *, MAX(c9) OVER (PARTITION BY c9 ORDER BY c10) AS c11 FROM (SELECT g AS c9, SUM(n) AS c10 FROM events GROUP BY g) AS t13) AS t14) AS t15) AS t16 WHERE c13 = 2) AS t17) AS t18 JOIN notes ON notes.g = t18.c9",
@@ -46,5 +50,23 @@ class RefusedByFlinkTest {
             })
     void queriesEqualADatabase(String sql) {
         judge.assertEqual(sql, 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "SELECT id, COUNT(*) OVER (%s) FROM rates | ORDER BY ts | ORDER BY ts DESC",
+                "SELECT id, ts, COUNT(*) OVER (%s) FROM rates | ORDER BY ts | ORDER BY id",
+                "SELECT id, COUNT(*) OVER (ORDER BY n NULLS %s) FROM items | FIRST | LAST",
+                "SELECT id, LAG(n, %s) OVER (ORDER BY id) FROM items | 1 | 2",
+                "SELECT id, LAG(n%s OVER (ORDER BY id) FROM items | ) | [[) IGNORE NULLS:: IGNORE NULLS)]]",
+                "SELECT x, LAG(x, %s) OVER (ORDER BY x) FROM (VALUES (1), (2), (3)) t(x) | 1 | 2",
+                "SELECT id, SUM(n) OVER (ORDER BY id ROWS %s PRECEDING) FROM items | 1 | 2",
+                "SELECT %s FROM (SELECT LAG(n, 1) OVER w AS a, LAG(n, 2) OVER w AS b FROM items WINDOW w AS (ORDER BY id)) t | a | b",
+                "(SELECT id, n FROM items ORDER BY n NULLS %s, id LIMIT 2) | FIRST | LAST"
+            })
+    void partsThatDifferInOneDetailAreNotMerged(String part, String one, String other) {
+        judge.assertEqual(part.formatted(one) + " UNION ALL " + part.formatted(other), 2);
     }
 }
