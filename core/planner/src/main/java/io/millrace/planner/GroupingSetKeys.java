@@ -60,8 +60,10 @@ final class GroupingSetKeys {
             intercept(query, ofCalcite.getDeclaredField("columnUniquenessHandler"), arguments -> false);
             intercept(query, ofCalcite.getDeclaredField("uniqueKeysHandler"), arguments -> Set.of());
             intercept(query, query.getClass().getDeclaredField("uniqueGroupsHandler"), arguments -> arguments[2]);
-            Field distinctRows = ofCalcite.getDeclaredField("distinctRowCountHandler");
-            install(query, distinctRows, unknownIfFailing(new Handler(query, distinctRows.getType(), null)));
+            for (String name : Set.of("distinctRowCountHandler", "populationSizeHandler")) {
+                Field estimate = ofCalcite.getDeclaredField(name);
+                install(query, estimate, unknownIfFailing(new Handler(query, estimate.getType(), null)));
+            }
             return query;
         } catch (ReflectiveOperationException e) {
             throw otherPlanner(e);

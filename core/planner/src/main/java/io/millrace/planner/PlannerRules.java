@@ -53,6 +53,8 @@ final class PlannerRules {
     static final String FILTERS_IN_SOURCES =
             "PushFilterIntoTableSourceScanRule|PushFilterInCalcIntoTableSourceScanRule|PushPartitionIntoTableSourceScanRule";
 
+    private static final String INTERVAL_JOIN = "stream-exec-interval-join";
+
     /** How {@code GROUPING SETS}, {@code ROLLUP} and {@code CUBE} appear in a plan. */
     private static final String GROUPING_SETS = "\"stream-exec-expand_";
     /** How {@code INTERSECT ALL} and {@code EXCEPT ALL} appear in a plan. */
@@ -192,7 +194,29 @@ final class PlannerRules {
         if (joinsTotal(planJson)) {
             rules.add(TOTAL_BEFORE_JOIN);
         }
+        if (joinsLatestRowsInInterval(planJson)) {
+            rules.add(CHANGING_INTERVALS);
+        }
         return rules;
+    }
+
+    /** Flink takes a rank by descending event time and further keys for one that only inserts. */
+    private static boolean joinsLatestRowsInInterval(String planJson) {
+        if (!planJson.contains(INTERVAL_JOIN)) {
+            return false;
+        }
+        CompiledPlanJson plan = CompiledPlanJson.parse(planJson);
+        return plan.nodes().stream()
+                .filter(node -> CompiledPlanJson.type(node).equals(INTERVAL_JOIN))
+                .anyMatch(join -> readsDescendingRank(plan, join));
+    }
+
+    private static boolean readsDescendingRank(CompiledPlanJson plan, JsonNode node) {
+        return plan.inputs(node).stream()
+                .anyMatch(input -> CompiledPlanJson.type(input).equals("stream-exec-rank")
+                        ? !input.at("/orderBy/fields/0/isAscending").asBoolean(true)
+                        : CompiledPlanJson.type(input).matches("stream-exec-(exchange|calc|union)")
+                                && readsDescendingRank(plan, input));
     }
 
     /** Whether an aggregate that has no groups is joined with anything. */

@@ -113,7 +113,8 @@ final class DatabasePipeline {
     private void append(StringBuilder sql, String table, Function<String, String> declare, boolean hasSink) {
         sql.append(declare.apply(table) + " WITH (" + database.cdcOptions() + ", 'table-name' = '" + table + "');\n");
         sql.append(declare.apply(served(table)) + " WITH ('connector' = 'served', 'partitions' = '1');\n");
-        // The alias keeps the statement from passing for that of a removed pipeline under a new name, which would then run it.
+        // The alias keeps the statement from passing for that of a removed pipeline under a new name, which would then
+        // run it.
         sql.append("INSERT INTO " + served(table) + " SELECT * FROM " + table + " AS " + name + ";\n");
         if (hasSink) {
             String sink = table + "_sink";
