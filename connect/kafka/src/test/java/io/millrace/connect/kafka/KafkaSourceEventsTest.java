@@ -308,6 +308,8 @@ class KafkaSourceEventsTest extends KafkaSourceCase {
                 assertThat(run.awaitEnd().rows()).containsExactly("+I(1, null)", "+I(2, null)", "+I(3, null)");
             }
             producer.commitTransaction();
+            // The commit returns before its marker is written.
+            KafkaFixture.await(() -> KafkaFixture.readCommitted(broker, topic).size() == 2);
             try (Run run = run(events(topic, "scan.bounded.mode", "latest-offset"))) {
                 assertThat(run.awaitEnd().rows()).containsExactly("+I(1, null)", "+I(3, null)");
             }
