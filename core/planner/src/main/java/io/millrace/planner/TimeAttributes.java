@@ -16,6 +16,7 @@ import org.apache.flink.types.RowKind;
  *
  * <ul>
  *   <li>in a set operation whose other input has an ordinary timestamp, which Flink refuses;
+ *   <li>in constant rows, such as the maximum of a table that is known to be empty;
  *   <li>in an interval join over rows that change, which it refuses too;
  *   <li>in an interval join with a timestamp that is an event time only because Calcite has cast it to the type of one. No watermark
  *       describes such a column, so the join would drop its rows as late.
@@ -53,6 +54,10 @@ final class TimeAttributes {
         Relations relations = new Relations(calcite, node);
         if (relations.is(node, "SetOp")) {
             return withEqualTimes(relations, node);
+        } else if (name(node).equals("Values")
+                && !times(node).isEmpty()
+                && !list(call(node, "getTuples")).isEmpty()) {
+            return materializing(relations, node, times(node));
         } else if (relations.is(node, "Join") && isIntervalJoin(node) && !canKeepInterval(relations, node)) {
             // Flink finds no bounds in such a condition.
             Object hidden = relations.apply("IS_NOT_FALSE", call(node, "getCondition"));

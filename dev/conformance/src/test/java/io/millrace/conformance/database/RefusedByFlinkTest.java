@@ -28,6 +28,7 @@ class RefusedByFlinkTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "SELECT *, COUNT(*) OVER (ORDER BY c) AS n FROM (SELECT MAX(ts) AS c FROM events WHERE ts IS NULL) AS t",
                 "WITH t AS (SELECT id, ts FROM (SELECT id, ts, ROW_NUMBER() OVER (ORDER BY ts DESC, id) AS r FROM events) x WHERE r = 1) SELECT a.id, b.id FROM t a LEFT JOIN t b ON a.ts = b.ts AND b.id > 0",
                 "SELECT DISTINCT t.c FROM (SELECT id FROM items WHERE n = 7) e, (SELECT n, COUNT(b) c FROM notes GROUP BY n) t",
                 "SELECT t10.c7 AS c9, t5.c5 AS c10, t10.c7 AS c11 FROM (SELECT t4.c1 AS c3, t1.id AS c4, t2.n AS c5 FROM accounts AS t1 RIGHT JOIN stock AS t2 ON t1.id = t2.id CROSS JOIN LATERAL (SELECT t3.n AS c1, t3.m AS c2 FROM lines AS t3 WHERE t3.m = t2.m ORDER BY t3.m DESC, t3.n, t3.m LIMIT 3) AS t4 ORDER BY c4 ASC, c3, c5 LIMIT 4) AS t5 LEFT JOIN (SELECT CAST(CAST(t6.p - t6.n AS DECIMAL(10, 2)) + t6.n AS DECIMAL(10, 2)) AS c6, (t6.id - t6.n) AS c7, (t6.p > (SELECT COUNT(*) FROM rates AS t8 WHERE t8.g = t6.g)) AS c8 FROM items AS t6 WHERE (t6.n BETWEEN 1 AND 1 AND (t6.b <= t6.b OR t6.n = 3)) EXCEPT SELECT t9.p, t9.n, t9.b FROM items AS t9) AS t10 ON t5.c4 = t10.c7 WHERE (('a' LIKE 'a%' OR t5.c4 <> 0) AND t5.c3 <> COALESCE(t10.c7, t5.c4))",
