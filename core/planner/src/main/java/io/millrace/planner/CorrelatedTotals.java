@@ -41,6 +41,28 @@ final class CorrelatedTotals {
         return false;
     }
 
+    /** Removes the check that a subquery has one row where that is a total, if its value is an array: Flink has no such check for these. */
+    Object withoutChecksOfArrays(Object tree) throws ReflectiveOperationException {
+        Object node = Relations.withInputs(tree, Relations.map(Relations.inputs(tree), this::withoutChecksOfArrays));
+        if (!isTotal(node) || !kinds(node).equals(List.of("SINGLE_VALUE"))) {
+            return node;
+        }
+        Object input = call(node, "getInput");
+        Object rows = input;
+        while (relations.is(rows, "Project")) {
+            rows = call(rows, "getInput");
+        }
+        Object type = call(relations.columns(node, 0, 1).get(0), "getType");
+        if (!isTotal(rows) || !call(type, "getSqlTypeName").toString().equals("ARRAY")) {
+            return node;
+        }
+        int column = (int) list(call(list(call(node, "getAggCallList")).get(0), "getArgList"))
+                .get(0);
+        Object value =
+                relations.as(type, relations.columns(input, column, column + 1).get(0));
+        return relations.project(input, List.of(value), call(node, "getRowType"));
+    }
+
     private boolean isTotal(Object node) throws ReflectiveOperationException {
         return relations.is(node, "Aggregate") && (int) call(node, "getGroupCount") == 0;
     }

@@ -101,9 +101,10 @@ final class SubquerySteps {
     }
 
     /** @param flinks the step that this one replaces */
-    Object decorrelated(Object flinks, Object tree, Object context) throws ReflectiveOperationException {
-        Relations relations = new Relations(calcite, tree);
+    Object decorrelated(Object flinks, Object given, Object context) throws ReflectiveOperationException {
+        Relations relations = new Relations(calcite, given);
         CorrelatedTotals totals = new CorrelatedTotals(relations);
+        Object tree = totals.withoutChecksOfArrays(given);
         if (!any(relations, tree, node -> !variablesSet(relations, node).isEmpty())) {
             return call(flinks, "optimize", tree, context);
         } else if (any(
