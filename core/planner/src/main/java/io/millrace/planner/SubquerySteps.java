@@ -25,6 +25,9 @@ final class SubquerySteps {
 
     private final Calcite calcite;
 
+    /** Whether the query that was last prepared {@link #comparesOuterWithSubquery}; the joins that are made of it no longer show that. */
+    private boolean hasOuterComparison;
+
     private interface Test {
         boolean holds(Object node) throws ReflectiveOperationException;
     }
@@ -43,12 +46,9 @@ final class SubquerySteps {
                 node -> relations.is(node, "Join") && readsJoinedRow(relations, call(node, "getCondition")))) {
             throw new Decorrelation.Unsupported();
         }
-        if (!any(
-                relations,
-                tree,
-                node -> isCorrelatedLimit(relations, node)
-                        || testsTotal(relations, node)
-                        || comparesOuterWithSubquery(relations, node))) {
+        hasOuterComparison = any(relations, tree, node -> comparesOuterWithSubquery(relations, node));
+        if (!hasOuterComparison
+                && !any(relations, tree, node -> isCorrelatedLimit(relations, node) || testsTotal(relations, node))) {
             return QuantifiedSubqueries.exact(relations, tree, true);
         }
         Class<?> rules = calcite.type("org.apache.calcite.rel.rules.CoreRules");
@@ -107,13 +107,14 @@ final class SubquerySteps {
         Object tree = totals.withoutChecksOfArrays(given);
         if (!any(relations, tree, node -> !variablesSet(relations, node).isEmpty())) {
             return call(flinks, "optimize", tree, context);
-        } else if (any(
-                relations,
-                tree,
-                node -> isCorrelatedLimit(relations, node)
-                        || confusesVariables(relations, node)
-                        || totals.areLostBy(node)
-                        || groupsByConstants(relations, node))) {
+        } else if (hasOuterComparison
+                || any(
+                        relations,
+                        tree,
+                        node -> isCorrelatedLimit(relations, node)
+                                || confusesVariables(relations, node)
+                                || totals.areLostBy(node)
+                                || groupsByConstants(relations, node))) {
             return Decorrelation.of(calcite, tree);
         }
         boolean isDoubtful = any(relations, tree, node -> mayMatchNull(relations, node))

@@ -42,6 +42,8 @@ class SubqueriesTest {
             strings = {
                 "SELECT t1.id FROM items t1 WHERE EXISTS (SELECT 1 FROM notes t2 WHERE t2.g = t1.g AND t1.n > (SELECT COUNT(*) FROM stock WHERE n > 2))",
                 "SELECT t1.id FROM items t1 WHERE t1.id NOT IN (SELECT t2.id FROM notes t2 WHERE t1.n > (SELECT MIN(n) FROM stock))",
+                "SELECT t1.id, (SELECT COUNT(*) FROM lines t2 WHERE t2.m = t1.m AND t1.n > (SELECT MIN(n) FROM items)) FROM stock t1",
+                "SELECT t1.id, (SELECT COUNT(*) FROM lines t2 WHERE t2.m = t1.m AND t1.m IN (SELECT m FROM stock)) FROM stock t1",
                 "SELECT a.id, t.k FROM accounts a LEFT JOIN LATERAL (SELECT COUNT(*) AS k FROM lines l WHERE l.m = a.id) t ON TRUE",
                 "SELECT (SELECT COUNT(*) FROM rates r WHERE r.n IS NOT DISTINCT FROM t.k), e.ts FROM (SELECT CASE WHEN b THEN n END AS k, g FROM notes) t FULL JOIN events e ON t.g = e.g",
                 "SELECT id, n FROM notes t WHERE (SELECT COUNT(*) FROM items i WHERE i.n = t.id AND t.n <= ALL (SELECT id FROM events)) > 0",
