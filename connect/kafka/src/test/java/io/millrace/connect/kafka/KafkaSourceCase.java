@@ -81,6 +81,23 @@ abstract class KafkaSourceCase {
         return with(table, options);
     }
 
+    static TableDefinition upserts(String topic, String... options) {
+        TableDefinition table = table(
+                TYPE,
+                List.of("id"),
+                "connector",
+                "upsert-kafka",
+                "topic",
+                topic,
+                "properties.bootstrap.servers",
+                broker.bootstrapServers(),
+                "key.format",
+                "json",
+                "value.format",
+                "json");
+        return with(table, options);
+    }
+
     static Run run(TableDefinition table) throws Exception {
         return run(all(table), Map.of());
     }

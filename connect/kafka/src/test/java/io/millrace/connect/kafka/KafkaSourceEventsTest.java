@@ -226,23 +226,6 @@ class KafkaSourceEventsTest extends KafkaSourceCase {
         }
     }
 
-    private static TableDefinition upserts(String topic, String... options) {
-        TableDefinition table = table(
-                TYPE,
-                List.of("id"),
-                "connector",
-                "upsert-kafka",
-                "topic",
-                topic,
-                "properties.bootstrap.servers",
-                broker.bootstrapServers(),
-                "key.format",
-                "json",
-                "value.format",
-                "json");
-        return with(table, options);
-    }
-
     @Test
     void rowsAreTracedBackToTheirEvents() throws Exception {
         String topic = newTopic(2);

@@ -3,14 +3,11 @@ package io.millrace.connect.kafka;
 import static io.millrace.connect.kafka.KafkaFixture.all;
 import static io.millrace.connect.kafka.KafkaFixture.await;
 import static io.millrace.connect.kafka.KafkaFixture.send;
-import static io.millrace.connect.kafka.KafkaFixture.table;
-import static io.millrace.connect.kafka.KafkaFixture.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.connect.kafka.KafkaFixture.Run;
 import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.Source;
-import io.millrace.dataflow.TableDefinition;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -21,22 +18,6 @@ import org.junit.jupiter.api.Test;
 
 /** A key whose changes are in two partitions of an upsert topic. */
 class MovedKeysTest extends KafkaSourceCase {
-    private static TableDefinition upserts(String topic) {
-        return table(
-                TYPE,
-                List.of("id"),
-                "connector",
-                "upsert-kafka",
-                "topic",
-                topic,
-                "properties.bootstrap.servers",
-                broker.bootstrapServers(),
-                "key.format",
-                "json",
-                "value.format",
-                "json");
-    }
-
     private static void upsert(String topic, int partition, int id) {
         String key = "{\"id\":" + id + "}";
         send(broker, topic, partition, List.<String[]>of(new String[] {key, key}));
@@ -59,7 +40,7 @@ class MovedKeysTest extends KafkaSourceCase {
                     .asString()
                     .contains("topic " + topic + " has changes of one key in several partitions");
         }
-        try (Run accepting = run(with(upserts(topic), "properties.millrace.check-key-partitions", "false"))) {
+        try (Run accepting = run(upserts(topic, "properties.millrace.check-key-partitions", "false"))) {
             assertThat(accepting.awaitRows(4).source().problem()).isNull();
         }
     }
