@@ -113,7 +113,7 @@ final class SimilarNodes {
         for (Object input : inputs(node)) {
             leaves.addAll(leaves(relations, input));
         }
-        return leaves.stream().distinct().sorted().toList();
+        return leaves.stream().distinct().toList();
     }
 
     private Object withOwnLeaves(Relations relations, Object node, int number) throws ReflectiveOperationException {
