@@ -162,12 +162,7 @@ class VersionsTest {
             awaitTotals(Map.of("a", 30, "c", 10));
         }
         try (Topics topics = Topics.of(broker)) {
-            Await.until(
-                    "the version before is kept, and no other",
-                    () -> topics.list().stream()
-                                    .filter(topic -> topic.startsWith("millrace.version."))
-                                    .count()
-                            == 1);
+            assertThat(topics.list()).noneMatch(topic -> topic.startsWith("millrace.version"));
         }
     }
 

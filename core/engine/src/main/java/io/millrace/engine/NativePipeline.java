@@ -167,6 +167,21 @@ public final class NativePipeline implements AutoCloseable {
         return loop.isWarm();
     }
 
+    /** Whether readers see its rows in its served tables. */
+    public boolean isShown() {
+        return loop.isShown();
+    }
+
+    /** Whether they do, or it only waits for {@link #giveTurn}. */
+    public boolean isReadyToShow() {
+        return loop.isReadyToShow();
+    }
+
+    /** Lets a pipeline that started {@linkplain io.millrace.engine.run.StateSettings#isBeside beside another} replace that one's rows. */
+    public void giveTurn() {
+        loop.giveTurn();
+    }
+
     /** The last epoch of which all has arrived, in this run or an earlier one that it goes on from. */
     public long lastEpochCommitted() {
         return loop.lastEpochCommitted();

@@ -5,7 +5,7 @@ package io.millrace.kafka;
  * must find its data under the same names.
  */
 public final class InternalTopics {
-    /** Compacted: for each transactional writer, the last epoch that it committed. */
+    /** Compacted: for each transactional writer, the last epoch that it committed; for each served table with a key, its owner. */
     public static final String EPOCHS = "millrace.epochs";
 
     /** Compacted: for the topic of each feed, the position in the external system at which the feed resumes. */
@@ -14,7 +14,7 @@ public final class InternalTopics {
     /** Compacted: for the topic of each feed, the feed's name and which source it reads. */
     public static final String FEED_SOURCES = "millrace.feed-sources";
 
-    /** Compacted: for the topic of each served table, the pipeline version whose rows it holds. */
+    /** Compacted, and written only by earlier releases: for the topic of each served table, the pipeline version whose rows it holds. */
     public static final String VERSIONS = "millrace.versions";
 
     /** Compacted: the columns, key and topic of each served table, for processes that run no pipeline. */
@@ -38,7 +38,7 @@ public final class InternalTopics {
     /** Followed by the name of a served table; see {@link ServedFormat#topic}. */
     public static final String SERVED_PREFIX = "millrace.served.";
 
-    /** Followed by a version's id and a served table's topic; see {@link ServedFormat#versionTopic}. */
+    /** Starts the topics in which a rename stages rows, and the {@linkplain ServedFormat#versionTopic version topics} of earlier releases. */
     public static final String VERSION_PREFIX = "millrace.version.";
 
     /** Followed by the name of a table whose events are ingested into the log before they are read. */

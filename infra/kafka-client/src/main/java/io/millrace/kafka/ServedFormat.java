@@ -12,7 +12,6 @@ import java.util.Optional;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
@@ -52,8 +51,8 @@ public final class ServedFormat {
     }
 
     /**
-     * The topic that holds a table's rows for a version that readers do not see, either because it is still catching up or
-     * because it is kept for a rollback: {@code millrace.version.1f2e3d4c.millrace.served.revenue}.
+     * The topic in which earlier releases kept a table's rows for a version that readers did not see, either because it was still
+     * catching up or for a rollback: {@code millrace.version.1f2e3d4c.millrace.served.revenue}.
      *
      * @param lineage the id of the version's lineage
      */
@@ -105,18 +104,6 @@ public final class ServedFormat {
                 TopicConfig.MAX_MESSAGE_BYTES_CONFIG, MAX_ROW_BYTES);
     }
 
-    /** @param partitions as many as the table's topic has, so that each row keeps its partition when it is copied there */
-    public static NewTopic newVersionTopic(String name, int partitions) {
-        return new NewTopic(name, Optional.of(partitions), Optional.empty())
-                .configs(Map.of(
-                        TopicConfig.CLEANUP_POLICY_CONFIG,
-                        "compact",
-                        TopicConfig.SEGMENT_BYTES_CONFIG,
-                        SEGMENT_BYTES,
-                        TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
-                        MAX_ROW_BYTES));
-    }
-
     private static String millis(Duration time) {
         return Long.toString(time.toMillis());
     }
@@ -133,20 +120,6 @@ public final class ServedFormat {
      */
     public static Header versionHeader(String switchId, long records) {
         return new RecordHeader(InternalTopics.VERSION_HEADER, (switchId + " " + records).getBytes(US_ASCII));
-    }
-
-    /** The record count of a {@linkplain #versionHeader version header}; 0 if there is none, or it is malformed. */
-    public static long versionSwitchSize(Headers headers) {
-        Header header = headers.lastHeader(InternalTopics.VERSION_HEADER);
-        if (header == null || header.value() == null) {
-            return 0;
-        }
-        String text = new String(header.value(), US_ASCII);
-        try {
-            return Long.parseLong(text.substring(text.indexOf(' ') + 1));
-        } catch (NumberFormatException e) {
-            return 0;
-        }
     }
 
     /**

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.junit.jupiter.api.Test;
 
 /** Pins the stored format. The literals are what released versions have written, so they must never change. */
@@ -88,18 +87,11 @@ class ServedFormatTest {
     }
 
     @Test
-    void encodesAndDecodesTheVersionHeader() {
+    void encodesTheVersionHeader() {
         Header header = ServedFormat.versionHeader("1f2e3d4c", 1200);
 
         assertThat(header.key()).isEqualTo("millrace.version");
         assertThat(header.value()).isEqualTo("1f2e3d4c 1200".getBytes(US_ASCII));
-        assertThat(ServedFormat.versionSwitchSize(new RecordHeaders().add(header)))
-                .isEqualTo(1200);
-        assertThat(ServedFormat.versionSwitchSize(new RecordHeaders())).isZero();
-        assertThat(ServedFormat.versionSwitchSize(new RecordHeaders().add(header.key(), null)))
-                .isZero();
-        assertThat(ServedFormat.versionSwitchSize(new RecordHeaders().add(header.key(), "v 2.1".getBytes(US_ASCII))))
-                .isZero();
     }
 
     @Test

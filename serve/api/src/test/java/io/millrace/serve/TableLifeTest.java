@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -140,35 +139,6 @@ class TableLifeTest {
         server.tables().holdOnly(Map.of());
         Await.until("the rows are shown", () -> state().equals("current"));
         assertThat(votes()).isEqualTo(Map.of("a", 2));
-    }
-
-    @Test
-    void anotherVersionOfThePipelineIsShownAtOneMoment() throws Exception {
-        vote("a", 50);
-        vote("b", 7);
-        server.tables().register(VOTES);
-        current();
-        changeVersion("a", "{\"song\":\"a\",\"votes\":1}");
-        changeVersion("b", null);
-        current();
-        assertThat(votes()).isEqualTo(Map.of("a", 50, "b", 7));
-        assertThat(state()).isEqualTo("current");
-        changeVersion("c", "{\"song\":\"c\",\"votes\":2}");
-        current();
-        assertThat(votes()).isEqualTo(Map.of("a", 1, "c", 2));
-        vote("a", 2);
-        current();
-        assertThat(votes()).isEqualTo(Map.of("a", 2, "c", 2));
-    }
-
-    /** One of three records that belong to a change. */
-    private void changeVersion(String song, @Nullable String row) {
-        log.append(
-                VOTES.topic(),
-                "{\"song\":\"" + song + "\"}",
-                row,
-                1_700_000_000_000L,
-                Map.of("millrace.version", "1f2e3d4c 3"));
     }
 
     @Test

@@ -391,7 +391,7 @@ class JdbcTest {
         rows(db, "DECLARE news CURSOR FOR SUBSCRIBE TO followed WITH (SNAPSHOT = false)");
         followed.setEpoch(8L);
         Shop.put(followed, "{\"id\":1,\"n\":6}");
-        followed.apply(new TableRecord("{\"id\":1}".getBytes(StandardCharsets.UTF_8), null, 0, 0, 0, 0));
+        followed.apply(new TableRecord("{\"id\":1}".getBytes(StandardCharsets.UTF_8), null, 0, 0, 0));
         assertThat(rows(db, "FETCH ALL c")).containsExactly("7|snapshot|1|5", "8|update|1|6", "8|delete|1|null");
         assertThat(rows(db, "FETCH news")).containsExactly("8|update|1|6");
         Shop.TABLES.remove("followed");
@@ -413,8 +413,8 @@ class JdbcTest {
         Shop.put(carts, "{\"id\":2,\"customer\":\"ann\",\"n\":5}");
         byte[] key = "{\"id\":1}".getBytes(StandardCharsets.UTF_8);
         byte[] outside = "{\"id\":1,\"customer\":\"ann\",\"n\":9}".getBytes(StandardCharsets.UTF_8);
-        carts.apply(new TableRecord(key, outside, 0, 0, 0, 0));
-        carts.apply(new TableRecord(key, null, 0, 0, 0, 0));
+        carts.apply(new TableRecord(key, outside, 0, 0, 0));
+        carts.apply(new TableRecord(key, null, 0, 0, 0));
         assertThat(rows(db, "FETCH ALL c"))
                 .containsExactly("1|snapshot|1|1", "1|insert|4|2", "1|update|5|2", "1|delete|null|1");
         Shop.TABLES.remove("carts");

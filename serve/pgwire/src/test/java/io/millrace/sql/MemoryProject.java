@@ -60,7 +60,7 @@ final class MemoryProject implements ProjectEdits, AutoCloseable {
         ServedTable table = tables.find(changes.descriptor().name()).orElseThrow();
         for (Change change : changes.changes()) {
             byte[] row = change.row() == null ? null : change.row().getBytes(StandardCharsets.UTF_8);
-            table.apply(new TableRecord(change.key().getBytes(StandardCharsets.UTF_8), row, 0, 0, offset++, 0));
+            table.apply(new TableRecord(change.key().getBytes(StandardCharsets.UTF_8), row, 0, 0, offset++));
         }
     }
 

@@ -52,7 +52,7 @@ class ReadPointsTest {
             assertThat(snapshot)
                     .doesNotHaveDuplicates()
                     .allMatch(row -> row.matches("null.snapshot.[0-9a-f]{32}.Oslo"));
-            table.apply(new TableRecord("{\"$n\":2}".getBytes(UTF_8), null, 0, 0, 0, 0));
+            table.apply(new TableRecord("{\"$n\":2}".getBytes(UTF_8), null, 0, 0, 0));
             assertThat(Shop.rows(connection, "FETCH 1 FROM c"))
                     .containsExactly(snapshot.get(1).replace("snapshot", "delete"));
         }

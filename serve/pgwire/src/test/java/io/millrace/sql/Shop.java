@@ -129,7 +129,7 @@ public final class Shop {
 
     static void put(ServedTable table, String row) {
         byte[] json = row.getBytes(StandardCharsets.UTF_8);
-        table.apply(new TableRecord(json, json, 0, 0, 0, 0));
+        table.apply(new TableRecord(json, json, 0, 0, 0));
     }
 
     static Connection connect(String options) throws SQLException {

@@ -59,8 +59,7 @@ public final class BrokerCheck {
                         InternalTopics.DEAD_LETTERS,
                         InternalTopics.RESENT_DEAD_LETTERS,
                         InternalTopics.EPOCHS,
-                        InternalTopics.TABLES,
-                        InternalTopics.VERSIONS)
+                        InternalTopics.TABLES)
                 .forEach(this::addOwn);
         if (hasOwnRegistry) {
             addOwn(InternalTopics.SCHEMAS);

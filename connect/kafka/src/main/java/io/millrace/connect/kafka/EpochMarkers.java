@@ -25,6 +25,12 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * {"writer":"millrace-shop-revenue"}   {"lineage":"6f1c…","epoch":48213,"process":"0b7e…"}
  * </pre>
+ *
+ * The same topic says which lineage has written the rows that readers see in a served table with a key:
+ *
+ * <pre>
+ * {"table":"millrace.served.revenue"}   {"lineage":"6f1c…"}
+ * </pre>
  */
 final class EpochMarkers {
     static final String TOPIC = InternalTopics.EPOCHS;
@@ -56,6 +62,23 @@ final class EpochMarkers {
 
     static NewTopic topic() {
         return CompactedTopic.newMarkerTopic(TOPIC);
+    }
+
+    /** Makes a lineage the owner of the served table in a topic. */
+    static ProducerRecord<byte[], byte[]> ownerEvent(String topic, String lineage) {
+        return new ProducerRecord<>(
+                TOPIC, 0, ownerKey(topic), json(Json.mapper().createObjectNode().put("lineage", lineage)));
+    }
+
+    private static byte[] ownerKey(String topic) {
+        return json(Json.mapper().createObjectNode().put("table", topic));
+    }
+
+    /** The lineage of the newest {@link #ownerEvent}; null if there is none. */
+    @Nullable
+    String owner(String topic) throws InterruptedException {
+        Marker marker = last(ownerKey(topic));
+        return marker == null ? null : marker.lineage();
     }
 
     /** A marker of who writes the table alone, and only once. */
@@ -94,8 +117,12 @@ final class EpochMarkers {
      */
     @Nullable
     Marker last() throws InterruptedException {
-        byte[] value =
-                retries.retry(() -> MARKERS.latest(properties.clients(), key)).orElse(null);
+        return last(key);
+    }
+
+    private @Nullable Marker last(byte[] wanted) throws InterruptedException {
+        byte[] value = retries.retry(() -> MARKERS.latest(properties.clients(), wanted))
+                .orElse(null);
         try {
             return value == null ? null : marker(Json.mapper().readTree(value));
         } catch (IOException e) {

@@ -79,7 +79,7 @@ final class FeedWriter implements AutoCloseable {
             topics.create(CompactedTopic.newMarkerTopic(InternalTopics.FEEDS));
             topics.create(EpochMarkers.topic());
         }
-        writes = transactions.takeOver(written);
+        writes = transactions.takeOver(written, new StagedEvents());
     }
 
     TopicDirectory topics() throws InterruptedException {

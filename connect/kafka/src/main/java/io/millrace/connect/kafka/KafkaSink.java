@@ -109,9 +109,13 @@ final class KafkaSink implements Sink {
     /** Unless the table says otherwise, what belongs to a state that lasts is written in transactions. */
     @Override
     public OptionalLong resume(Lineage lineage) throws InterruptedException {
-        if (!usesTransactions()) {
-            return OptionalLong.empty();
-        }
+        return usesTransactions()
+                ? OptionalLong.of(joinTransactions(lineage, new StagedEvents()))
+                : OptionalLong.empty();
+    }
+
+    /** Writes in transactions from now on, whatever the table says; see {@link Transactions#takeOver}. */
+    long joinTransactions(Lineage lineage, @Nullable StagedEvents announcement) throws InterruptedException {
         BrokerRetries retries = BrokerRetries.whileWriting(properties, target.table());
         try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
             topics.create(EpochMarkers.topic());
@@ -121,7 +125,16 @@ final class KafkaSink implements Sink {
                 new PipelineTransactions.Group(lineage, transactionalId(""), properties.given());
         PipelineTransactions transactions = PipelineTransactions.join(group, table, properties);
         delivery = new TransactionalDelivery(table, transactions);
-        return OptionalLong.of(transactions.takeOver(table));
+        return transactions.takeOver(table, announcement);
+    }
+
+    /** Undoes {@link #joinTransactions} if the table does not use them otherwise. All epochs have to be acknowledged. */
+    synchronized void leaveUnwantedTransactions() {
+        EpochDelivery opened = delivery;
+        if (opened != null && !usesTransactions()) {
+            delivery = null;
+            opened.close();
+        }
     }
 
     /** Whether it writes in transactions once it has resumed. */
@@ -133,7 +146,7 @@ final class KafkaSink implements Sink {
 
     @Override
     public boolean trackEnds() throws InterruptedException {
-        if (servedTopic == null || !(delivery instanceof TransactionalDelivery transactional)) {
+        if (servedTopic == null || !usesTransactions() || !(delivery instanceof TransactionalDelivery transactional)) {
             return false;
         }
         try (TopicDirectory topics =
@@ -156,7 +169,7 @@ final class KafkaSink implements Sink {
                 target.table(), writer, markers, new Refusals(properties, target.table()), servedTopic);
     }
 
-    /** Says, before it is opened, that it writes a served table, or a version of one. */
+    /** Says, before it is opened, that it writes a served table. */
     void serve(String topic) {
         servedTopic = topic;
     }

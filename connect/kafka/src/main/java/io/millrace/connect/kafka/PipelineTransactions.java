@@ -84,8 +84,13 @@ final class PipelineTransactions {
      * @return the last epoch of the lineage that was committed, 0 if there is none
      */
     long takeOver(TransactionalTable table) throws InterruptedException {
+        return takeOver(table, new StagedEvents());
+    }
+
+    /** See {@link Transactions#takeOver}. */
+    long takeOver(TransactionalTable table, @Nullable StagedEvents announcement) throws InterruptedException {
         synchronized (transactions) {
-            return transactions.takeOver(table);
+            return transactions.takeOver(table, announcement);
         }
     }
 

@@ -23,6 +23,7 @@ final class StagedEvents implements StagedOutput, Iterable<ProducerRecord<byte[]
     private final SpillingList<ProducerRecord<byte[], byte[]>> events =
             new SpillingList<>(new EventCodec(), MAX_MEMORY_BYTES);
     private final List<DeadLetter> refused = new ArrayList<>();
+    private final List<ProducerRecord<byte[], byte[]>> markers = new ArrayList<>();
     private long bytes;
 
     void add(ProducerRecord<byte[], byte[]> event) {
@@ -36,6 +37,15 @@ final class StagedEvents implements StagedOutput, Iterable<ProducerRecord<byte[]
 
     List<DeadLetter> refused() {
         return refused;
+    }
+
+    /** Adds a record for the topic of {@link EpochMarkers}, which is committed together with the events. */
+    void addMarker(ProducerRecord<byte[], byte[]> marker) {
+        markers.add(marker);
+    }
+
+    List<ProducerRecord<byte[], byte[]>> markers() {
+        return markers;
     }
 
     long eventCount() {

@@ -65,7 +65,10 @@ final class Transactions implements AutoCloseable {
     // Run state.
     private final List<TransactionalTable> tables = new ArrayList<>();
     private final Map<String, Long> servedEpochs = new HashMap<>();
-    private @Nullable String predecessor;
+
+    /** By table, until its first commit: the process of the marker that was found. */
+    private final Map<TransactionalTable, String> predecessors = new HashMap<>();
+
     private int timeoutMillis;
     private volatile @Nullable Producer<byte[], byte[]> producer;
 
@@ -83,6 +86,7 @@ final class Transactions implements AutoCloseable {
         private final TransactionalTable table;
         private final long epoch;
         private final List<DeadLetter> refused = new ArrayList<>();
+        private final List<ProducerRecord<byte[], byte[]>> markers = new ArrayList<>();
         private final Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
         private boolean tracksEnds;
         private List<StagedEvents> staged;
@@ -92,6 +96,7 @@ final class Transactions implements AutoCloseable {
             this.epoch = epoch;
             this.staged = staged;
             staged.forEach(events -> refused.addAll(events.refused()));
+            staged.forEach(events -> markers.addAll(events.markers()));
             this.tracksEnds = table.servedTopic() != null;
         }
 
@@ -139,9 +144,11 @@ final class Transactions implements AutoCloseable {
     /**
      * Takes over a table from whatever process wrote it before.
      *
+     * @param announcement is committed with a marker, which tells that process why it was fenced; null to leave its marker until the
+     *     first epoch
      * @return the last epoch of this lineage that was committed, 0 if there is none
      */
-    long takeOver(TransactionalTable table) throws InterruptedException {
+    long takeOver(TransactionalTable table, @Nullable StagedEvents announcement) throws InterruptedException {
         if (producer == null) {
             connect(FIRST_CONNECT);
         }
@@ -152,9 +159,12 @@ final class Transactions implements AutoCloseable {
         EpochMarkers.Marker last =
                 table.markers().lastAfterFencing(marker -> !marker.writer().equals(transactionalId));
         long epoch = last != null && last.lineage().equals(lineage) ? last.epoch() : 0;
-        predecessor = last == null ? null : last.process();
-        commit(List.of(new Part(table, epoch, List.of()))); // says that we are here
-        predecessor = null;
+        if (last != null) {
+            predecessors.put(table, last.process());
+        }
+        if (announcement != null) {
+            commit(List.of(new Part(table, epoch, List.of(announcement))));
+        }
         return epoch;
     }
 
@@ -172,6 +182,7 @@ final class Transactions implements AutoCloseable {
         }
         content.forEach(part -> part.table.refusals().add(part.refused));
         for (Part part : content) {
+            predecessors.remove(part.table);
             if (part.table.servedTopic() != null && part.eventCount() > 0) {
                 servedEpochs.put(part.table.servedTopic(), lastEpoch(content));
             }
@@ -210,7 +221,9 @@ final class Transactions implements AutoCloseable {
             Part any = content.get(0);
             EpochMarkers.Marker last =
                     any.table.markers() == null ? null : any.table.markers().last();
-            if (last != null && epochOf(any.table, last) >= any.epoch && predecessor == null) {
+            if (last != null
+                    && epochOf(any.table, last) >= any.epoch
+                    && last.process().equals(process)) {
                 return true; // it was, and the answer was lost
             }
         }
@@ -227,6 +240,7 @@ final class Transactions implements AutoCloseable {
                 boolean isServed = part.table.servedTopic() != null;
                 part.forEachEvent((event, index) ->
                         send(sender, part, index, isServed ? headers.mark(event) : event, event, failed));
+                part.markers.forEach(marker -> send(sender, part, MARKER, marker, marker, failed));
                 lastParts.put(part.table, part);
             }
             for (Part last : lastParts.values()) {
@@ -421,7 +435,7 @@ final class Transactions implements AutoCloseable {
         if (marker == null) {
             return 0;
         }
-        if (!marker.process().equals(process) && !marker.process().equals(predecessor)) {
+        if (!marker.process().equals(process) && !marker.process().equals(predecessors.get(table))) {
             throw fenced(table, null);
         }
         return marker.lineage().equals(lineage) ? marker.epoch() : 0;

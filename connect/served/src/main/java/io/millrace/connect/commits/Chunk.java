@@ -105,7 +105,9 @@ final class Chunk {
         Batch rows = content.rows();
         BitSet kept = selection.kept();
         EpochHeader header = selection.header();
-        byte[] ofAnyRow = headers(new EpochHeader(header.writer(), header.epoch()));
+        EpochHeader shortForm = new EpochHeader(header.writer(), header.epoch());
+        byte[] ofAnyRow = headers(null, shortForm);
+        boolean hasRecords = table.layout().hasRecords();
         int last = !selection.endsTopic() ? -1 : kept == null ? rows.size() - 1 : kept.length() - 1;
         long[] next = offsets.starts().clone();
         for (int partition = 0; partition < next.length; partition++) {
@@ -117,18 +119,21 @@ final class Chunk {
                 int partition = content.partition(row);
                 long offset = next[partition]++;
                 if (offset >= from[partition] && (kept == null || kept.get(row))) {
+                    byte[] version = hasRecords ? EncodedRows.version(rows, row) : null;
                     out[partition].add(
                             offset,
                             encoder.encodeKey(rows, row),
                             encoder.encodeValue(rows, row),
-                            row == last ? headers(header) : ofAnyRow);
+                            row == last || version != null
+                                    ? headers(version, row == last ? header : shortForm)
+                                    : ofAnyRow);
                 }
             }
         }
     }
 
-    private static byte[] headers(EpochHeader header) {
-        return RecordBatchWriter.epochHeader(header.encode().value());
+    private static byte[] headers(byte @Nullable [] version, EpochHeader header) {
+        return RecordBatchWriter.headers(version, header.encode().value());
     }
 
     /** All rows as record batches, by partition. */

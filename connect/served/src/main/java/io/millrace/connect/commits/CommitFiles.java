@@ -92,7 +92,11 @@ final class CommitFiles {
         if (partitionCount == 1) {
             return null;
         } else if (table.layout().hasKey()) {
-            return table.encoderForTopic().partitions(rows, partitionCount);
+            int[] ofKeys = table.encoderForTopic().partitions(rows, partitionCount);
+            if (table.layout().hasRecords()) {
+                EncodedRows.applyPartitions(rows, ofKeys, partitionCount);
+            }
+            return ofKeys;
         }
         int[] partitions = new int[rows.size()];
         Arrays.fill(partitions, Math.floorMod(turn, partitionCount));

@@ -262,8 +262,7 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
     }
 
     /** What commits have to wait for, for people; null if nothing. */
-    @Nullable
-    String obstacle() {
+    public @Nullable String obstacle() {
         String problem = exporter.problem();
         if (log.diskSpace().isCritical()) {
             return "room on the disk of " + log.folder();

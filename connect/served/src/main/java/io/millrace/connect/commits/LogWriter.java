@@ -285,6 +285,11 @@ public final class LogWriter implements AutoCloseable {
         await(log.queue().export(this));
     }
 
+    /** Returns when no power failure takes a commit so far, or its markers. */
+    public void sync() throws InterruptedException {
+        await(log.queue().exportAll());
+    }
+
     /** Called by the exporter with the oldest commits. */
     void exported(List<Commit> commits) {
         for (ReservedTopic topic : topics) {
@@ -311,7 +316,7 @@ public final class LogWriter implements AutoCloseable {
         return isNew;
     }
 
-    boolean isReleased() {
+    public boolean isReleased() {
         return isReleased;
     }
 

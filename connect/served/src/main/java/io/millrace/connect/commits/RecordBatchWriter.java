@@ -14,6 +14,8 @@ final class RecordBatchWriter {
     private static final int NO_PRODUCER = -1;
     private static final byte[] EPOCH_HEADER_NAME = InternalTopics.EPOCH_HEADER.getBytes(StandardCharsets.US_ASCII);
 
+    private static final byte[] VERSION_HEADER_NAME = InternalTopics.VERSION_HEADER.getBytes(StandardCharsets.US_ASCII);
+
     /** The headers of a record that has none. */
     static final byte[] NO_HEADERS = {0};
 
@@ -37,18 +39,22 @@ final class RecordBatchWriter {
         this.maxBatchBytes = Math.min(maxBatchBytes, MAX_BATCH_BYTES);
     }
 
-    /** The headers of a record that has only {@link InternalTopics#EPOCH_HEADER}. */
-    static byte[] epochHeader(byte[] value) {
-        ByteBuffer headers =
-                ByteBuffer.allocate(2 + EPOCH_HEADER_NAME.length + varintSize(value.length) + value.length);
-        headers.put((byte) zigzag(1))
-                .put((byte) zigzag(EPOCH_HEADER_NAME.length))
-                .put(EPOCH_HEADER_NAME);
-        long rest = zigzag(value.length);
-        for (; rest > 0x7f; rest >>>= 7) {
-            headers.put((byte) (rest | 0x80));
+    /** The headers of a row, given their values: {@link InternalTopics#VERSION_HEADER} if it has one, and {@link InternalTopics#EPOCH_HEADER}. */
+    static byte[] headers(byte @Nullable [] version, byte[] epoch) {
+        ByteSink headers = new ByteSink();
+        headers.putVarint(zigzag(version == null ? 1 : 2));
+        if (version != null) {
+            putHeader(VERSION_HEADER_NAME, version, headers);
         }
-        return headers.put((byte) rest).put(value).array();
+        putHeader(EPOCH_HEADER_NAME, epoch, headers);
+        return headers.toByteArray();
+    }
+
+    private static void putHeader(byte[] name, byte[] value, ByteSink headers) {
+        headers.putVarint(zigzag(name.length));
+        headers.put(name);
+        headers.putVarint(zigzag(value.length));
+        headers.put(value);
     }
 
     /** Sets what the next records have in common. */

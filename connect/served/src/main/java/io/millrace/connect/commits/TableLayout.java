@@ -30,11 +30,25 @@ import org.jspecify.annotations.Nullable;
 
 /** The columns and key of a served table, and how its rows are stored in the commit log and encoded for its topic. Immutable. */
 public final class TableLayout {
+    /** In place of the number of key columns, for {@link #RECORDS}. */
+    private static final int OF_RECORDS = -1;
+
+    /** For rows that are encoded already, in any table with a key; see {@link EncodedRows}. */
+    public static final TableLayout RECORDS = new TableLayout();
+
     private final RowType type;
     private final String typeText;
     private final int[] keyColumns;
     private final @Nullable Supplier<Encoder> keys;
     private final Supplier<Encoder> values;
+
+    private TableLayout() {
+        this.type = EncodedRows.TYPE;
+        this.typeText = type.asSerializableString();
+        this.keyColumns = new int[] {EncodedRows.KEY};
+        this.keys = () -> EncodedRows.bytesOf(EncodedRows.KEY);
+        this.values = () -> EncodedRows.bytesOf(EncodedRows.VALUE);
+    }
 
     private TableLayout(String typeText, int[] keyColumns) {
         // Rows are always encoded by the type that is stored, so a recovery gives the same bytes.
@@ -78,6 +92,10 @@ public final class TableLayout {
 
     public boolean hasKey() {
         return keys != null;
+    }
+
+    boolean hasRecords() {
+        return equals(RECORDS);
     }
 
     /** Not to be written to. */
@@ -130,11 +148,15 @@ public final class TableLayout {
         return new Batch(columns, kinds, size);
     }
 
-    /** Writes the type in SQL (int length, UTF-8), the number of key columns (int) and the position of each (int). */
+    /** Writes the type in SQL (int length, UTF-8), the number of key columns (int) and the position of each (int). For records, that number is -1. */
     void write(DataOutput out) throws IOException {
         byte[] text = typeText.getBytes(StandardCharsets.UTF_8);
         out.writeInt(text.length);
         out.write(text);
+        if (hasRecords()) {
+            out.writeInt(OF_RECORDS);
+            return;
+        }
         out.writeInt(keyColumns.length);
         for (int column : keyColumns) {
             out.writeInt(column);
@@ -144,7 +166,11 @@ public final class TableLayout {
     static TableLayout read(DataInput in) throws IOException {
         byte[] text = new byte[in.readInt()];
         in.readFully(text);
-        int[] keyColumns = new int[in.readInt()];
+        int count = in.readInt();
+        if (count == OF_RECORDS) {
+            return RECORDS;
+        }
+        int[] keyColumns = new int[count];
         for (int i = 0; i < keyColumns.length; i++) {
             keyColumns[i] = in.readInt();
         }

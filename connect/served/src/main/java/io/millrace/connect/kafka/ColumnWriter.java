@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ColumnWriter implements SinkWriter {
     /** The header of a batch, and the lengths and headers of a record. */
-    private static final int RECORD_OVERHEAD_BYTES = 128;
+    static final int RECORD_OVERHEAD_BYTES = 128;
 
     /** JSON needs no more for a number, a time or a boolean, with the punctuation around it. */
     private static final int MAX_SCALAR_BYTES = 64;
@@ -157,10 +157,13 @@ final class ColumnWriter implements SinkWriter {
             if (!encoded.refused().isEmpty()) {
                 return encoded.refused().get(0);
             }
-            ProducerRecord<byte[], byte[]> event = encoded.iterator().next();
-            String reason = "Its " + StagedEvents.size(event) + " bytes are more than the topic takes.";
-            return refusals.letter(event, new RecordTooLargeException(reason));
+            return tooLarge(encoded.iterator().next(), refusals);
         }
+    }
+
+    static DeadLetter tooLarge(ProducerRecord<byte[], byte[]> event, Refusals refusals) {
+        String reason = "Its " + StagedEvents.size(event) + " bytes are more than the topic takes.";
+        return refusals.letter(event, new RecordTooLargeException(reason));
     }
 
     /** Nested values as they come back from the log, so that tables and topics get the same ones. */

@@ -61,7 +61,14 @@ final class PipelineCommits {
             if (last.isPresent()) {
                 logged.add(table);
                 // Tells a process that was fenced who has taken over.
-                if (append(own, last.getAsLong(), List.of(), List.of(table.marker(own, last.getAsLong()))) != null) {
+                StagedEvents announcement = table.announcement(lineage);
+                if (announcement == null
+                        || append(
+                                        own,
+                                        last.getAsLong(),
+                                        List.of(),
+                                        table.markers(own, last.getAsLong(), List.of(announcement)))
+                                != null) {
                     return last;
                 }
                 logged.remove(table);
@@ -104,12 +111,15 @@ final class PipelineCommits {
             List<LogWriter.Marker> markers = new ArrayList<>();
             parts.forEach((table, staged) -> {
                 table.addParts(staged, rows);
-                markers.add(table.marker(own, epoch));
+                markers.addAll(table.markers(own, epoch, staged));
             });
             CompletableFuture<Void> applied = append(own, epoch, rows, markers);
             if (applied == null) {
                 switchToTransactions(own, parts.keySet().iterator().next());
                 return;
+            }
+            if (markers.size() > parts.size()) {
+                own.sync(); // a table has a new owner, whose journal is deleted next
             }
             parts.forEach(TableSink::release);
             logged.forEach(table -> table.noteEnds(epoch));

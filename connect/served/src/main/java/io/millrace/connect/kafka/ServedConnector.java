@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions;
+import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.jspecify.annotations.Nullable;
@@ -31,21 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class ServedConnector implements KafkaBackedConnector {
     private final KafkaConnector events = KafkaConnector.ofEvents();
     private final KafkaConnector upserts = KafkaConnector.ofUpserts();
-    private final Supplier<ServedVersion> versions;
-
-    /** Of tables that change each on its own. */
-    public ServedConnector() {
-        this(ServedVersion::alone);
-    }
-
-    /** @param version what the tables belong to that are written */
-    public ServedConnector(ServedVersion version) {
-        this(() -> version);
-    }
-
-    private ServedConnector(Supplier<ServedVersion> versions) {
-        this.versions = versions;
-    }
 
     @Override
     public String identifier() {
@@ -100,20 +86,23 @@ public final class ServedConnector implements KafkaBackedConnector {
                             "Add PRIMARY KEY (...) NOT ENFORCED to its columns.");
         }
         ClientProperties properties = client(asKafkaTable(table, topic.name()));
-        TableSink.Route route = route(request, properties);
-        TableSink shown =
-                new TableSink(table.name(), topic.name(), properties, (KafkaSink) createSink(request, topic), route);
+        KafkaSink kafka = (KafkaSink) createSink(request, topic);
+        TableSink sink = new TableSink(table.name(), topic.name(), properties, kafka, route(request, properties));
         if (table.primaryKey().isEmpty()) {
-            return shown;
+            return sink;
         }
-        // No consumer waits for the export of a version's topic.
-        TableSink.Route lazy = route == null ? null : new TableSink.Route(route.log(), route.layout(), null);
+        RowType type = request.consumedType();
+        RowType physical = new RowType(type.getFields()
+                .subList(0, type.getFieldCount() - request.metadataKeys().size()));
         return new ServedSink(
-                versions.get(),
-                properties,
-                shown,
-                other -> new TableSink(
-                        table.name(), other.name(), properties, (KafkaSink) createSink(request, other), lazy));
+                sink, properties, new ServedRecords(kafka, topic.name(), type, physical.getFieldCount(), () -> decoders(
+                                asKafkaTable(table, topic.name()), physical)
+                        .get()));
+    }
+
+    private static Supplier<Decoder> decoders(TableDefinition kafka, RowType type) {
+        return Formats.findOr(new TableOptions(kafka), KafkaConnectorOptions.VALUE_FORMAT, "json")
+                .decoders(DecoderRequest.all(type));
     }
 
     /** Null if the table's broker has no commit log, or the table needs what only Kafka's producer does. */
@@ -146,8 +135,7 @@ public final class ServedConnector implements KafkaBackedConnector {
         }
         NewTopic topic = checkedTopic(table);
         TableDefinition kafka = asKafkaTable(table, topic.name());
-        Supplier<Decoder> rows = Formats.findOr(new TableOptions(kafka), KafkaConnectorOptions.VALUE_FORMAT, "json")
-                .decoders(DecoderRequest.all(request.producedType()));
+        Supplier<Decoder> rows = decoders(kafka, request.producedType());
         return new Lookups(() -> new ServedLookupTable(client(kafka), topic, request, rows.get()), null, topic.name());
     }
 

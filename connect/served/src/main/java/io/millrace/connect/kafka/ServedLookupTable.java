@@ -9,6 +9,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.dataflow.LookupRequest;
 import io.millrace.dataflow.LookupTable;
 import io.millrace.kafka.CompactedTopic;
+import io.millrace.kafka.InternalTopics;
 import io.millrace.spill.MemoryBudget;
 import java.util.Collection;
 import java.util.List;
@@ -56,8 +57,15 @@ final class ServedLookupTable implements LookupTable, CompactedTopic.Listener {
                 request.producedType(),
                 request.keyColumns(),
                 MemoryBudget.ofProcess(),
-                RowIndex.tableOf(topic.name()),
+                tableOf(topic.name()),
                 this::onPressure);
+    }
+
+    /** The name by which the memory budget knows the table of a topic. */
+    private static String tableOf(String topic) {
+        return topic.startsWith(InternalTopics.SERVED_PREFIX)
+                ? topic.substring(InternalTopics.SERVED_PREFIX.length())
+                : topic;
     }
 
     private void onPressure() {

@@ -1,180 +1,189 @@
 package io.millrace.connect.kafka;
 
-import io.millrace.data.ErrorCode;
-import io.millrace.data.MillraceException;
+import io.millrace.data.Batch;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
-import io.millrace.kafka.ServedFormat;
-import java.util.ArrayList;
+import io.millrace.dataflow.VersionedSink;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.producer.ProducerRecord;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes a served table with a primary key. As long as readers see what another version of the pipeline has written, the rows go to
- * a topic of this version, from which {@link TakeOver} brings them into the table's own.
- */
-final class ServedSink implements Sink, KafkaSink.Neighbor {
-    private final ServedVersion version;
-    private final String topic;
+/** Writes a served table with a primary key, and records in {@link EpochMarkers} which lineage owns it. */
+final class ServedSink implements VersionedSink, KafkaSink.Neighbor {
+    private final TableSink table;
     private final ClientProperties properties;
-    private final BrokerRetries retries;
-    private final TableSink shown;
-    private final Function<NewTopic, TableSink> elsewhere;
+    private final ServedRecords records;
 
     // Run state.
-    private Lineage lineage = new Lineage("", "");
-    private long lastEpoch;
-    private boolean tracksEnds;
+    private volatile Stage stage = Stage.SHOWN;
+    private volatile @Nullable Lineage lineage;
+    private volatile boolean tracksEnds;
 
-    /** The table's topic has nothing of the epochs before this one by themselves, since they were written aside. */
-    private volatile long firstShownEpoch;
+    /** The epoch that has committed the difference; the table has no earlier one by itself. */
+    private volatile long differenceEpoch = Long.MIN_VALUE;
 
-    /** Where rows go that readers do not see yet. */
-    private volatile @Nullable TableSink aside;
-
-    /**
-     * @param shown writes to the table's topic
-     * @param elsewhere gives what writes the same rows to another topic, which it makes
-     */
-    ServedSink(
-            ServedVersion version,
-            ClientProperties properties,
-            TableSink shown,
-            Function<NewTopic, TableSink> elsewhere) {
-        this.version = version;
-        this.topic = shown.topic();
-        this.properties = properties;
-        this.retries = BrokerRetries.whileWriting(properties, shown.name());
-        this.shown = shown;
-        this.elsewhere = elsewhere;
+    private enum Stage {
+        HIDDEN,
+        /** It has resumed, and its next epoch has the difference. */
+        REPLACING,
+        SHOWN
     }
 
-    TableSink shown() {
-        return shown;
+    /** What a writer has staged while the table is hidden. */
+    private record Dropped(long rows) implements StagedOutput {}
+
+    ServedSink(TableSink table, ClientProperties properties, ServedRecords records) {
+        this.table = table;
+        this.properties = properties;
+        this.records = records;
+    }
+
+    TableSink table() {
+        return table;
     }
 
     @Override
     public boolean join(Sink earlier) {
-        return shown.join(earlier);
+        return table.join(earlier);
     }
 
     @Override
     public void shareTransactionsWith(KafkaSink other) {
-        shown.shareTransactionsWith(other);
+        table.shareTransactionsWith(other);
     }
 
     @Override
     public void open() throws InterruptedException {
-        shown.open();
-        version.add(this);
+        table.open();
     }
 
     @Override
-    public OptionalLong resume(Lineage newLineage) throws InterruptedException {
-        lineage = newLineage;
-        shown.expectResume();
-        OptionalLong last = version.isAside(newLineage.id()) ? resumeAside() : shown.resume(newLineage);
-        lastEpoch = last.orElse(0);
+    public String location() {
+        return table.topic();
+    }
+
+    /** Before there were versions, the table belonged to the lineage of its marker. */
+    @Override
+    public @Nullable String owner(Lineage writer) throws InterruptedException {
+        try (TopicDirectory topics = new TopicDirectory(properties, retries())) {
+            topics.create(EpochMarkers.topic());
+        }
+        String owner = markers(writer).owner(location());
+        owner = owner == null ? legacy().owner() : owner;
+        EpochMarkers.Marker last = owner == null ? markers(writer).last() : null;
+        return last == null ? owner : last.lineage();
+    }
+
+    @Override
+    public long lastEpoch(Lineage writer) throws InterruptedException {
+        EpochMarkers.Marker last = markers(writer).last();
+        return last != null && last.lineage().equals(writer.id()) ? last.epoch() : 0;
+    }
+
+    private EpochMarkers markers(Lineage writer) {
+        return new EpochMarkers(properties, retries(), table.kafka().writer(writer));
+    }
+
+    private LegacyVersions legacy() {
+        return new LegacyVersions(properties, retries(), location());
+    }
+
+    private BrokerRetries retries() {
+        return BrokerRetries.whileWriting(properties, table.name());
+    }
+
+    @Override
+    public boolean remembersEpochs() {
+        return table.kafka().usesTransactions();
+    }
+
+    @Override
+    public boolean isEmpty() throws InterruptedException {
+        try (TopicDirectory topics = new TopicDirectory(properties, retries())) {
+            return topics
+                    .ends(TopicDirectory.partitions(
+                            topics.describe(Set.of(location())).values()))
+                    .values()
+                    .stream()
+                    .allMatch(end -> end == 0);
+        }
+    }
+
+    @Override
+    public void hide() {
+        table.expectResume();
+        stage = Stage.HIDDEN;
+    }
+
+    @Override
+    public OptionalLong resume(Lineage writer) throws InterruptedException {
+        lineage = writer;
+        if (stage == Stage.SHOWN) {
+            // Without transactions, a claim takes one of its own.
+            boolean claims = remembersEpochs() || !writer.id().equals(owner(writer));
+            return table.resume(writer, claims ? TableSink.Claim.OWNER : TableSink.Claim.WRITER);
+        }
+        OptionalLong last = table.resume(writer, TableSink.Claim.DEFERRED);
+        if (tracksEnds) {
+            boolean unused = table.trackEnds();
+        }
+        stage = Stage.REPLACING;
         return last;
     }
 
-    private OptionalLong resumeAside() throws InterruptedException {
-        String name = ServedFormat.versionTopic(lineage.id(), topic);
-        TableSink sink =
-                elsewhere.apply(ServedFormat.newVersionTopic(name, shown.kafka().partitionCount(topic)));
-        version.addAside(sink);
-        aside = sink;
-        boolean isNew = isMissing(name);
-        sink.open();
-        if (version.isShown(topic)) {
-            TakeOver.copy(properties, retries, topic, name);
-        }
-        OptionalLong last = sink.resume(aside(lineage));
-        if (isNew && !version.isShown(topic) && last.orElse(0) > 0) {
-            throw new MillraceException(
-                            ErrorCode.DATA,
-                            "topic '" + name + "' was deleted, which had the rows of this version of the table",
-                            "Save SQL that computes something else, which restarts it from scratch.",
-                            null)
-                    .with("topic", topic);
-        }
-        EpochMarkers.Marker before = markers(lineage).last();
-        boolean isOurs = before != null && before.lineage().equals(lineage.id());
-        return last.isPresent() && isOurs ? OptionalLong.of(Math.max(last.getAsLong(), before.epoch())) : last;
+    @Override
+    public void show() throws InterruptedException {
+        table.claimed();
+        stage = Stage.SHOWN;
+        legacy().deleteTopics();
     }
 
-    /** Whether a lineage has rows of this table in a topic of its own, which only a take-over brings to the readers. */
-    boolean hasWrittenAside(String id) throws InterruptedException {
-        return !isMissing(ServedFormat.versionTopic(id, topic));
+    @Override
+    public Reader read() {
+        return ServedRecords.reader(properties, table.name(), location());
     }
 
-    private boolean isMissing(String name) throws InterruptedException {
-        try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
-            return topics.describe(Set.of(name)).isEmpty();
-        }
+    @Override
+    public @Nullable LegacyCopy legacyCopy(Lineage writer) throws InterruptedException {
+        String topic = legacy().topicOf(writer);
+        return topic == null
+                ? null
+                : new LegacyCopy(
+                        lastEpoch(LegacyVersions.writerOf(writer)),
+                        ServedRecords.reader(properties, table.name(), topic));
     }
 
-    /** Who writes aside must not take the right to write from who writes what readers see. */
-    static Lineage aside(Lineage lineage) {
-        return new Lineage(lineage.pipeline() + "~" + ServedFormat.shortId(lineage.id()), lineage.id());
+    @Override
+    public void encode(Batch rows, Records into) {
+        records.encode(rows, into);
     }
 
-    /** The same writer in the version before. */
-    Lineage former(String id) {
-        return new Lineage(lineage.pipeline(), id);
+    @Override
+    public Batch decode(List<byte[]> contents) {
+        return records.decode(contents);
     }
 
-    EpochMarkers markers(Lineage of) {
-        return new EpochMarkers(properties, retries, writer(of));
+    @Override
+    public boolean writesMetadata() {
+        return records.hasMetadata();
     }
 
-    String writer(Lineage of) {
-        return shown.kafka().writer(of);
-    }
-
-    String topic() {
-        return topic;
-    }
-
-    ClientProperties properties() {
-        return properties;
-    }
-
-    BrokerRetries retries() {
-        return retries;
-    }
-
-    Lineage lineage() {
-        return lineage;
-    }
-
-    /** The last epoch of which rows have arrived. */
-    long lastEpoch() {
-        return lastEpoch;
-    }
-
-    /** The table is this version's now. */
-    void show() throws InterruptedException {
-        TableSink before = aside;
-        shown.resume(lineage);
-        if (tracksEnds) {
-            shown.trackEnds();
-        }
-        firstShownEpoch = lastEpoch;
-        aside = null;
-        if (before != null) {
-            before.close();
-        }
+    @Override
+    public Difference newDifference() {
+        return new ServedDifference(
+                records,
+                EpochMarkers.ownerEvent(
+                        location(), Objects.requireNonNull(lineage).id()),
+                new Refusals(properties, table.name()),
+                table.maxBatchBytes());
     }
 
     @Override
@@ -184,100 +193,79 @@ final class ServedSink implements Sink, KafkaSink.Neighbor {
 
     @Override
     public boolean trackEnds() throws InterruptedException {
-        tracksEnds = aside == null ? shown.trackEnds() : shown.kafka().usesTransactions();
+        tracksEnds = stage == Stage.HIDDEN ? remembersEpochs() : table.trackEnds();
         return tracksEnds;
     }
 
+    /** No input is taken between the last point of a hidden table and its difference. */
     @Override
     public @Nullable LogEnds endsAfter(long epoch) {
-        return aside != null || epoch < firstShownEpoch ? null : shown.endsAfter(epoch);
+        return stage == Stage.SHOWN ? table.endsAfter(Math.max(epoch, differenceEpoch)) : null;
     }
 
+    /** A hidden table's rows are written too, so that those which it would refuse are counted as left out. */
     @Override
     public SinkWriter createWriter() {
-        return shown.createWriter(this::active);
+        SinkWriter writer = table.createWriter();
+        return new SinkWriter() {
+            @Override
+            public void write(Batch batch) {
+                writer.write(batch);
+            }
+
+            @Override
+            public void write(Batch batch, IntConsumer refused) {
+                writer.write(batch, refused);
+            }
+
+            @Override
+            public @Nullable StagedOutput stage() {
+                StagedOutput staged = writer.stage();
+                if (staged == null || stage != Stage.HIDDEN) {
+                    return staged;
+                }
+                Dropped dropped = new Dropped(staged.rows());
+                TableSink.discard(staged);
+                return dropped;
+            }
+
+            @Override
+            public void close() {
+                writer.close();
+            }
+        };
     }
 
     @Override
     public CompletableFuture<Void> commit(long epoch, List<StagedOutput> staged) throws InterruptedException {
-        version.beginEpoch();
-        lastEpoch = epoch;
-        TableSink now = aside;
-        return now == null ? shown.commit(epoch, staged) : now.commit(epoch, to(now.topic(), staged));
-    }
-
-    /** Waits until all rows have arrived that were handed over. */
-    void awaitWritten() throws InterruptedException {
-        active().finish();
-    }
-
-    /** All tables of the pipeline have their rows of the epoch. */
-    void endEpoch(long watermarkMillis, long processingTimeMillis) throws InterruptedException {
-        active().advanceTime(watermarkMillis, processingTimeMillis);
-    }
-
-    /** Columns fit any topic, but events were encoded for the table's own. */
-    private static List<StagedOutput> to(String topic, List<StagedOutput> staged) {
-        List<StagedOutput> moved = new ArrayList<>();
-        for (StagedOutput output : staged) {
-            if (!(output instanceof StagedEvents events)) {
-                moved.add(output);
-                continue;
-            }
-            StagedEvents there = new StagedEvents();
-            try (events) {
-                for (ProducerRecord<byte[], byte[]> event : events) {
-                    there.add(new ProducerRecord<>(
-                            topic, event.partition(), event.timestamp(), event.key(), event.value(), event.headers()));
-                }
-                there.refuse(events.refused());
-            }
-            moved.add(there);
+        if (stage == Stage.REPLACING) {
+            differenceEpoch = epoch;
         }
-        return moved;
+        return table.commit(epoch, staged);
     }
 
     @Override
     public void advanceTime(long watermarkMillis, long processingTimeMillis) throws InterruptedException {
-        version.endEpoch(watermarkMillis, processingTimeMillis);
-    }
-
-    @Override
-    public void caughtUp() throws InterruptedException {
-        version.caughtUp(this);
+        table.advanceTime(watermarkMillis, processingTimeMillis);
     }
 
     @Override
     public List<DeadLetter> takeRefused() {
-        return active().takeRefused();
+        return table.takeRefused();
     }
 
     @Override
     public @Nullable String waitingFor() {
-        return active().waitingFor();
+        return table.waitingFor();
     }
 
-    /** What writes the rows now. */
-    private TableSink active() {
-        TableSink now = aside;
-        return now == null ? shown : now;
-    }
-
-    /** Input that has ended has been read, whether or not there was time to say so. */
     @Override
     public void finish() throws InterruptedException {
-        version.caughtUp(this);
-        version.awaitShown();
-        awaitWritten();
+        table.finish();
     }
 
     @Override
     public void close() {
-        version.cancel();
-        TableSink now = aside;
-        if (now != null) {
-            now.close();
-        }
-        shown.close();
+        table.close();
     }
 }

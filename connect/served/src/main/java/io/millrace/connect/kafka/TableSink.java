@@ -1,6 +1,7 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.connect.commits.CommitLog;
+import io.millrace.connect.commits.EncodedRows;
 import io.millrace.connect.commits.LogWriter;
 import io.millrace.connect.commits.LoggedTable;
 import io.millrace.connect.commits.TableLayout;
@@ -24,13 +25,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the topic of a served table, or of a version of it: through the commit log of the embedded broker, or else as a Kafka table does. */
+/** Writes the topic of a served table: through the commit log of the embedded broker, or else as a Kafka table does. */
 final class TableSink implements Sink, KafkaSink.Neighbor {
     /** Smaller batches, as the shards of a small epoch give them, are joined: each costs a frame of the log. */
     private static final int SMALL_BATCH_ROWS = 256;
@@ -46,6 +46,7 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     private volatile PipelineCommits commits = new PipelineCommits();
     private volatile @Nullable Logged logged;
     private volatile boolean hasLineage;
+    private volatile Claim claim = Claim.WRITER;
     private volatile boolean tracksEnds;
 
     /** Ascending; the last one stays. Guarded by itself. */
@@ -59,7 +60,18 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     record Route(
             CommitLog log, TableLayout layout, @Nullable Duration exportInterval) {}
 
-    private record Logged(LoggedTable table, Lineage lineage, EpochMarkers markers) {}
+    /** What a sink commits when it resumes. */
+    enum Claim {
+        /** Its marker. */
+        WRITER,
+        /** Its marker, and that its lineage owns the table. */
+        OWNER,
+        /** Nothing. Its first epoch is written in a transaction or to the log, whatever the table's delivery guarantee. */
+        DEFERRED
+    }
+
+    /** @param records the same topic, for rows that are encoded already; null if there will be none */
+    private record Logged(LoggedTable table, @Nullable LoggedTable records, Lineage lineage, EpochMarkers markers) {}
 
     private record EpochEnds(long epoch, LogEnds ends) {}
 
@@ -90,7 +102,7 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     /** It has no leader, so it is offered all earlier sinks. */
     @Override
     public boolean join(Sink earlier) {
-        Sink other = earlier instanceof ServedSink keyed ? keyed.shown() : earlier;
+        Sink other = earlier instanceof ServedSink keyed ? keyed.table() : earlier;
         if (other instanceof KafkaSink plain) {
             shareTransactionsWith(plain);
         } else if (other instanceof TableSink table && route == null) {
@@ -98,18 +110,11 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
         } else if (other instanceof TableSink table && table.route == null) {
             shareTransactionsWith(table.kafka);
         } else if (other instanceof TableSink table) {
-            var unused = shareCommitsWith(table); // that table has met the same sinks
+            commits = usesLogAt(table.properties.bootstrapServers())
+                    ? table.commits
+                    : commits; // it has met the same sinks
         }
         return false;
-    }
-
-    /** Commits with another table if both can use the same log; returns whether it does. Neither needs the other's transactions. */
-    boolean shareCommitsWith(TableSink other) {
-        boolean shares = other.route != null && usesLogAt(other.properties.bootstrapServers());
-        if (shares) {
-            commits = other.commits;
-        }
-        return shares;
     }
 
     @Override
@@ -136,9 +141,37 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
 
     @Override
     public OptionalLong resume(Lineage lineage) throws InterruptedException {
+        return resume(lineage, Claim.WRITER);
+    }
+
+    OptionalLong resume(Lineage lineage, Claim wanted) throws InterruptedException {
         expectResume();
+        claim = wanted;
         OptionalLong last = route == null ? OptionalLong.empty() : commits.resume(this, lineage);
-        return last.isPresent() ? last : kafka.resume(lineage);
+        if (last.isPresent() || (wanted == Claim.WRITER && !kafka.usesTransactions())) {
+            return last;
+        }
+        long epoch = kafka.joinTransactions(lineage, announcement(lineage));
+        if (wanted != Claim.DEFERRED) {
+            kafka.leaveUnwantedTransactions();
+        }
+        return kafka.usesTransactions() ? OptionalLong.of(epoch) : OptionalLong.empty();
+    }
+
+    /** The first epoch after a {@linkplain Claim#DEFERRED deferred} claim was acknowledged. */
+    void claimed() {
+        claim = Claim.WRITER;
+        kafka.leaveUnwantedTransactions();
+    }
+
+    /** What is committed with its marker when it resumes; null if nothing is committed. */
+    @Nullable
+    StagedEvents announcement(Lineage lineage) {
+        StagedEvents announcement = new StagedEvents();
+        if (claim == Claim.OWNER) {
+            announcement.addMarker(EpochMarkers.ownerEvent(topic, lineage.id()));
+        }
+        return claim == Claim.DEFERRED ? null : announcement;
     }
 
     LogWriter newLogWriter() {
@@ -162,13 +195,26 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
         if (table == null) {
             return OptionalLong.empty();
         }
-        logged = new Logged(table, lineage, markers);
+        LoggedTable records =
+                claim == Claim.DEFERRED ? writer.add(topic, TableLayout.RECORDS, own.exportInterval()) : null;
+        logged = new Logged(table, records, lineage, markers);
         return OptionalLong.of(last != null && last.lineage().equals(lineage.id()) ? last.epoch() : 0);
     }
 
-    LogWriter.Marker marker(LogWriter writer, long epoch) {
+    /** The marker of an epoch, and those that were staged with it. */
+    List<LogWriter.Marker> markers(LogWriter writer, long epoch, List<StagedOutput> staged) {
         Logged own = Objects.requireNonNull(logged);
-        ProducerRecord<byte[], byte[]> event = own.markers().event(own.lineage().id(), epoch, writer.id());
+        List<LogWriter.Marker> markers = new ArrayList<>(1);
+        markers.add(marker(own.markers().event(own.lineage().id(), epoch, writer.id())));
+        for (StagedOutput output : staged) {
+            if (output instanceof StagedEvents events) {
+                events.markers().forEach(event -> markers.add(marker(event)));
+            }
+        }
+        return markers;
+    }
+
+    private static LogWriter.Marker marker(ProducerRecord<byte[], byte[]> event) {
         return new LogWriter.Marker(event.key(), event.value());
     }
 
@@ -179,7 +225,8 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
 
     /** Continues with Kafka's producer, after the log has released the topic. */
     void resumeInTransactions() throws InterruptedException {
-        kafka.resume(Objects.requireNonNull(logged).lineage());
+        Lineage lineage = Objects.requireNonNull(logged).lineage();
+        var unused = kafka.joinTransactions(lineage, announcement(lineage));
         if (tracksEnds) {
             kafka.trackEnds();
         }
@@ -228,26 +275,18 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
 
     @Override
     public SinkWriter createWriter() {
-        return createWriter(() -> this);
-    }
-
-    /** @param target gives the sink that commits the next epoch: this one, or one with the same columns that will hand over to it */
-    SinkWriter createWriter(Supplier<TableSink> target) {
         return route == null
                 ? kafka.createWriter()
                 : new ColumnWriter(
-                        route.layout(),
-                        kafka.createWriter(),
-                        () -> mayUseLog() || target.get().mayUseLog(),
-                        () -> target.get().maxBatchBytes(),
-                        refusals);
+                        route.layout(), kafka.createWriter(), this::mayUseLog, this::maxBatchBytes, refusals);
     }
 
     private boolean mayUseLog() {
         return hasLineage && !commits.usesTransactions();
     }
 
-    private int maxBatchBytes() {
+    /** The size of the largest record batch that the topic is known to take. */
+    int maxBatchBytes() {
         Logged own = logged;
         return own == null || commits.usesTransactions()
                 ? Limits.MAX_EVENT_BYTES
@@ -286,8 +325,17 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
 
     /** Adds what the writers have staged to a commit. */
     void addParts(List<StagedOutput> staged, List<LogWriter.Part> parts) {
-        LoggedTable table = Objects.requireNonNull(logged).table();
-        List<StagedRows> all = staged.stream().map(StagedRows.class::cast).toList();
+        Logged own = Objects.requireNonNull(logged);
+        LoggedTable table = own.table();
+        List<StagedRows> all = new ArrayList<>();
+        for (StagedOutput output : staged) {
+            if (output instanceof StagedEvents difference) { // it comes before the rows of its epoch
+                parts.add(
+                        new LogWriter.Part(Objects.requireNonNull(own.records()), new EncodedRows(difference), false));
+            } else {
+                all.add((StagedRows) output);
+            }
+        }
         if (all.stream().allMatch(StagedRows::fitsInMemory)) {
             parts.add(new LogWriter.Part(table, joinSmall(all), true));
         } else {
@@ -338,9 +386,17 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     /** The log has what the writers have staged. */
     void release(List<StagedOutput> staged) {
         for (StagedOutput output : staged) {
-            try (StagedRows rows = (StagedRows) output) {
-                refusals.add(rows.refused());
-            }
+            refusals.add(output instanceof StagedEvents events ? events.refused() : ((StagedRows) output).refused());
+            discard(output);
+        }
+    }
+
+    /** Deletes the files of what one of its writers has staged. */
+    static void discard(StagedOutput output) {
+        if (output instanceof StagedEvents events) {
+            events.close();
+        } else {
+            ((StagedRows) output).close();
         }
     }
 

@@ -28,6 +28,7 @@ import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,7 @@ class CommitLogCrashTest {
         volatile int acknowledged;
         LogWriter writer;
         LoggedTable keyed;
+        LoggedTable records;
         LoggedTable appendOnly;
 
         Pipeline(String name) {
@@ -87,6 +89,7 @@ class CommitLogCrashTest {
         void start(CommitLog log) throws InterruptedException {
             writer = log.newWriter();
             keyed = writer.add(name + "-keyed", TableLayout.of(TYPE, List.of("k")), null);
+            records = writer.add(name + "-keyed", TableLayout.RECORDS, null);
             appendOnly = writer.add(name + "-appended", TableLayout.of(TYPE, List.of()), null);
         }
 
@@ -106,6 +109,14 @@ class CommitLogCrashTest {
                 changes.add(batch.build());
             }
             List<LogWriter.Part> parts = new ArrayList<>(List.of(new LogWriter.Part(keyed, changes, true)));
+            if (epoch % 4 == 0) {
+                String key = "{\"k\":" + epoch + "}";
+                String value = epoch % 8 == 0 ? null : json(epoch, -1);
+                table.compute(key, (text, old) -> value);
+                var record =
+                        new ProducerRecord<>("", key.getBytes(UTF_8), value == null ? null : value.getBytes(UTF_8));
+                parts.add(new LogWriter.Part(records, new EncodedRows(List.of(record)), true));
+            }
             int first = appended.get(epoch - 1);
             int end = first + (random.nextBoolean() ? 0 : 1 + random.nextInt(400));
             if (end > first) {
@@ -311,6 +322,17 @@ class CommitLogCrashTest {
         }
         assertThat(changes[0]).isGreaterThan(3);
         check(new Image(memory, acknowledged(), false), 1);
+    }
+
+    @Test
+    void recoversTheStoredSampleOfRecords() throws Exception {
+        MemoryLog memory = new MemoryLog(temporary, Map.of(InternalTopics.EPOCHS, 1, "sample", 2));
+        try (InputStream sample = getClass().getResourceAsStream("/commit-log-1-records")) {
+            Files.copy(sample, temporary.resolve(LocalLog.OVERLAY_FILE_PREFIX + 1));
+        }
+        CommitLog.open(memory).close();
+        assertThat(all(memory, "sample").map(row -> row.key() + " " + row.value()))
+                .containsExactly("{\"old\":1} null", "{\"k\":1} {\"k\":1,\"v\":2}");
     }
 
     /** A file of version 1 with two commits, and the start of a third. */

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -486,58 +485,5 @@ class TransactionalSinkTest {
             assertThat(names(broker, topic)).containsExactly("a", "b");
             assertThat(topics.describe(topic).endOffsets()).containsEntry(0, 3L);
         }
-    }
-
-    @Test
-    void aChangedQueryLeavesNoRowsOfTheFormerOne() throws Exception {
-        TableDefinition served = named(
-                "served_" + TOPIC_NUMBER.incrementAndGet(),
-                table(
-                        TYPE,
-                        List.of("name"),
-                        "connector",
-                        "served",
-                        "partitions",
-                        "2",
-                        "properties.bootstrap.servers",
-                        broker.bootstrapServers()));
-        Set<RowKind> kinds = Set.of(RowKind.INSERT, RowKind.UPDATE_AFTER, RowKind.DELETE);
-        try (Sink former = open(new ServedConnector(), served, kinds)) {
-            former.resume(LINEAGE);
-            commit(former, 1, "a", "b", "c", "d", "e").get();
-        }
-        Lineage changed = new Lineage("shop", "state-2");
-        try (Sink crashed = open(new ServedConnector(), served, kinds)) {
-            crashed.resume(changed);
-            commit(crashed, 1, "a").get();
-        }
-        assertThat(rowsOf(served)).containsOnlyKeys("a", "b", "c", "d", "e");
-        try (Sink sink = open(new ServedConnector(), served, kinds)) {
-            assertThat(sink.resume(changed)).isEqualTo(OptionalLong.of(1));
-            commit(sink, 2, "c", "f").get();
-            sink.caughtUp();
-            assertThat(rowsOf(served)).containsOnlyKeys("a", "c", "f");
-            commit(sink, 3, "b").get();
-        }
-        try (Sink next = open(new ServedConnector(), served, kinds)) {
-            assertThat(next.resume(changed)).isEqualTo(OptionalLong.of(3));
-            next.caughtUp();
-            assertThat(rowsOf(served)).containsOnlyKeys("a", "b", "c", "f");
-        }
-    }
-
-    /** The rows of a served table, by the name that is its key. */
-    private static Map<String, String> rowsOf(TableDefinition served) {
-        Map<String, String> rows = new TreeMap<>();
-        for (ConsumerRecord<String, String> event :
-                KafkaFixture.readCommitted(broker, "millrace.served." + served.name())) {
-            String name = event.key().replaceAll(".*:\"|\"}", "");
-            if (event.value() == null) {
-                rows.remove(name);
-            } else {
-                rows.put(name, event.value());
-            }
-        }
-        return rows;
     }
 }

@@ -18,22 +18,15 @@ final class FillSize {
     /** By the key of a node, then by shard. The instances of splits emit with the first shard. */
     private final Map<String, long[]> stateBytes = new HashMap<>();
 
-    private long seededBytes;
-
     void addInstance(String node, int shard, long bytes) {
         stateBytes.computeIfAbsent(node, key -> new long[Limits.SHARDS])[Math.max(0, shard)] += bytes;
-    }
-
-    /** Rows that a table gets from its journal. */
-    void addSeeds(long bytes) {
-        seededBytes += bytes;
     }
 
     /** @param emitting the keys of the nodes that emit their results */
     int chunksPerShard(Set<String> emitting) {
         long largest = 0;
         for (int shard = 0; shard < Limits.SHARDS; shard++) {
-            long bytes = seededBytes / Limits.SHARDS;
+            long bytes = 0;
             for (String node : emitting) {
                 long[] byShard = stateBytes.get(node);
                 bytes += byShard == null ? 0 : byShard[shard];

@@ -279,18 +279,17 @@ public final class RefillPlan {
         return kept().startingEmpty(node -> !receiving.contains(node));
     }
 
-    /** @param seeded the tables that get the rows of their journals */
-    Transition.Fill fill(long forkedAt, Set<String> seeded, FillSize size) {
+    Transition.Fill fill(long forkedAt, FillSize size) {
         Set<String> emitters = keys(node -> emitting.contains(node.index()));
         int chunks = size.chunksPerShard(emitters);
-        int epochs = emitting.isEmpty() && seeded.isEmpty() ? 0 : Limits.SHARDS * chunks;
+        int epochs = emitting.isEmpty() ? 0 : Limits.SHARDS * chunks;
         return new Transition.Fill(
                 LongStream.rangeClosed(forkedAt + 1, forkedAt + epochs).boxed().toList(),
                 chunks,
                 keys(node -> lacksInput(node) && receiving.contains(node.index())),
                 emitters,
                 keys(node -> !receiving.contains(node.index())),
-                seeded);
+                Set.of());
     }
 
     private Set<String> keys(Predicate<GraphNode> isWanted) {

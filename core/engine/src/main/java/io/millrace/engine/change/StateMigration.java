@@ -180,7 +180,6 @@ public final class StateMigration implements StateCopy.Renaming {
                     ErrorCode.UNAVAILABLE, "the state that the version starts from has not been filled completely yet");
         }
         long epoch = snapshot.newestEpoch();
-        Set<String> seeded = new TreeSet<>();
         for (Destination destination : destinations) {
             String table = destination.table();
             if (destination.kind() == Destination.Kind.LOG) {
@@ -194,12 +193,8 @@ public final class StateMigration implements StateCopy.Renaming {
                     : () -> null) {
                 copy.begin(epoch, rows);
             }
-            if (takesJournal && destination.kind() == Destination.Kind.SERVED) {
-                seeded.add(table);
-                size.addSeeds(copy.baseBytes());
-            }
         }
-        Transition.forked(epoch, refill.fill(epoch, seeded, size), skips).write(target.files());
+        Transition.forked(epoch, refill.fill(epoch, size), skips).write(target.files());
     }
 
     @Override

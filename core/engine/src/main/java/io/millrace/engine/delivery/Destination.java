@@ -19,7 +19,7 @@ public record Destination(String table, Kind kind, Map<String, String> place, Li
     public enum Kind {
         /** Rows are upserted and deleted by key: it gets the difference. */
         KEYED,
-        /** A served table with a key, which a new version fills in a topic of its own and then takes over. */
+        /** A served table with a key, which gets the difference to the rows that it shows, in one commit. */
         SERVED,
         /** Rows are appended: it gets those that follow the old version's last. */
         LOG

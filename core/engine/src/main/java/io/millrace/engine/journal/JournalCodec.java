@@ -19,6 +19,7 @@ import io.millrace.data.LongColumnBuilder;
 import io.millrace.data.ObjectColumn;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +64,16 @@ public final class JournalCodec {
             writeValues(batch, keyColumns, row, out);
             writeValues(batch, columns, row, out);
         }
+    }
+
+    List<JournalEntry> entries(Batch batch) throws IOException {
+        DataOutputSerializer out = new DataOutputSerializer(1 << 10);
+        encode(batch, out);
+        List<JournalEntry> entries = new ArrayList<>();
+        for (ByteBuffer bytes = out.wrapAsByteBuffer(); bytes.hasRemaining(); ) {
+            entries.add(JournalEntry.read(bytes));
+        }
+        return entries;
     }
 
     private void writeValues(Batch batch, int[] indexes, int row, DataOutputSerializer out) throws IOException {

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -64,8 +63,7 @@ final class NewestEntries implements Entries {
         sorted.sort(JournalEntry::compareKeys);
         buffered.clear();
         bufferedBytes = 0;
-        Iterator<JournalEntry> entries = sorted.iterator();
-        return () -> entries.hasNext() ? entries.next() : null;
+        return Entries.of(sorted);
     }
 
     /** Deleted keys are left out. */

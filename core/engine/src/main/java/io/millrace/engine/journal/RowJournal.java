@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.apache.flink.core.memory.DataOutputSerializer;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +41,7 @@ public final class RowJournal implements Closeable {
 
     private static final String BASE = "base-";
     private static final String LOG = "log-";
-    private static final long DEFAULT_BUFFER_BYTES = 16L << 20;
+    static final long DEFAULT_BUFFER_BYTES = 16L << 20;
     private static final int MAX_LOGS = 32;
 
     private final StateFiles files;
@@ -50,6 +52,15 @@ public final class RowJournal implements Closeable {
     private final long bufferBytes;
 
     private JournalFile.@Nullable Writer log;
+
+    /** By number, the last epoch of each closed log that has been read. Of the thread that reads. */
+    private final Map<Long, Long> lastEpochs = new HashMap<>();
+
+    /** Receives entries in the order in which they were written. */
+    @FunctionalInterface
+    private interface EntrySink {
+        void add(JournalEntry entry) throws IOException;
+    }
 
     public RowJournal(StateFiles files, String table, JournalLayout layout) {
         this(files, table, layout, DEFAULT_BUFFER_BYTES);
@@ -81,12 +92,36 @@ public final class RowJournal implements Closeable {
 
     /** Replaces the journal by a complete one with these rows, as of an epoch. */
     public void begin(long epoch, Entries sorted) throws IOException {
+        delete();
+        writeBase(epoch, sorted, true);
+    }
+
+    /** The same for the contents of records, which a function turns into rows. */
+    public void beginDecoded(long epoch, Entries records, Function<List<byte[]>, Batch> decoder, JournalCodec codec)
+            throws IOException {
+        try (NewestEntries sorted = new NewestEntries(files, "decoded-" + prefix, layout, bufferBytes)) {
+            records.forEachGroup(group -> {
+                Batch rows = decoder.apply(group.stream().map(JournalEntry::row).toList());
+                for (JournalEntry entry : codec.entries(rows)) {
+                    sorted.add(entry);
+                }
+            });
+            begin(epoch, sorted);
+        }
+    }
+
+    /** The base goes first and for good, so that no crash leaves a part that counts as complete. */
+    public void delete() throws IOException {
+        close();
+        lastEpochs.clear();
+        for (long base : numbers(BASE)) {
+            files.rename(prefix + BASE + base, prefix + BASE + base + StateFolder.NEW);
+        }
         for (String name : files.names()) {
             if (name.startsWith(prefix)) {
                 files.delete(name);
             }
         }
-        writeBase(epoch, sorted, true);
     }
 
     /**
@@ -167,8 +202,12 @@ public final class RowJournal implements Closeable {
             }
             // The last epoch of a log may be incomplete; the next log then has it again.
             long from = base + 1;
-            for (long number : numbers(LOG)) {
-                long last = readLog(number, from, through, certainThrough, newest);
+            List<Long> logs = numbers(LOG);
+            for (long number : logs) {
+                long last = readLog(number, from, through, certainThrough, newest::add);
+                if (number < logs.get(logs.size() - 1)) {
+                    lastEpochs.put(number, last);
+                }
                 from = Math.max(from, last);
                 if (last <= through) {
                     covered.add(number);
@@ -179,6 +218,18 @@ public final class RowJournal implements Closeable {
         } catch (IOException | RuntimeException e) {
             newest.close();
             throw e;
+        }
+    }
+
+    /** Hands over what later epochs wrote, with their deletions, oldest first. No compaction may have passed the epoch since it was read. */
+    public void readAfter(long epoch, Entries.Group action) throws IOException {
+        long from = Math.max(epoch, newestBase()) + 1;
+        for (long number : numbers(LOG)) {
+            if (lastEpochs.getOrDefault(number, ALL) >= from) {
+                List<JournalEntry> entries = new ArrayList<>();
+                from = Math.max(from, readLog(number, from, ALL, ALL, entries::add));
+                Entries.of(entries).forEachGroup(action);
+            }
         }
     }
 
@@ -203,7 +254,7 @@ public final class RowJournal implements Closeable {
     }
 
     /** Returns the last epoch in the file. */
-    private long readLog(long number, long from, long through, long certainThrough, NewestEntries newest)
+    private long readLog(long number, long from, long through, long certainThrough, EntrySink newest)
             throws IOException {
         long last = 0;
         try (JournalFile.Reader reader = new JournalFile.Reader(files, prefix + LOG + number, false)) {
@@ -249,7 +300,7 @@ public final class RowJournal implements Closeable {
     }
 
     /** The size of the rows as of the last compaction. */
-    public long baseBytes() throws IOException {
+    private long baseBytes() throws IOException {
         long base = newestBase();
         return base < 0 ? 0 : files.size(prefix + BASE + base);
     }
@@ -278,6 +329,7 @@ public final class RowJournal implements Closeable {
         for (long number : covered) {
             if (number < open) {
                 files.delete(prefix + LOG + number);
+                lastEpochs.remove(number);
             }
         }
     }
@@ -302,8 +354,8 @@ public final class RowJournal implements Closeable {
         }
     }
 
-    /** -1 if there is none. */
-    private long newestBase() throws IOException {
+    /** The epoch of the last compaction, or at which it was begun; -1 if there is none. */
+    public long newestBase() throws IOException {
         return numbers(BASE).stream().reduce(-1L, Math::max);
     }
 

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * snapshot-N       the state, or what is new in it since another snapshot; epochs from N on have to be run again
  * epochs-N         records of the epochs from N on
  * cold-*           spilled state; spilled-N lists what a snapshot needs of it
- * rows-*           journals of keyed sinks
+ * rows-*           journals of keyed sinks, and the rows of served tables that another version has replaced
  * transition.json  how the state was derived from that of another version
  * lock             held by the process that uses the folder
  * </pre>
@@ -154,6 +154,24 @@ public final class StateFolder implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** The folders beside this one that hold state of a lineage. They belong to other versions of the pipeline. */
+    public List<StateFiles> siblingsOf(String lineageId) throws IOException {
+        Path parent = folder.getParent();
+        if (parent == null || !(files instanceof FilesOnDisk)) {
+            return List.of();
+        }
+        List<StateFiles> siblings = new ArrayList<>();
+        for (String name : StateFiles.of(parent).names()) {
+            Path file = parent.resolve(name).resolve(LINEAGE);
+            if (!name.endsWith(NEW)
+                    && Files.isRegularFile(file)
+                    && new String(Files.readAllBytes(file), StandardCharsets.UTF_8).contains("\n" + lineageId + "\n")) {
+                siblings.add(StateFiles.of(parent.resolve(name)));
+            }
+        }
+        return siblings;
     }
 
     /** A folder that is somewhere else than in the file system, where nobody else can take it. */

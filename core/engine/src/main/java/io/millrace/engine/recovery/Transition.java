@@ -38,7 +38,7 @@ public record Transition(
      * @param empty the nodes that got no state, and so ignore the copied epochs
      * @param emitting the nodes that emit their results
      * @param idle the nodes that ignore those results
-     * @param seeded the tables that get the rows of their journals
+     * @param seeded the served tables to which an earlier release wrote the rows of their journals during the fill; empty in a new one
      */
     public record Fill(
             List<Long> epochs,
@@ -81,6 +81,15 @@ public record Transition(
     /** The last epoch of which a table gets nothing. */
     public long heldThrough(String table) {
         return Math.max(forkedAt, heldThrough.getOrDefault(table, 0L));
+    }
+
+    /**
+     * A served table lacks rows of this lineage unless it has committed a later epoch than this one, because the commit of a difference was
+     * begun, or a fill of an earlier release. -1 if there was neither.
+     */
+    public long unshownThrough(String table) {
+        long seededThrough = fill != null && fill.seeded().contains(table) ? fill.lastEpoch() - 1 : -1;
+        return Math.max(seededThrough, heldThrough.getOrDefault(table, -1L));
     }
 
     public static Transition read(StateFiles files) throws IOException {

@@ -267,6 +267,11 @@ final class AlignedCuts {
         }
     }
 
+    /** Whether epochs have run since the last one that completed a cut. */
+    boolean isBetweenPoints() {
+        return !isAtPoint && published != null;
+    }
+
     /** Whether the last epoch may have ended within a transaction of a database. */
     boolean isWithinTransaction() {
         return !isAtPoint && !databases.isEmpty();

@@ -13,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -72,8 +71,7 @@ final class Corrections implements Closeable {
                 table.delivered().markUncertain(rows);
                 // A row that moves to another key must not meet itself in a unique index.
                 rows.sort(Comparator.comparing(row -> row.kind() != JournalEntry.Kind.DELETED));
-                Iterator<JournalEntry> each = rows.iterator();
-                Optional.ofNullable(journals.stage(table.table(), () -> each.hasNext() ? each.next() : null))
+                Optional.ofNullable(journals.stage(table.table(), Entries.of(rows)))
                         .ifPresent(staged::add);
             }
             if (bytes < maxEpochBytes) {

@@ -115,6 +115,7 @@ public final class EpochLoop implements AutoCloseable {
                     graph,
                     found,
                     new BoundedCuts(graph, feeds, catchUp, settings, found::position),
+                    new TableReplacement(found, settings.state(), feeds::signal, feeds::fail),
                     settings.state().outputs());
         }
         if (cuts.takesTransactions()) {
@@ -136,7 +137,8 @@ public final class EpochLoop implements AutoCloseable {
 
     private LastingState openState(StateSettings state) throws InterruptedException {
         SinkHolds held = Objects.requireNonNull(holds);
-        Map<Integer, Long> remembered = LastingState.resumeSinks(state, graph);
+        StateCalls.run(state.folder(), () -> held.findHidden(graph, state));
+        Map<Integer, Long> remembered = LastingState.resumeSinks(state, graph, held.hidden());
         if (followed != null) {
             LastingState adopted = LastingState.adopt(state, graph, dataflow, remembered, held, followed);
             if (adopted != null) {
@@ -175,7 +177,10 @@ public final class EpochLoop implements AutoCloseable {
         if (committer.hasRoom()) {
             step();
         }
-        boolean needsDelivery = phase == Phase.FILLING || phase == Phase.RELEASING || phase == Phase.CORRECTING;
+        boolean needsDelivery = phase.needsDelivery();
+        if (phase == Phase.WAITING) {
+            return Scheduler.afterMillis(CatchUp.LOOK_MILLIS);
+        }
         if (needsDelivery || !committer.hasRoom()) {
             committer.whenRoomGrows(feeds::signal);
             if (needsDelivery ? committer.isDelivering() : !committer.hasRoom()) {
@@ -190,7 +195,7 @@ public final class EpochLoop implements AutoCloseable {
                     }
                     case BOUNDED -> feeds.hasChanged() ? 0 : Scheduler.afterMillis(AlignedCuts.LOOK_MILLIS);
                     case RUNNING -> cuts.idleNanos();
-                    case FILLING, RELEASING, CORRECTING, ENDED, FINISHED, CLOSED -> 0;
+                    case FILLING, RELEASING, CORRECTING, WAITING, REPLACING, ENDED, FINISHED, CLOSED -> 0;
                 };
         return nanos == 0 ? 0 : Math.min(nanos, untilTimerNanos());
     }
@@ -240,7 +245,8 @@ public final class EpochLoop implements AutoCloseable {
         }
         phase = switch (phase) {
             case REPLAYING -> replay();
-            case FILLING, RELEASING, CORRECTING -> committer.isDelivering() ? phase : switchOver();
+            case FILLING, RELEASING, CORRECTING, REPLACING -> committer.isDelivering() ? phase : switchOver();
+            case WAITING -> nextPhase();
             case BOUNDED -> runBounded();
             case RUNNING -> runOrdinary();
             case ENDED, FINISHED, CLOSED -> phase;
@@ -250,7 +256,15 @@ public final class EpochLoop implements AutoCloseable {
     /** The phase that follows a step after the replay, unless the pipeline has ended. */
     private Phase nextPhase() {
         Switchover steps = switchover;
-        return steps == null ? Phase.RUNNING : steps.phase(epoch, cuts.hasInputEnded() || catchUp.isInSight());
+        Phase next = steps == null ? Phase.RUNNING : steps.phase(epoch, cuts.hasInputEnded() || catchUp.isInSight());
+        if (steps == null || next != Phase.REPLACING) {
+            return next;
+        }
+        steps.replacement().prepare(committer.lastEpochCommitted());
+        if (steps.replacement().isDue() && !cuts.isBetweenPoints()) {
+            return next;
+        }
+        return cuts.hasInputEnded() ? Phase.WAITING : Phase.RUNNING;
     }
 
     private Phase replay() {
@@ -423,10 +437,6 @@ public final class EpochLoop implements AutoCloseable {
         epoch = record.epoch();
         List<Dataflow.Staged> staged = compute(record, inputs);
         Dataflow.Staged.addAll(corrections, staged);
-        if (switchover != null) {
-            Dataflow.Staged.addAll(
-                    StateCalls.call(stateFolder(), () -> switchover().seeds(epoch)), staged);
-        }
         List<EpochRecord.Answers> answers = dataflow.takeAnswers();
         EpochRecord ran = answers.isEmpty() ? record : record.with(answers);
         if (alignment.isAsked() && !isBounded() && !loading.isLoading()) {
@@ -486,6 +496,23 @@ public final class EpochLoop implements AutoCloseable {
     public boolean isWarm() {
         Switchover steps = switchover;
         return steps != null && (steps.isWarm() || (!steps.hadBounds() && catchUp.isOver(lastEpochCommitted())));
+    }
+
+    /** Whether readers see its rows in its served tables. From any thread. */
+    public boolean isShown() {
+        Switchover steps = switchover;
+        return steps == null || steps.replacement().isShown();
+    }
+
+    /** Whether they do, or will right after {@link #giveTurn}. From any thread. */
+    public boolean isReadyToShow() {
+        Switchover steps = switchover;
+        return steps == null || steps.replacement().isReady();
+    }
+
+    /** The version beside it has ended. From any thread. */
+    public void giveTurn() {
+        Optional.ofNullable(switchover).ifPresent(steps -> steps.replacement().giveTurn());
     }
 
     /** Has a snapshot begin soon, if there is anything new. From any thread. */

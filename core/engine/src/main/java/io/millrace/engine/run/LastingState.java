@@ -89,7 +89,10 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         this.holds = holds;
         Outputs outputs = settings.outputs();
         this.journals = new SinkJournals(
-                graph, settings.folder(), outputs == null ? List.of() : outputs.destinations(), holds.transition());
+                graph,
+                settings.folder(),
+                outputs == null ? List.of() : outputs.destinations(),
+                holds.hidden().names());
         this.settings = settings;
         this.graph = graph;
         this.dataflow = dataflow;
@@ -114,10 +117,14 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
      *
      * @return by sink that remembers its epochs, the last one that it has
      */
-    static Map<Integer, Long> resumeSinks(StateSettings settings, Graph graph) {
+    static Map<Integer, Long> resumeSinks(StateSettings settings, Graph graph, HiddenTables hidden) {
         Map<Integer, Long> remembered = new TreeMap<>();
+        hidden.rememberingSinks().forEach(sink -> remembered.put(sink, 0L));
         Map<String, Integer> writers = new TreeMap<>();
         for (GraphNode.SinkNode node : graph.sinks()) {
+            if (hidden.names().contains(node.table())) {
+                continue;
+            }
             int number = writers.merge(node.table(), 1, Integer::sum);
             Lineage lineage = writerLineage(settings.folder().lineage(), number);
             TableCalls.write(node.table(), () -> node.sink().resume(lineage))
@@ -141,6 +148,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         }
         dataflow.writeTo(graph);
         LastingState adopted = new LastingState(settings, graph, dataflow, remembered, holds, saved);
+        adopted.openJournals(saved);
         adopted.keeper.goesOnFrom(saved);
         adopted.positions.restore(saved.sources());
         adopted.lastSnapshotEpoch =
@@ -184,10 +192,17 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
                         .with("path", settings.folder().path());
             }
         } else {
-            StateCalls.run(settings.folder(), opened.journals::dropOthers);
+            opened.openJournals(saved);
             opened.restore(saved);
         }
         return opened;
+    }
+
+    private void openJournals(SavedState from) {
+        StateCalls.run(settings.folder(), () -> {
+            holds.hidden().restoreJournals(journals, settings.folder(), from.arrived());
+            journals.dropOthers();
+        });
     }
 
     /** Two INSERTs into one table must not take each other for the same one that was started again. */

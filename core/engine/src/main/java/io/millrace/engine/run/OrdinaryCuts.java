@@ -134,6 +134,12 @@ final class OrdinaryCuts {
         return cuts != null && cuts.isWithinTransaction();
     }
 
+    /** Whether the last epoch has taken only a part of its cut. */
+    boolean isBetweenPoints() {
+        AlignedCuts cuts = aligned;
+        return cuts != null && cuts.isBetweenPoints();
+    }
+
     /** See {@link AlignedCuts#hasTakenCaughtUpTables}. */
     boolean hasTakenCaughtUpTables() {
         AlignedCuts cuts = aligned;

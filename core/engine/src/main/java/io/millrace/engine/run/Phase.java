@@ -20,6 +20,10 @@ enum Phase {
     /** Once the pipeline has caught up, keyed destinations get the difference to what they have. Then {@link #RUNNING} continues. */
     CORRECTING,
 
+    /** All input has ended, but hidden tables cannot be shown yet. */
+    WAITING,
+    /** One epoch gives hidden tables their difference. Then {@link #RUNNING} continues. */
+    REPLACING,
     /** All input has ended and has run. */
     ENDED,
 
@@ -27,6 +31,11 @@ enum Phase {
     FINISHED,
 
     CLOSED;
+
+    /** Whether its step waits until all epochs so far have arrived. */
+    boolean needsDelivery() {
+        return this == FILLING || this == RELEASING || this == CORRECTING || this == REPLACING;
+    }
 
     boolean isOver() {
         return compareTo(ENDED) >= 0;

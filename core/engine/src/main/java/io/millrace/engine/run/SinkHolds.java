@@ -34,6 +34,7 @@ final class SinkHolds {
     private final AtomicLongArray heldThrough;
 
     private Transition transition;
+    private HiddenTables hidden = HiddenTables.NONE;
 
     SinkHolds(Graph graph, StateFolder folder, @Nullable Outputs outputs) throws IOException {
         this.graph = graph;
@@ -85,6 +86,23 @@ final class SinkHolds {
                 });
     }
 
+    /** Holds back the versioned tables if readers see another version there. Called when the sinks are open. */
+    void findHidden(Graph running, StateSettings state) throws IOException {
+        hidden = HiddenTables.find(running, state, transition);
+        hidden.tables().forEach(table -> table.nodes().forEach(sink -> heldThrough.set(sink.index(), ALL)));
+    }
+
+    /** Those that were hidden at the start. */
+    HiddenTables hidden() {
+        return hidden;
+    }
+
+    /** Lets the epochs after this one through to the hidden tables. The records of the epochs so far have to be on the disk. */
+    void releaseHidden(long epoch) throws IOException {
+        replace(transition.withHeld(hidden.names(), epoch));
+        open(hidden.names(), epoch);
+    }
+
     Transition transition() {
         return transition;
     }
@@ -116,6 +134,7 @@ final class SinkHolds {
         Map<Integer, Long> seen = new TreeMap<>(remembered);
         seen.replaceAll((sink, epoch) -> Math.max(epoch, heldThrough.get(sink)));
         seen.values().removeIf(epoch -> epoch == ALL);
+        seen.putAll(hidden.restoredEpochs());
         return seen;
     }
 

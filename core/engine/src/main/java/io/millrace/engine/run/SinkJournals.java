@@ -1,28 +1,30 @@
 package io.millrace.engine.run;
 
 import io.millrace.base.Threads;
-import io.millrace.data.Limits;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
+import io.millrace.dataflow.VersionedSink;
 import io.millrace.engine.delivery.Destination;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.graph.ResultsInState;
 import io.millrace.engine.journal.Entries;
 import io.millrace.engine.journal.JournalCodec;
-import io.millrace.engine.journal.JournalEntry;
 import io.millrace.engine.journal.RowJournal;
 import io.millrace.engine.recovery.StateFolder;
-import io.millrace.engine.recovery.Transition;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +35,10 @@ final class SinkJournals implements Closeable {
 
     private final Graph graph;
     private final StateFolder folder;
-    private final Map<String, RowJournal> journals = new TreeMap<>();
+    private final Map<String, RowJournal> journals = new ConcurrentSkipListMap<>();
+
+    /** The tables that have a journal only while they are hidden. */
+    private final Set<String> temporary = new TreeSet<>();
 
     /** The commit thread's. */
     private final Map<String, JournalCodec> encoders = new TreeMap<>();
@@ -41,30 +46,69 @@ final class SinkJournals implements Closeable {
     private @Nullable Thread compaction;
     private volatile boolean isPaused;
 
-    SinkJournals(Graph graph, StateFolder folder, List<Destination> destinations, Transition transition) {
+    /** @param hidden the served tables whose rows are held back */
+    SinkJournals(Graph graph, StateFolder folder, List<Destination> destinations, Set<String> hidden) {
         this.graph = graph;
         this.folder = folder;
+        temporary.addAll(hidden);
         for (Destination destination : destinations) {
             String table = destination.table();
-            // A served table that the state can fill again is not worth a third copy.
             if (destination.kind() == Destination.Kind.KEYED
-                    || (destination.kind() == Destination.Kind.SERVED && !ResultsInState.hold(graph, table))
-                    || (transition.fill() != null && transition.fill().seeded().contains(table))) {
-                JournalCodec codec = codec(table);
-                encoders.put(table, codec);
-                journals.put(table, new RowJournal(folder.files(), table, codec.layout()));
+                    || (destination.kind() == Destination.Kind.SERVED && !isRestorable(table))) {
+                temporary.remove(table);
+                add(table);
             }
         }
+        temporary.forEach(this::add);
     }
 
+    /** A served table is not worth a third copy if the state can fill it again, and its records have all that is written. */
+    private boolean isRestorable(String table) {
+        return ResultsInState.hold(graph, table)
+                && !(graph.sinksOf(table).get(0).sink() instanceof VersionedSink sink && sink.writesMetadata());
+    }
+
+    private void add(String table) {
+        JournalCodec codec = codec(table);
+        encoders.put(table, codec);
+        journals.put(table, new RowJournal(folder.files(), table, codec.layout()));
+    }
+
+    /** A view, which follows {@link #dropTemporary}. */
     Set<String> tables() {
         return journals.keySet();
     }
 
     /** A new one. */
     JournalCodec codec(String table) {
-        GraphNode.SinkRows rows = graph.sinksOf(table).get(0).rows();
-        return new JournalCodec(rows.type(), rows.identity());
+        return codec(graph, table);
+    }
+
+    /** For the columns that all INSERTs into a table have. They can differ in their metadata, which comes last. */
+    static JournalCodec codec(Graph graph, String table) {
+        List<GraphNode.SinkNode> sinks = graph.sinksOf(table);
+        GraphNode.SinkRows rows = sinks.get(0).rows();
+        List<String> names = rows.type().getFieldNames();
+        int common = names.size();
+        for (GraphNode.SinkNode other : sinks) {
+            int first = Arrays.mismatch(
+                    names.toArray(), other.rows().type().getFieldNames().toArray());
+            common = first < 0 ? common : Math.min(common, first);
+        }
+        return new JournalCodec(
+                new RowType(rows.type().isNullable(), rows.type().getFields().subList(0, common)), rows.identity());
+    }
+
+    RowJournal journal(String table) {
+        return Objects.requireNonNull(journals.get(table));
+    }
+
+    /** The hidden tables are shown now. No compaction may be running. */
+    void dropTemporary() throws IOException {
+        for (String table : temporary) {
+            Objects.requireNonNull(journals.remove(table)).delete();
+        }
+        temporary.clear();
     }
 
     /** Deletes the journals that came with the state and are not continued, so that nobody takes them for current. */
@@ -107,17 +151,7 @@ final class SinkJournals implements Closeable {
         GraphNode.SinkNode sink = graph.sinksOf(table).get(0);
         JournalCodec codec = codec(table);
         try (SinkWriter writer = sink.sink().createWriter()) {
-            List<JournalEntry> batch = new ArrayList<>();
-            for (JournalEntry entry = entries.next(); entry != null; entry = entries.next()) {
-                batch.add(entry);
-                if (batch.size() == Limits.BATCH_ROWS) {
-                    writer.write(codec.decode(batch));
-                    batch.clear();
-                }
-            }
-            if (!batch.isEmpty()) {
-                writer.write(codec.decode(batch));
-            }
+            entries.forEachGroup(group -> writer.write(codec.decode(group)));
             StagedOutput output = writer.stage();
             return output == null ? null : new Dataflow.Staged(sink, List.of(output), List.of());
         }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param isSynced whether the record of an epoch is on the disk before anything of it leaves, so that a power failure does not take it
  * @param follower has followed the folder while it was another process's; ended by the pipeline
  * @param outputs null if no other version precedes or follows this one
+ * @param isBeside whether another version runs, whose served tables this one may replace only when it is told to
  */
 public record StateSettings(
         StateFolder folder,
@@ -23,9 +24,10 @@ public record StateSettings(
         boolean isSynced,
         @Nullable Follower follower,
         @Nullable Outputs outputs,
-        MemoryBudget budget) {
+        MemoryBudget budget,
+        boolean isBeside) {
     public StateSettings(StateFolder folder, long snapshotIntervalMillis, LongSupplier nanoTime, boolean isSynced) {
-        this(folder, snapshotIntervalMillis, nanoTime, isSynced, null, null, MemoryBudget.ofProcess());
+        this(folder, snapshotIntervalMillis, nanoTime, isSynced, null, null, MemoryBudget.ofProcess(), false);
     }
 
     public StateSettings(StateFolder folder, long snapshotIntervalMillis) {
@@ -34,20 +36,27 @@ public record StateSettings(
 
     /** An epoch only leaves when its record is on the disk. */
     public StateSettings withSync() {
-        return new StateSettings(folder, snapshotIntervalMillis, nanoTime, true, follower, outputs, budget);
+        return new StateSettings(folder, snapshotIntervalMillis, nanoTime, true, follower, outputs, budget, isBeside);
     }
 
     /** The pipeline goes on with the state of this follower, if that fits. */
     public StateSettings withFollower(@Nullable Follower standby) {
-        return new StateSettings(folder, snapshotIntervalMillis, nanoTime, isSynced, standby, outputs, budget);
+        return new StateSettings(
+                folder, snapshotIntervalMillis, nanoTime, isSynced, standby, outputs, budget, isBeside);
     }
 
     public StateSettings withOutputs(Outputs newOutputs) {
-        return new StateSettings(folder, snapshotIntervalMillis, nanoTime, isSynced, follower, newOutputs, budget);
+        return new StateSettings(
+                folder, snapshotIntervalMillis, nanoTime, isSynced, follower, newOutputs, budget, isBeside);
     }
 
     public StateSettings withBudget(MemoryBudget newBudget) {
-        return new StateSettings(folder, snapshotIntervalMillis, nanoTime, isSynced, follower, outputs, newBudget);
+        return new StateSettings(
+                folder, snapshotIntervalMillis, nanoTime, isSynced, follower, outputs, newBudget, isBeside);
+    }
+
+    public StateSettings besideAnother() {
+        return new StateSettings(folder, snapshotIntervalMillis, nanoTime, isSynced, follower, outputs, budget, true);
     }
 
     public boolean isWarmUp() {

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  *   <li>State that was forked from another version fills the new operators and tables ({@link Transition.Fill}).
  *   <li>Input is read up to where the version before stopped, while the logs that it wrote are held back ({@link BoundedCuts}).
  *   <li>Once the pipeline has caught up, keyed destinations get the difference ({@link Corrections}).
+ *   <li>Served tables that show another version get theirs, in one commit ({@link TableReplacement}).
  * </ol>
  *
  * A {@linkplain Outputs.WarmUp warm-up} stays in the second step, and follows the version that runs. Used by the epoch loop's thread.
@@ -40,7 +41,7 @@ final class Switchover implements AutoCloseable {
 
     private final SinkHolds holds;
     private final SinkJournals journals;
-    private final FillSeeds seeds;
+    private final TableReplacement replacement;
     private final StateKeeper keeper;
     private final BoundedCuts bounded;
     private final boolean hadBounds;
@@ -56,10 +57,15 @@ final class Switchover implements AutoCloseable {
     private volatile boolean isWarm;
     private @Nullable Corrections corrections;
 
-    Switchover(Graph graph, LastingState state, BoundedCuts bounded, @Nullable Outputs outputs) {
+    Switchover(
+            Graph graph,
+            LastingState state,
+            BoundedCuts bounded,
+            TableReplacement replacement,
+            @Nullable Outputs outputs) {
         this.holds = state.holds();
         this.journals = state.journals();
-        this.seeds = new FillSeeds(journals);
+        this.replacement = replacement;
         this.keeper = state.keeper();
         this.bounded = bounded;
         this.outputs = outputs;
@@ -96,7 +102,11 @@ final class Switchover implements AutoCloseable {
 
     /** Whether a destination still lacks results. From any thread. */
     boolean isPending() {
-        return warmUp == null && holds.isAnyPending();
+        return warmUp == null && (holds.isAnyPending() || !replacement.isShown());
+    }
+
+    TableReplacement replacement() {
+        return replacement;
     }
 
     /**
@@ -114,12 +124,7 @@ final class Switchover implements AutoCloseable {
         }
     }
 
-    /** What an epoch of the fill gives the tables whose rows come from their journals. */
-    List<Dataflow.Staged> seeds(long epoch) throws IOException {
-        return seeds.of(holds.transition(), epoch);
-    }
-
-    /** What has to be done after an epoch. */
+    /** What has to be done after an epoch. {@link Phase#REPLACING} has further conditions, see {@link TableReplacement#isDue}. */
     Phase phase(long epoch, boolean hasCaughtUp) {
         Transition.Fill fill = holds.transition().fill();
         if (fill != null && epoch < fill.lastEpoch()) {
@@ -129,7 +134,10 @@ final class Switchover implements AutoCloseable {
         } else if (isBounded()) {
             return Phase.BOUNDED;
         }
-        return isPending() && hasCaughtUp ? Phase.CORRECTING : Phase.RUNNING;
+        if (!isPending() || !hasCaughtUp) {
+            return Phase.RUNNING;
+        }
+        return holds.isAnyPending() ? Phase.CORRECTING : Phase.REPLACING;
     }
 
     /**
@@ -141,6 +149,8 @@ final class Switchover implements AutoCloseable {
     List<Dataflow.Staged> step(Phase phase, long epoch) throws IOException {
         if (phase == Phase.FILLING) {
             return List.of();
+        } else if (phase == Phase.REPLACING) {
+            return replacement.step(epoch);
         } else if (phase == Phase.RELEASING) {
             Set<String> reached = bounded.reached();
             release(reached, epoch);
@@ -153,7 +163,7 @@ final class Switchover implements AutoCloseable {
             holds.invalidateMirror();
             return rows;
         }
-        close();
+        closeCorrections();
         release(keyed.keySet(), epoch);
         journals.resume();
         return null;
@@ -208,7 +218,12 @@ final class Switchover implements AutoCloseable {
 
     @Override
     public void close() {
-        try (seeds) {
+        replacement.close();
+        closeCorrections();
+    }
+
+    private void closeCorrections() {
+        try {
             if (corrections != null) {
                 corrections.close();
             }

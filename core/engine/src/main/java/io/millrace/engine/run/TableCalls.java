@@ -2,6 +2,7 @@ package io.millrace.engine.run;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.VersionedSink;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import java.util.concurrent.Callable;
@@ -16,6 +17,13 @@ final class TableCalls {
 
     static <T> T write(String table, Callable<T> call) {
         return run(table, "written", ErrorCode.UNAVAILABLE, call);
+    }
+
+    static void readInto(String table, VersionedSink.Reader reader, VersionedSink.Records records) {
+        read(table, () -> {
+            reader.readToEnd(records);
+            return true;
+        });
     }
 
     static void openSinks(Graph graph) {

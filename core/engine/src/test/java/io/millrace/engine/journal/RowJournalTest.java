@@ -180,30 +180,33 @@ class RowJournalTest {
     }
 
     @Test
-    void partsHaveEveryRowOnceAndNeedTwoReads() throws IOException {
-        try (RowJournal journal = open(codec)) {
-            for (int key = 0; key < 200; key++) {
-                journal.append(1, List.of(batch(Map.of(key, "v"))), codec);
-            }
-            int[] reads = {0};
-            JournalParts.Rows rows = () -> {
-                reads[0]++;
-                return journal.read(1, 1);
-            };
-            List<List<String>> parts = new ArrayList<>();
-            try (JournalParts divided = new JournalParts(rows, 32)) {
-                for (int part = 0; part < 32; part++) {
-                    parts.add(text(divided.part(part), codec));
+    void anImageFollowsTheJournalFromAnyEpoch() throws IOException {
+        Random random = new Random(1);
+        Map<Integer, String> expected = new TreeMap<>();
+        try (RowJournal journal = open(codec);
+                RowImage image = new RowImage(StateFiles.of(folder), "t", BUFFER_BYTES)) {
+            Entries.Group copy = group -> group.forEach(
+                    entry -> image.put(entry.key(), entry.kind() == JournalEntry.Kind.DELETED ? null : entry.row()));
+            for (int epoch = 1; epoch <= 600; epoch++) {
+                Map<Integer, String> change = new HashMap<>();
+                change.put(random.nextInt(100), random.nextInt(4) == 0 ? null : "v" + epoch);
+                change.forEach((key, value) -> expected.compute(key, (same, old) -> value));
+                journal.append(epoch, List.of(batch(change)), codec);
+                if (epoch == 400) {
+                    try (Entries rows = journal.read(300, RowJournal.ALL)) {
+                        rows.forEachGroup(copy);
+                    }
+                    image.merge();
                 }
             }
+            journal.readAfter(300, copy);
 
-            assertThat(reads[0]).isEqualTo(2);
-            assertThat(parts).allMatch(part -> part.size() <= 7);
-            assertThat(parts.stream().flatMap(List::stream)).containsExactlyElementsOf(text(rows.open(), codec));
-            try (JournalParts afterRestart = new JournalParts(rows, 32)) {
-                assertThat(text(afterRestart.part(20), codec)).isEqualTo(parts.get(20));
-            }
+            assertThat(text(image.read(), codec))
+                    .containsExactlyInAnyOrderElementsOf(expected.entrySet().stream()
+                            .map(row -> "R[" + row.getKey() + ", " + row.getValue() + "]")
+                            .toList());
         }
+        assertThat(StateFiles.of(folder).names()).noneMatch(name -> name.endsWith(".new"));
     }
 
     @Test

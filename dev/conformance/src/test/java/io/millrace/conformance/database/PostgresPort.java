@@ -83,7 +83,7 @@ final class PostgresPort implements AutoCloseable {
                         values.get(i) instanceof Object[] array ? Arrays.asList(array) : values.get(i));
             }
             byte[] json = JsonValues.write(row).toString().getBytes(StandardCharsets.UTF_8);
-            table.apply(new TableRecord(json, json, 0, 0, 0, 0));
+            table.apply(new TableRecord(json, json, 0, 0, 0));
         }
     }
 

@@ -10,7 +10,6 @@ import io.millrace.connect.kafka.DeadLetterTopic;
 import io.millrace.connect.kafka.KafkaConnector;
 import io.millrace.connect.kafka.ServedConnector;
 import io.millrace.connect.kafka.ServedOptions;
-import io.millrace.connect.kafka.ServedVersion;
 import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.DeadLetters;
 import io.millrace.planner.PlannedTable;
@@ -19,7 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** All connectors that this program has: those that need something of it are made here, the others are found in its jars. */
 final class ConnectorSet {
@@ -30,11 +29,10 @@ final class ConnectorSet {
      *
      * @param userClasses sees the jars in {@code lib/}, with further connectors, and formats for Kafka's tables
      */
-    static Function<ServedVersion, Connectors> create(ClassLoader userClasses) {
+    static Supplier<Connectors> create(ClassLoader userClasses) {
         AtomicReference<List<ServiceLoader.Provider<Connector>>> known = new AtomicReference<>();
-        return version -> registry(
+        return () -> registry(
                 userClasses,
-                version,
                 Objects.requireNonNull(known.updateAndGet(found -> found == null ? find(userClasses) : found)));
     }
 
@@ -43,17 +41,16 @@ final class ConnectorSet {
         return ServiceLoader.load(Connector.class, userClasses).stream().toList();
     }
 
-    static ConnectorRegistry registry(ClassLoader userClasses, ServedVersion version) {
-        return registry(userClasses, version, find(userClasses));
+    static ConnectorRegistry registry(ClassLoader userClasses) {
+        return registry(userClasses, find(userClasses));
     }
 
-    private static ConnectorRegistry registry(
-            ClassLoader userClasses, ServedVersion version, List<ServiceLoader.Provider<Connector>> found) {
+    private static ConnectorRegistry registry(ClassLoader userClasses, List<ServiceLoader.Provider<Connector>> found) {
         FormatFinder hosted = new HostedFormats(userClasses);
         List<Connector> all = new ArrayList<>(List.of(
                 KafkaConnector.ofEvents(hosted),
                 KafkaConnector.ofUpserts(hosted),
-                new ServedConnector(version),
+                new ServedConnector(),
                 new PrintConnector(System.out, System.err),
                 new CollectConnector()));
         found.forEach(provider -> all.add(provider.get().with(userClasses)));

@@ -1,6 +1,5 @@
 package io.millrace.app.pipeline;
 
-import io.millrace.connect.kafka.ServedVersion;
 import io.millrace.dataflow.DeadLetters;
 import io.millrace.engine.NativePipeline;
 import io.millrace.engine.epoch.Watermarks;
@@ -32,7 +31,6 @@ final class NativeRun implements RunningPipeline {
     private final Graph graph;
     private final GraphView view;
     private final Set<String> alertTables;
-    private final ServedVersion version;
     private final DeadLetters deadLetters;
     private final NativePipeline pipeline;
     private final long startedMillis = System.currentTimeMillis();
@@ -41,18 +39,8 @@ final class NativeRun implements RunningPipeline {
     private volatile long endedMillis;
     private volatile long endedCpuMillis;
 
-    /**
-     * @param alertTables names of the tables whose rows are alerts
-     * @param version its served tables
-     */
-    NativeRun(
-            String name,
-            Graph graph,
-            GraphView view,
-            Set<String> alertTables,
-            PipelineSettings settings,
-            ServedVersion version) {
-        this.version = version;
+    /** @param alertTables names of the tables whose rows are alerts */
+    NativeRun(String name, Graph graph, GraphView view, Set<String> alertTables, PipelineSettings settings) {
         this.name = name;
         this.isWarmUp = settings.state() != null && settings.state().isWarmUp();
         this.graph = graph;
@@ -65,7 +53,6 @@ final class NativeRun implements RunningPipeline {
     @Override
     public boolean await(long timeoutMillis) throws InterruptedException {
         if (!pipeline.await(timeoutMillis)) {
-            version.checkFailure();
             return false;
         }
         end();
@@ -78,7 +65,7 @@ final class NativeRun implements RunningPipeline {
     @Override
     public boolean whenEnded(Runnable action) {
         pipeline.whenEnded(action);
-        return version.isShown(); // until then, the take-over may fail
+        return pipeline.isShown(); // until then, the supervisor has to ask
     }
 
     private synchronized void end() {
@@ -186,7 +173,7 @@ final class NativeRun implements RunningPipeline {
 
     @Override
     public boolean isReadyToTakeOver() {
-        return isWarmUp ? pipeline.isWarm() : version.isReady() || version.isShown();
+        return isWarmUp ? pipeline.isWarm() : pipeline.isReadyToShow();
     }
 
     @Override
@@ -198,12 +185,12 @@ final class NativeRun implements RunningPipeline {
 
     @Override
     public void takeOver() {
-        version.takeOver();
+        pipeline.giveTurn();
     }
 
     @Override
     public boolean isShown() {
-        return version.isShown();
+        return pipeline.isShown();
     }
 
     /** Why it failed, or what it waits for outside. */
@@ -273,7 +260,6 @@ final class NativeRun implements RunningPipeline {
 
     @Override
     public void close() {
-        version.cancel();
         pipeline.close();
         end();
         deadLetters.close();

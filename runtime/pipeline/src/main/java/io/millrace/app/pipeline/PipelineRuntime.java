@@ -2,7 +2,6 @@ package io.millrace.app.pipeline;
 
 import io.millrace.connect.ConnectorRegistry;
 import io.millrace.connect.kafka.ServedOptions;
-import io.millrace.connect.kafka.ServedVersion;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetters;
 import io.millrace.engine.change.StateMapping;
@@ -76,7 +75,7 @@ public final class PipelineRuntime implements AutoCloseable {
 
     /** All connectors, including those in the user's jars. */
     public ConnectorRegistry connectors() {
-        return ConnectorSet.registry(libraries.classLoader(), ServedVersion.alone());
+        return ConnectorSet.registry(libraries.classLoader());
     }
 
     /** What the connectors say about tables. */

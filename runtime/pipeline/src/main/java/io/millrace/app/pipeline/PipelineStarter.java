@@ -2,7 +2,6 @@ package io.millrace.app.pipeline;
 
 import io.millrace.app.flink.FlinkPlan;
 import io.millrace.connect.file.FileLocation;
-import io.millrace.connect.kafka.ServedVersion;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
@@ -34,7 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
@@ -46,7 +45,7 @@ public final class PipelineStarter {
     private static final List<String> FLINKS_STATE =
             List.of("execution.checkpointing.", "execution.state-recovery.", "state.");
 
-    private final Function<ServedVersion, Connectors> connectors;
+    private final Supplier<Connectors> connectors;
     private final TableTraits traits;
     private final ClassLoader userClasses;
     private final Terminal terminal;
@@ -56,10 +55,7 @@ public final class PipelineStarter {
      * @param userClasses finds connectors and functions from {@code lib/}
      */
     public PipelineStarter(
-            Function<ServedVersion, Connectors> connectors,
-            TableTraits traits,
-            ClassLoader userClasses,
-            Terminal terminal) {
+            Supplier<Connectors> connectors, TableTraits traits, ClassLoader userClasses, Terminal terminal) {
         this.connectors = connectors;
         this.traits = traits;
         this.userClasses = userClasses;
@@ -86,7 +82,7 @@ public final class PipelineStarter {
     public List<NodeCoverage> coverage(PlannedScript script) {
         FunctionClasses functions = functions(script);
         Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
-        try (GraphCompiler compiler = prepare(script, plan, functions, ServedVersion.alone())) {
+        try (GraphCompiler compiler = prepare(script, plan, functions)) {
             return compiler.coverage();
         }
     }
@@ -99,7 +95,7 @@ public final class PipelineStarter {
     Optional<GraphVersion> version(PlannedScript script, List<SourceRenaming> renamings) {
         FunctionClasses functions = functions(script);
         Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
-        try (GraphCompiler compiler = prepare(script, plan, functions, ServedVersion.alone())) {
+        try (GraphCompiler compiler = prepare(script, plan, functions)) {
             return compiler.coverage().stream().allMatch(NodeCoverage::isNative)
                     ? Optional.of(GraphVersion.of(
                             compiler, script.jars() + " " + new TreeMap<>(script.functions()), renamings))
@@ -141,8 +137,7 @@ public final class PipelineStarter {
         Plan plan = PlanReader.read(
                 states == null ? planJson : states.withStartOffsets(name, planJson), functions.classLoader());
         List<NodeCoverage> uncovered;
-        ServedVersion version = place.isBeside() ? ServedVersion.besideAnother() : ServedVersion.alone();
-        try (GraphCompiler compiler = prepare(script, plan, functions, version)) {
+        try (GraphCompiler compiler = prepare(script, plan, functions)) {
             uncovered = compiler.coverage().stream()
                     .filter(node -> !node.isNative())
                     .toList();
@@ -160,7 +155,7 @@ public final class PipelineStarter {
                         .withState(states == null ? null : openState(name, script, graph, states, place));
                 GraphView view = new GraphView(
                         graph, new NodeLabels(compiler.plan()), new EventTimes(plan, script.configuration()));
-                return new NativeRun(name, graph, view, alertTables(script), settings, version);
+                return new NativeRun(name, graph, view, alertTables(script), settings);
             }
         }
         NodeCoverage first = uncovered.get(0);
@@ -196,7 +191,7 @@ public final class PipelineStarter {
     Graph link(PlannedScript script) {
         FunctionClasses functions = functions(script);
         Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
-        try (GraphCompiler compiler = prepare(script, plan, functions, ServedVersion.alone())) {
+        try (GraphCompiler compiler = prepare(script, plan, functions)) {
             return compiler.link();
         }
     }
@@ -232,7 +227,7 @@ public final class PipelineStarter {
         return new FunctionClasses(script.classLoader(userClasses), script.functions());
     }
 
-    private GraphCompiler prepare(PlannedScript script, Plan plan, FunctionClasses functions, ServedVersion version) {
+    private GraphCompiler prepare(PlannedScript script, Plan plan, FunctionClasses functions) {
         Map<String, String> configuration = Secrets.resolve(script.configuration());
         FileLocation.configure(configuration);
         Configuration settings = engineSettings(script, configuration);
@@ -241,7 +236,7 @@ public final class PipelineStarter {
                     EventTimeOptions.MAX_AHEAD.key(),
                     TimeUtils.formatWithHighestUnit(EventTimeOptions.DEFAULT_MAX_AHEAD));
         }
-        return GraphCompiler.prepare(plan, connectors.apply(version), settings, functions);
+        return GraphCompiler.prepare(plan, connectors.get(), settings, functions);
     }
 
     /** What the engine is told for a script with these options, in the server and in tests. */

@@ -417,6 +417,7 @@ public final class PipelineStates {
                 .orElse(SNAPSHOT_INTERVAL);
         state.mirrorTo(mirror);
         StateSettings settings = new StateSettings(state, interval.toMillis()).withFollower(followers.remove(folder));
+        settings = isBeside ? settings.besideAnother() : settings;
         return isSynced ? settings.withSync() : settings;
     }
 

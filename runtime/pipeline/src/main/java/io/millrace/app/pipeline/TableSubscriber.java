@@ -76,7 +76,6 @@ final class TableSubscriber implements CommitSubscriber {
                         encoder.value(batch, row),
                         timeMillis,
                         partitions == null ? 0 : partitions[row],
-                        offsets[row],
-                        0));
+                        offsets[row]));
     }
 }

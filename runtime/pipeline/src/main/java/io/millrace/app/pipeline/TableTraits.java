@@ -8,7 +8,6 @@ import io.millrace.connect.feed.ResourceOwner;
 import io.millrace.connect.kafka.FedConnector;
 import io.millrace.connect.kafka.FeedComparison;
 import io.millrace.connect.kafka.KafkaBackedConnector;
-import io.millrace.connect.kafka.ServedVersion;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NotNativeException;
 import io.millrace.data.Secrets;
@@ -263,7 +262,7 @@ public final class TableTraits {
 
     private synchronized ConnectorRegistry connectors() {
         if (connectors == null) {
-            connectors = ConnectorSet.registry(userClasses, ServedVersion.alone());
+            connectors = ConnectorSet.registry(userClasses);
         }
         return connectors;
     }

@@ -147,7 +147,7 @@ class ServedColumnsTest implements TableTopics {
             for (String[] record : new String[][] {{"{\"k\":1}", "{\"k\":2}"}, {"{\"k\":3}", "{ \"k\":3}"}}) {
                 pair.both()
                         .forEach(table -> table.apply(
-                                new TableRecord(record[0].getBytes(UTF_8), record[1].getBytes(UTF_8), 0, 0, 0, 0)));
+                                new TableRecord(record[0].getBytes(UTF_8), record[1].getBytes(UTF_8), 0, 0, 0)));
             }
             BatchBuilder rows = new BatchBuilder(pair.type);
             Stream.of(2L, 1L, 3L).forEach(key -> rows.append(GenericRowData.of(key, 7)));
@@ -325,7 +325,7 @@ class ServedColumnsTest implements TableTopics {
                 offsets[row] = nextOffsets[partition] += 1 + random.nextInt(2);
                 byte[] key = descriptor.appendOnly() ? null : encode(keyEncoder, batch, row);
                 byte[] value = Batch.isAddition(batch.rowKind(row)) ? encode(valueEncoder, batch, row) : null;
-                records.add(new TableRecord(key, value, timestamp, partition, offsets[row], 0));
+                records.add(new TableRecord(key, value, timestamp, partition, offsets[row]));
             }
             return new ColumnChanges(type, batch, partitions, offsets, timestamp, row -> {
                 recordsAskedFor++;

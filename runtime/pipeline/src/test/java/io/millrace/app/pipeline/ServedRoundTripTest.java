@@ -98,10 +98,10 @@ class ServedRoundTripTest implements TableTopics {
             assertThat(table.codec().decode(json, same -> same).isVerbatim())
                     .as(new String(json, UTF_8))
                     .isFalse();
-            table.apply(new TableRecord(json, json, 0, 0, 0, 0));
+            table.apply(new TableRecord(json, json, 0, 0, 0));
         }
         assertThat(table.moment().rows()).extracting(StoredRow::json).containsExactlyElementsOf(rows);
-        rows.forEach(json -> table.apply(new TableRecord(json, null, 0, 0, 0, 0)));
+        rows.forEach(json -> table.apply(new TableRecord(json, null, 0, 0, 0)));
         assertThat(table.counts().rows()).isZero();
     }
 
@@ -112,7 +112,7 @@ class ServedRoundTripTest implements TableTopics {
                 tables.register(TableDescriptor.appendOnly("typed", columns(LogicalType::asSummaryString), "typed"));
         ServedTable texts = tables.register(TableDescriptor.appendOnly("texts", columns(type -> "STRING"), "texts"));
         for (byte[] json : rows()) {
-            List.of(typed, texts).forEach(table -> table.apply(new TableRecord(null, json, 0, 0, 0, 0)));
+            List.of(typed, texts).forEach(table -> table.apply(new TableRecord(null, json, 0, 0, 0)));
         }
         try (SqlEndpoint sql = SqlEndpoint.open(HttpAddress.onThisMachine(0), tables)) {
             for (int i = 0; i < TYPES.size(); i++) {
@@ -142,7 +142,7 @@ class ServedRoundTripTest implements TableTopics {
                 "{\"a\":1,\"b\":\"\\ud800\"}",
                 "{\"a\":1,\"b\":\"x\",\"c\":{}}",
                 "{\"a\":1,\"a\":2,\"b\":null}");
-        rows.forEach(row -> table.apply(new TableRecord(null, row.getBytes(UTF_8), 0, 0, 0, 0)));
+        rows.forEach(row -> table.apply(new TableRecord(null, row.getBytes(UTF_8), 0, 0, 0)));
         assertThat(table.moment().rows())
                 .extracting(row -> new String(row.json(), UTF_8))
                 .isEqualTo(rows);

@@ -91,7 +91,7 @@ final class MarkerReader {
      * @throws org.apache.kafka.common.KafkaException if the broker does not answer
      */
     Map<String, List<Marker>> of(String pipeline) {
-        Predicate<String> keys = key -> key.contains("-" + pipeline);
+        Predicate<String> keys = key -> key.contains("\"writer\"") && key.contains("-" + pipeline);
         KafkaClients clients = DeliveredEpochs.clients(broker);
         LocalLog log = clients.localLog().orElse(null);
         try {

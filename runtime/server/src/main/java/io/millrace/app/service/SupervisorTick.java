@@ -19,7 +19,7 @@ final class SupervisorTick {
 
     void lookAtNext() {
         NextVersion next = to.next;
-        // One switch at a time: a version that takes over deletes the shadow topics of all others.
+        // One switch at a time: only the version before the shown one keeps its rows.
         if (next == null || to.runsUnseen()) {
             lookAtMain();
         } else if (next.isOpen()) {

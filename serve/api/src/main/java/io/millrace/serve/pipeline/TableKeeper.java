@@ -22,9 +22,6 @@ public final class TableKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TableKeeper.class);
     private static final long LOOK_MILLIS = 100;
 
-    /** All of a change to another version is there when its first record is, and only has to be read. */
-    private static final long LONGEST_CHANGE_MILLIS = 30_000;
-
     private final Liveness.Watch liveness = new Liveness.Watch("ends the refills of served tables");
     private final Supplier<List<PipelineStatus>> pipelines;
     private final ServedTables tables;
@@ -52,9 +49,7 @@ public final class TableKeeper implements AutoCloseable {
 
     private void look() {
         try {
-            List<ServedTable> all = tables.all();
-            endRefills(all);
-            all.forEach(table -> table.endOldChange(System.currentTimeMillis() - LONGEST_CHANGE_MILLIS));
+            endRefills(tables.all());
         } catch (RuntimeException e) {
             LOG.warn("Cannot maintain the served tables; trying again.", e);
         }

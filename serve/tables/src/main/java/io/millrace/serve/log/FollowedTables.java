@@ -2,7 +2,6 @@ package io.millrace.serve.log;
 
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.InternalTopics;
-import io.millrace.kafka.ServedFormat;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.store.TableFolder;
@@ -174,12 +173,7 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
             epochs.accept(
                     table,
                     new TableRecord(
-                            record.key(),
-                            record.value(),
-                            record.timestamp(),
-                            record.partition(),
-                            record.offset(),
-                            ServedFormat.versionSwitchSize(record.headers())),
+                            record.key(), record.value(), record.timestamp(), record.partition(), record.offset()),
                     mark(record));
         }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitions by row; null if all are in partition 0
  * @param offsets by row, ascending within a partition
  * @param records the record that a row has or will have in the topic. It is slow, since it encodes JSON, and any thread may call it at
- *     any later time. The record has the row's partition and offset, this timestamp, a {@code changeSize} of 0, and JSON as {@link
+ *     any later time. The record has the row's partition and offset, this timestamp, and JSON as {@link
  *     io.millrace.kafka.ServedFormat} defines it, with the key's fields in the order of the primary key.
  */
 @SuppressWarnings("ArrayRecordComponent") // rows on their way into the table; nobody compares two of them

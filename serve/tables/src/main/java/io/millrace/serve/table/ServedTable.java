@@ -210,14 +210,8 @@ public final class ServedTable {
         TableRecord record = write.record();
         synchronized (lock) {
             lastRecords.note(record);
-            if (refill == null && record.changeSize() > 0 && loaded.isDone()) {
-                refill = Refill.ofVersion(record.changeSize(), System.currentTimeMillis(), memory.pendingChanges());
-            }
             if (refill != null && write.key() != null && refill.holds(record)) {
                 refill.put(write.key(), record);
-                if (refill.isCompleteWith(record)) {
-                    endRefill(refill.sinceMillis());
-                }
             } else if (!rows.hasFailed()) {
                 try {
                     writer.write(rows, write);
@@ -438,22 +432,13 @@ public final class ServedTable {
         }
     }
 
-    /** Part of a change to another version may have been compacted away before it was read: then it is complete without. */
-    public void endOldChange(long beforeMillis) {
-        synchronized (lock) {
-            if (refill != null && refill.pipeline() == null && refill.sinceMillis() < beforeMillis) {
-                endRefill(refill.sinceMillis());
-            }
-        }
-    }
-
     public TableState state() {
         TableState paused = pause.state();
         String problem = paused == null ? null : paused.problem();
         synchronized (lock) {
             if (!loaded.isDone()) {
                 return new TableState(TableState.Word.LOADING, registeredMillis, null, problem);
-            } else if (refill != null && refill.pipeline() != null) {
+            } else if (refill != null) {
                 return new TableState(TableState.Word.CATCHING_UP, refill.sinceMillis(), refill.pipeline(), problem);
             }
             return paused != null ? paused : new TableState(TableState.Word.CURRENT, registeredMillis, null, null);

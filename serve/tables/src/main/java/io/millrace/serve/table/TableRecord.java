@@ -8,19 +8,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key the JSON object of the key columns; ignored by an append-only table
  * @param value the JSON object of the row; null deletes
- * @param changeSize of how many records it is one that take effect together, since another version of the pipeline has taken
- *     over the table; 0 for a record that is on its own
  */
 @SuppressWarnings("ArrayRecordComponent") // bytes on their way into the table; nobody compares two records
 public record TableRecord(
-        byte @Nullable [] key,
-        byte @Nullable [] value,
-        long timestampMillis,
-        int partition,
-        long offset,
-        long changeSize) {
+        byte @Nullable [] key, byte @Nullable [] value, long timestampMillis, int partition, long offset) {
 
-    private static final int FIXED_BYTES = 36;
+    private static final int FIXED_BYTES = 28;
 
     /** For temporary files. */
     public byte[] encode() {
@@ -28,15 +21,11 @@ public record TableRecord(
                 ByteBuffer.allocate(FIXED_BYTES + (key == null ? 0 : key.length) + (value == null ? 0 : value.length));
         put(out, key);
         put(out, value);
-        return out.putLong(timestampMillis)
-                .putInt(partition)
-                .putLong(offset)
-                .putLong(changeSize)
-                .array();
+        return out.putLong(timestampMillis).putInt(partition).putLong(offset).array();
     }
 
     public static TableRecord decode(ByteBuffer in) {
-        return new TableRecord(get(in), get(in), in.getLong(), in.getInt(), in.getLong(), in.getLong());
+        return new TableRecord(get(in), get(in), in.getLong(), in.getInt(), in.getLong());
     }
 
     private static void put(ByteBuffer out, byte @Nullable [] bytes) {

@@ -143,7 +143,7 @@ class WholeEpochsTest implements TableTopics {
                 String row = "{\"k\":%d,\"e\":%d}".formatted(key, epoch);
                 String header = "w " + epoch + (left == 1 ? " 0 a:%d:%d".formatted(epoch - 1, count) : "");
                 TableRecord record =
-                        new TableRecord(bytes(row), bytes(row), 0, key % 3, ends.merge(key % 3, 1L, Long::sum) - 1, 0);
+                        new TableRecord(bytes(row), bytes(row), 0, key % 3, ends.merge(key % 3, 1L, Long::sum) - 1);
                 partitions
                         .get(key % 3)
                         .add(() -> epochs.accept(table, record, hasHeaders ? EpochHeader.decode(bytes(header)) : null));
@@ -187,7 +187,7 @@ class WholeEpochsTest implements TableTopics {
 
     private void arrive(String topic, int key, @Nullable String row, String header) {
         TableRecord record =
-                new TableRecord(bytes("{\"k\":" + key + "}"), row == null ? null : bytes(row), 0, key % 3, offset++, 0);
+                new TableRecord(bytes("{\"k\":" + key + "}"), row == null ? null : bytes(row), 0, key % 3, offset++);
         epochs.accept(tables.find(topic).orElseThrow(), record, EpochHeader.decode(bytes(header)));
     }
 
