@@ -12,7 +12,8 @@ import io.millrace.sql.edit.PendingWrites;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -28,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
@@ -36,7 +36,7 @@ import org.apache.kafka.common.errors.InvalidPidMappingException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits what clients write to editable tables, one transaction at a time. Each is one Kafka transaction, one epoch and one point on the
+ * Commits what clients write to editable tables, one transaction at a time. Each is one commit, one epoch and one point on the
  * project's timeline. All tables share that timeline member, as the tables of a database share its log, so neither a query nor a pipeline
  * sees a part of a transaction. Thread-safe.
  */
@@ -47,6 +47,7 @@ final class EditLog {
     private static final int ATTEMPTS = 3;
 
     private final ProjectGraph graph;
+    private final LoggedEdits logged;
     private final String writerId = ServedFormat.shortId(UUID.randomUUID().toString());
     private final ReentrantLock lock = new ReentrantLock(true);
 
@@ -55,7 +56,8 @@ final class EditLog {
     private volatile @Nullable Member member;
     private long lastEpoch;
 
-    EditLog(ProjectGraph graph) {
+    EditLog(ProjectGraph graph, String bootstrapServers) {
+        this.logged = new LoggedEdits(bootstrapServers);
         this.graph = graph;
     }
 
@@ -63,6 +65,7 @@ final class EditLog {
     void open(TableWriter writer, PlannedTable definition, Runnable check, Runnable show) {
         lock.lock();
         try {
+            logged.release();
             writer.open(definition, check, show);
             writers.put(writer.topic(), writer);
             rejoin();
@@ -74,6 +77,7 @@ final class EditLog {
     void remove(TableWriter writer) {
         lock.lock();
         try {
+            logged.release();
             writer.close();
             if (writers.remove(writer.topic(), writer)) {
                 rejoin();
@@ -150,12 +154,45 @@ final class EditLog {
         }
     }
 
-    /** Uses the producer of the first table, whose next writer settles the transaction after a crash. */
     private void write(Map<TableWriter, Collection<ProjectEdits.Change>> changes, long epoch)
             throws InterruptedException {
         Member joined = Objects.requireNonNull(member);
-        TableWriter first = changes.keySet().iterator().next();
         Cut cut = nextCut(joined);
+        try {
+            Map<TableWriter, Long> ends = writeToLog(changes, epoch);
+            if (ends == null) {
+                writeTransaction(changes, epoch).forEach((writer, end) -> writer.committed(epoch, end));
+            } else {
+                ends.forEach(TableWriter::logged);
+            }
+        } catch (RuntimeException | InterruptedException e) {
+            joined.abandon(cut, Set.of());
+            changes.keySet().forEach(TableWriter::close);
+            throw e;
+        }
+        publish(joined, cut);
+    }
+
+    private @Nullable Map<TableWriter, Long> writeToLog(
+            Map<TableWriter, Collection<ProjectEdits.Change>> changes, long epoch) throws InterruptedException {
+        try {
+            return logged.commit(epoch, changes);
+        } catch (IOException | UncheckedIOException e) {
+            throw unknownOutcome("the commit log did not confirm the write: " + e.getMessage());
+        }
+    }
+
+    private static SqlFailure unknownOutcome(String message) {
+        return new SqlFailure(
+                SqlState.UNKNOWN_OUTCOME,
+                message,
+                "All of it or none is applied. Read the table before you repeat it.");
+    }
+
+    /** Uses the producer of the first table, whose next writer settles the transaction after a crash. */
+    private Map<TableWriter, Long> writeTransaction(
+            Map<TableWriter, Collection<ProjectEdits.Change>> changes, long epoch) throws InterruptedException {
+        TableWriter first = changes.keySet().iterator().next();
         boolean isCommitting = false;
         try {
             Producer<byte[], byte[]> producer = first.producer();
@@ -174,18 +211,12 @@ final class EditLog {
             }
             isCommitting = true;
             producer.commitTransaction();
-            ends.forEach((writer, end) -> writer.committed(epoch, end));
+            return ends;
         } catch (ExecutionException | RuntimeException e) {
-            joined.abandon(cut, Set.of());
-            changes.keySet().forEach(TableWriter::close);
             throw isCommitting
-                    ? new SqlFailure(
-                            SqlState.UNKNOWN_OUTCOME,
-                            "the broker did not confirm the write: " + e.getMessage(),
-                            "All of it or none is applied. Read the table before you repeat it.")
+                    ? unknownOutcome("the broker did not confirm the write: " + e.getMessage())
                     : new SqlFailure(SqlState.IO_ERROR, "nothing was written: " + e.getMessage());
         }
-        publish(joined, cut);
     }
 
     /** Sends the changes in a new transaction; returns the offset behind them in each table. */
@@ -203,14 +234,7 @@ final class EditLog {
         producer.beginTransaction();
         changes.forEach((writer, rows) -> {
             for (ProjectEdits.Change change : rows) {
-                String row = change.row();
-                last.put(
-                        writer,
-                        producer.send(headers.mark(new ProducerRecord<>(
-                                writer.topic(),
-                                0,
-                                change.key().getBytes(StandardCharsets.UTF_8),
-                                row == null ? null : row.getBytes(StandardCharsets.UTF_8)))));
+                last.put(writer, producer.send(headers.mark(writer.record(change))));
             }
         });
         producer.flush();
@@ -241,6 +265,7 @@ final class EditLog {
 
     /** Does not wait for a commit that is under way. */
     void close() {
+        logged.release();
         Member joined = member;
         if (joined != null) {
             joined.close(false);

@@ -45,7 +45,7 @@ final class EditableTables implements AutoCloseable {
         this.factory = factory;
         this.served = served;
         this.notices = notices;
-        this.log = new EditLog(factory.graph());
+        this.log = new EditLog(factory.graph(), factory.project().bootstrapServers());
     }
 
     EditLog log() {

@@ -1,5 +1,7 @@
 package io.millrace.app.service;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.millrace.app.pipeline.Serving;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicSpec;
@@ -33,6 +35,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
@@ -113,9 +116,19 @@ final class TableWriter implements ProjectEdits.EditableTable {
         return new LogEnds(topicId, Map.of(topic + "-0", end));
     }
 
-    /** The last epoch that had rows for it since it was opened; -1 if none had. */
+    /** The last epoch whose Kafka transaction had rows for it since it was opened; -1 if none had. */
     long lastEpoch() {
         return lastEpoch;
+    }
+
+    ProducerRecord<byte[], byte[]> record(ProjectEdits.Change change) {
+        String row = change.row();
+        return new ProducerRecord<>(topic, 0, change.key().getBytes(UTF_8), row == null ? null : row.getBytes(UTF_8));
+    }
+
+    /** The commit log has given its rows the offsets up to this one. */
+    void logged(long newEnd) {
+        end = newEnd;
     }
 
     void committed(long epoch, long newEnd) {
