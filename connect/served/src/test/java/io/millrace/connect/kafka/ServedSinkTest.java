@@ -22,6 +22,7 @@ import io.millrace.testkit.TestRows;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -324,6 +325,14 @@ class ServedSinkTest {
             replace(sink, 5, batch("a=5"));
             assertThat(sink.owner(second)).isEqualTo(second.id());
             assertThat(sink.legacyCopy(second)).isNull();
+        }
+    }
+
+    @Test
+    void decodesTheContentThatARollbackFindsStored() throws Exception {
+        byte[] stored = HexFormat.of().parseHex("00000001000000127b226e616d65223a2261222c226e223a357d");
+        try (VersionedSink sink = open("name")) {
+            assertThat(TestRows.rows(TYPE, sink.decode(List.of(stored)))).containsExactly(TestRow.row("a", 5L));
         }
     }
 
