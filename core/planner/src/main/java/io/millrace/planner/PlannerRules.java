@@ -40,7 +40,7 @@ final class PlannerRules {
     /** Stands for interval joins over rows that change; see {@link TimeAttributes}. */
     static final String CHANGING_INTERVALS = "IntervalJoinOfChangingRows";
 
-    /** Drops the sort keys of a window that a filter makes constant. A rank without any is then refused. */
+    /** Drops the sort keys of a window that a filter makes constant. A rank without any is then refused. It also fails on a NULL where the type has none. */
     private static final String CONSTANT_SORT_KEYS = "ReduceExpressionsRule\\((Project|Calc|Window)\\)";
 
     /** Drops the constant keys of a grouping, and fails if one is NULL where the type says that it cannot be. */
@@ -77,6 +77,8 @@ final class PlannerRules {
             "PushCalcPastChangelogNormalizeRule",
             COMMON_FILTER,
             "StreamPhysicalOverAggregateBase",
+            CONSTANT_SORT_KEYS,
+            "ReduceExpressionsRule$ProjectReduceExpressionsRule",
             CONSTANT_SORT_KEYS,
             "RexNodeToExpressionConverter",
             FILTERS_IN_SOURCES,

@@ -14,10 +14,14 @@ import java.util.List;
  * Keeps Flink from merging nodes that differ. It computes equal parts of a plan once, but compares them by a text that lacks the constants of a
  * window, the order of NULLs and {@code IGNORE NULLS}. If a node differs from an earlier one only in these, the tables below it get a hint of
  * their own and constant rows a further column, so that the two nodes have different inputs. One instance sees all statements of a plan.
+ *
+ * <p>A window that reads another one is never shared. Both name their results alike, and Flink compares projections by the names that they read.
  */
 final class SimilarNodes {
     /** Calcite takes only the hints that Flink knows. This one has no effect on a table. */
     private static final String HINT = "ALIAS";
+
+    private static final String WINDOW = "OVER ";
 
     private final Calcite calcite;
     private final List<Operation> earlier = new ArrayList<>();
@@ -31,9 +35,14 @@ final class SimilarNodes {
      * @param leaves the tables and constant rows that it reads
      */
     private record Operation(String outline, String details, List<String> leaves) {
-        boolean mayBeTakenFor(Operation other) {
+        boolean isWindow() {
+            return outline.startsWith(WINDOW);
+        }
+
+        /** @param isShareable whether it may be computed together with an equal one */
+        boolean mayBeTakenFor(Operation other, boolean isShareable) {
             return outline.equals(other.outline)
-                    && !details.equals(other.details)
+                    && !(isShareable && details.equals(other.details))
                     && !Collections.disjoint(leaves, other.leaves);
         }
     }
@@ -48,8 +57,9 @@ final class SimilarNodes {
         Object node = Relations.withInputs(tree, map(inputs(tree), this::separated));
         Relations relations = new Relations(calcite, node);
         List<Operation> own = operations(relations, node);
-        boolean isSimilar = own.stream()
-                .anyMatch(operation -> earlier.subList(0, before).stream().anyMatch(operation::mayBeTakenFor));
+        boolean readsWindow = earlier.subList(before, earlier.size()).stream().anyMatch(Operation::isWindow);
+        boolean isSimilar = own.stream().anyMatch(operation -> earlier.subList(0, before).stream()
+                .anyMatch(other -> operation.mayBeTakenFor(other, !(readsWindow && operation.isWindow()))));
         earlier.addAll(own);
         return isSimilar ? withOwnLeaves(relations, node, separations++) : node;
     }
@@ -95,7 +105,7 @@ final class SimilarNodes {
                         map(List.of("isUnbounded", "isPreceding", "isCurrentRow"), test -> call(bound, (String) test)));
                 details.add(bound);
             }
-            found.add(new Operation(outline.toString(), details.toString(), leaves(relations, node)));
+            found.add(new Operation(WINDOW + outline, details.toString(), leaves(relations, node)));
         } else if (relations.isExpression(expression, "RexCall")) {
             for (Object operand : list(call(expression, "getOperands"))) {
                 addWindowFunctions(relations, node, operand, found);
