@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest record of each key of a table, sorted in temporary files. Changes are merged in one sequential pass. Methods that cannot
- * throw an {@link IOException} throw an {@link UncheckedIOException}. For one thread at a time.
+ * The newest record of each key of a table, sorted in temporary files. Changes are merged in one sequential pass. A change that
+ * cannot be written fails the next merge, so that it is not taken for a failure of whatever reads the records. For one thread at a time.
  */
 public final class RowImage implements VersionedSink.Records, Closeable {
     /** The layout of records, whose columns the engine does not know. */
@@ -26,6 +26,7 @@ public final class RowImage implements VersionedSink.Records, Closeable {
     private @Nullable NewestEntries changes;
     private @Nullable String sorted;
     private long merges;
+    private @Nullable IOException failure;
 
     /** @param name distinguishes it from other images in the folder */
     public RowImage(StateFiles files, String name) {
@@ -40,15 +41,19 @@ public final class RowImage implements VersionedSink.Records, Closeable {
 
     @Override
     public void put(byte[] key, byte @Nullable [] content) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new UncheckedIOException(interrupted());
+        } else if (failure != null) {
+            return;
+        }
         try {
-            checkInterrupted();
             NewestEntries newest = changes == null ? begin() : changes;
             newest.add(
                     content == null
                             ? new JournalEntry(JournalEntry.Kind.DELETED, key, NO_CONTENT)
                             : new JournalEntry(JournalEntry.Kind.ROW, key, content));
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            failure = e;
         }
     }
 
@@ -66,14 +71,16 @@ public final class RowImage implements VersionedSink.Records, Closeable {
         try {
             close();
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            failure = e;
         }
     }
 
     /** Does now what the next {@link #read} would have to. */
     public void merge() throws IOException {
         NewestEntries newest = changes;
-        if (newest == null) {
+        if (failure != null) {
+            throw failure;
+        } else if (newest == null) {
             return;
         }
         String former = sorted;
@@ -83,7 +90,9 @@ public final class RowImage implements VersionedSink.Records, Closeable {
                 JournalFile.Writer file =
                         new JournalFile.Writer(files, sorted, new JournalFile.Header(LAYOUT, true, true))) {
             file.writeSorted(() -> {
-                checkInterrupted();
+                if (Thread.currentThread().isInterrupted()) {
+                    throw interrupted();
+                }
                 return newest.next();
             });
         } finally {
@@ -93,10 +102,8 @@ public final class RowImage implements VersionedSink.Records, Closeable {
         }
     }
 
-    private static void checkInterrupted() throws InterruptedIOException {
-        if (Thread.currentThread().isInterrupted()) {
-            throw new InterruptedIOException("interrupted while the rows of a table were sorted");
-        }
+    private static InterruptedIOException interrupted() {
+        return new InterruptedIOException("interrupted while the rows of a table were sorted");
     }
 
     /** The records in the order of their keys. Close the result before the next change. */
