@@ -1,5 +1,6 @@
 package io.millrace.engine;
 
+import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.EventFingerprints;
 import io.millrace.dataflow.LastEvent;
 import io.millrace.dataflow.Source;
@@ -94,6 +95,13 @@ final class ChangingLog {
     }
 
     private final class LogSource implements Source {
+        private final long initialEnd = words.size();
+        private volatile long handedOver = -1;
+
+        @Override
+        public InitialRead initialRead() {
+            return handedOver >= initialEnd ? InitialRead.COMPLETE : InitialRead.INCOMPLETE;
+        }
 
         @Override
         public List<SourceReader> createReaders(Map<String, Long> positions) {
@@ -105,8 +113,10 @@ final class ChangingLog {
             for (String reason : unreadLosses) {
                 output.lost(SPLIT, reason);
             }
+            handedOver = start;
             for (SourceBatch batch = read((int) start); batch != null; batch = read((int) batch.to())) {
                 output.emit(batch);
+                handedOver = batch.to();
             }
             output.finish(SPLIT);
         }
