@@ -1,7 +1,7 @@
 package io.millrace.engine;
 
-import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.EventFingerprints;
+import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.LastEvent;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;

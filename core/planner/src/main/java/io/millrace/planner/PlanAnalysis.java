@@ -63,6 +63,17 @@ final class PlanAnalysis {
         }
     }
 
+    /** Whether the plan that was just compiled has a join that only looks like one of Flink's decorrelation. */
+    boolean onlyLooksDecorrelated(String planJson) {
+        try {
+            return !flink.getConfig().get(SoundPlan.DECORRELATED_BY_FLINK)
+                    && planJson.contains("joinSpec")
+                    && SoundPlan.looksDecorrelated(read(planJson));
+        } catch (PlanException | MillraceException e) {
+            return false;
+        }
+    }
+
     /** Empty if the native engine refuses the plan, which it reports itself. */
     Optional<SoundPlan> sound(Plan plan, Predicate<Sink> takesUpdates) {
         Map<Integer, Set<RowKind>> kinds = new HashMap<>();

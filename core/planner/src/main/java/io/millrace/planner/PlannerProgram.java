@@ -2,6 +2,7 @@ package io.millrace.planner;
 
 import static io.millrace.planner.Calcite.call;
 
+import io.millrace.plan.changelog.SoundPlan;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.table.api.PlannerConfig;
+import org.apache.flink.table.api.TableConfig;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +48,7 @@ final class PlannerProgram {
         }
     }
 
-    private PlannerConfig build(ReadableConfig config, @Nullable Pattern without) throws ReflectiveOperationException {
+    private PlannerConfig build(TableConfig config, @Nullable Pattern without) throws ReflectiveOperationException {
         Class<?> chain = loader.loadClass(PROGRAMS + "FlinkChainedProgram");
         Class<?> step = loader.loadClass(PROGRAMS + "FlinkOptimizeProgram");
         Object program = loader.loadClass(PROGRAMS + "FlinkStreamProgram")
@@ -77,7 +79,7 @@ final class PlannerProgram {
         }
         Method addBefore = chain.getMethod("addBefore", String.class, String.class, step);
         addBefore.invoke(program, SUBQUERIES_AS_JOINS, "marked", step(step, (tree, context) -> trees.marked(tree)));
-        SubquerySteps subqueries = new SubquerySteps(loader);
+        SubquerySteps subqueries = new SubquerySteps(loader, () -> config.set(SoundPlan.DECORRELATED_BY_FLINK, true));
         addBefore.invoke(program, "subquery_rewrite", "prepared_subqueries", step(step, subqueries::prepared));
         Object flinks = call(chain.getMethod("remove", String.class).invoke(program, SUBQUERIES_AS_JOINS), "get");
         addBefore.invoke(

@@ -2,6 +2,7 @@ package io.millrace.planner;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Causes;
+import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
 import java.util.List;
@@ -170,6 +171,7 @@ final class PlannerRules {
 
     private static String plan(
             TableEnvironment environment, @Nullable Pattern without, Supplier<CompiledPlan> compile) {
+        environment.getConfig().set(SoundPlan.DECORRELATED_BY_FLINK, false);
         return withProgram(environment, without, () -> PlanJson.of(environment, compile.get()));
     }
 

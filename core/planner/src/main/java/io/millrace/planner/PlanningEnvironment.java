@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.WorkFolder;
 import io.millrace.data.Secrets;
 import io.millrace.plan.changelog.KeyedChangelogs;
+import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
@@ -465,6 +466,9 @@ final class PlanningEnvironment {
         }
         if (analysis.hasStructuredKeys(compiled)) {
             options.put(StructuredKeys.EVERYWHERE.key(), "true");
+        }
+        if (analysis.onlyLooksDecorrelated(compiled)) {
+            options.put(SoundPlan.DECORRELATED_BY_FLINK.key(), "false");
         }
         return new PlannedScript(
                 json, options, tables, List.copyOf(places), List.copyOf(jars), functions.calledBy(json), files, "");

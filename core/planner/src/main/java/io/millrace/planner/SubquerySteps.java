@@ -24,6 +24,7 @@ final class SubquerySteps {
     private static final Pattern TOLERATES_NULL = Pattern.compile("\\b(OR|CASE|COALESCE|IFNULL|IS [A-Z ]+)\\(");
 
     private final Calcite calcite;
+    private final Runnable onFlinksDecorrelation;
 
     /** Whether the query that was last prepared {@link #comparesOuterWithSubquery}; the joins that are made of it no longer show that. */
     private boolean hasOuterComparison;
@@ -32,7 +33,9 @@ final class SubquerySteps {
         boolean holds(Object node) throws ReflectiveOperationException;
     }
 
-    SubquerySteps(ClassLoader loader) {
+    /** @param onFlinksDecorrelation runs whenever a correlated query is left to Flink */
+    SubquerySteps(ClassLoader loader, Runnable onFlinksDecorrelation) {
+        this.onFlinksDecorrelation = onFlinksDecorrelation;
         this.calcite = new Calcite(loader);
     }
 
@@ -122,10 +125,13 @@ final class SubquerySteps {
                         && any(relations, tree, node -> isLateral(relations, node, false)));
         try {
             Object joined = isDoubtful ? tree : call(flinks, "optimize", tree, context);
-            return any(relations, joined, node -> isLateral(relations, node, false))
-                    ? Decorrelation.of(calcite, tree)
-                    : joined;
+            if (any(relations, joined, node -> isLateral(relations, node, false))) {
+                return Decorrelation.of(calcite, tree);
+            }
+            onFlinksDecorrelation.run();
+            return joined;
         } catch (Decorrelation.Unsupported e) {
+            onFlinksDecorrelation.run();
             return call(flinks, "optimize", tree, context);
         } catch (InvocationTargetException e) {
             return Decorrelation.of(calcite, tree);

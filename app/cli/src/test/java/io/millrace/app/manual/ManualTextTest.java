@@ -41,8 +41,11 @@ class ManualTextTest {
             "UPPERCASE");
 
     /** Keys that Millrace writes into its own plans. */
-    private static final Set<String> INTERNAL_OPTIONS =
-            Set.of("millrace.drop-offsets", "millrace.internal.structured-keys", "millrace.internal.totals-at-once");
+    private static final Set<String> INTERNAL_OPTIONS = Set.of(
+            "millrace.drop-offsets",
+            "millrace.internal.decorrelated-by-flink",
+            "millrace.internal.structured-keys",
+            "millrace.internal.totals-at-once");
 
     private final List<Page> pages = Page.forUsers();
 

@@ -27,6 +27,8 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.types.RowKind;
@@ -37,6 +39,15 @@ import org.apache.flink.types.RowKind;
  * out anew from the sources on, and nodes that were told otherwise are told right. A plan without such a node stays as it is.
  */
 public final class SoundPlan {
+    /**
+     * Whether Flink's decorrelation may have made joins of the plan, which {@link AnswersForNull} corrects. A join that a user wrote can have
+     * the same shape, so the planner sets this to false where it knows better. Earlier plans lack the setting.
+     */
+    public static final ConfigOption<Boolean> DECORRELATED_BY_FLINK = ConfigOptions.key(
+                    "millrace.internal.decorrelated-by-flink")
+            .booleanType()
+            .defaultValue(true);
+
     private final PlanEditor plan;
     private final Predicate<Sink> takesUpdates;
 
@@ -64,7 +75,7 @@ public final class SoundPlan {
             Function<TableSourceScan, Set<RowKind>> sources,
             Predicate<Sink> takesUpdates,
             Map<String, String> settings) {
-        Plan sound = soundRows(plan);
+        Plan sound = soundRows(plan, !"false".equals(settings.get(DECORRELATED_BY_FLINK.key())));
         sound = KeyedChangelogs.isOn(settings) ? KeyedChangelogs.normalized(sound) : sound;
         return new SoundPlan(new PlanEditor(sound, sources, settings), takesUpdates);
     }
@@ -74,10 +85,20 @@ public final class SoundPlan {
         return !GrandTotals.aside(plan).equals(plan);
     }
 
+    /** Whether {@link #DECORRELATED_BY_FLINK} makes a difference. */
+    public static boolean looksDecorrelated(Plan plan) {
+        Plan expanded = expanded(plan);
+        return !AnswersForNull.kept(expanded).equals(expanded);
+    }
+
+    private static Plan expanded(Plan plan) {
+        return RanksOfAll.writtenOut(VersionedViews.leaveOut(TemporalFilters.inserted(plan)));
+    }
+
     /** The plan with nodes that give the right rows. */
-    private static Plan soundRows(Plan plan) {
-        Plan sound = RanksOfAll.writtenOut(VersionedViews.leaveOut(TemporalFilters.inserted(plan)));
-        sound = InOverNothing.isFalse(AnswersForNull.kept(sound));
+    private static Plan soundRows(Plan plan, boolean isDecorrelatedByFlink) {
+        Plan sound = expanded(plan);
+        sound = InOverNothing.isFalse(isDecorrelatedByFlink ? AnswersForNull.kept(sound) : sound);
         return Recursions.asNodes(RankUpsertKeys.honored(ScalarSubqueries.leftToWhoAsks(GrandTotals.aside(sound))));
     }
 
