@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public final class PlannerErrors {
     private static final Pattern INTERNAL = Pattern.compile(
             "org\\.apache\\.calcite|org\\.apache\\.flink\\.table\\.planner|scala\\.|java\\.lang\\.\\w+(Exception|Error)|StreamPhysical|FlinkLogical"
-                    + "|Logical[A-Z]\\w+[.(#]|rel#|RelSubset|RexNode|Rex[A-Z]\\w+|RecordType|applying rule|Rank end index|convention=|\\$cor\\d|EXPR\\$\\d'|_UTF-16LE|Was expecting( one of)?:|^Type mismatch:$");
+                    + "|Logical[A-Z]\\w+[.(#]|rel#|RelSubset|RexNode|Rex[A-Z]\\w+|RecordType|applying rule|Rank end index|convention=|\\$cor\\d|EXPR\\$\\d'|_UTF-16LE|Was expecting( one of)?:|^Type mismatch:$|cannot translate call");
 
     private static final String APPEND_ONLY =
             "It takes only tables whose rows are never updated or deleted, such as topics of events. ";
