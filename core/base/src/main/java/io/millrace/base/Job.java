@@ -20,6 +20,8 @@ public final class Job implements AutoCloseable {
     volatile boolean isQueued;
     boolean isWokenAgain;
     boolean isClosed;
+    boolean defersInterrupts;
+    boolean hasDeferredInterrupt;
     long dueNanos = Scheduler.NEVER;
 
     @Nullable

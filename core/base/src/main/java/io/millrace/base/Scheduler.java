@@ -41,6 +41,9 @@ public final class Scheduler {
     /** After this time, a step that computes no longer keeps others waiting. It doubles with each core that such steps occupy. */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
+    /** A shorter step has hardly waited, so its duration counts as its CPU time. That spares it a system call. */
+    private static final long UNMEASURED_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
     private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long ORIGIN_NANOS = System.nanoTime();
     private static final ThreadLocal<@Nullable Worker> CURRENT = new ThreadLocal<>();
@@ -113,6 +116,38 @@ public final class Scheduler {
         return job == null ? Thread.currentThread().getName() : job.name();
     }
 
+    /**
+     * Runs an action that an interrupt would harm, if the caller is in a step. The step gets such an interrupt afterwards.
+     *
+     * @return false, with nothing done, on any other thread
+     */
+    public static boolean tryRunUninterrupted(Runnable action) {
+        Worker worker = CURRENT.get();
+        Job job = worker == null ? null : worker.job;
+        if (worker == null || job == null) {
+            return false;
+        }
+        worker.scheduler().deferInterrupts(job);
+        try {
+            action.run();
+        } finally {
+            worker.scheduler().deliverInterrupts(job);
+        }
+        return true;
+    }
+
+    private synchronized void deferInterrupts(Job job) {
+        job.defersInterrupts = true;
+        job.hasDeferredInterrupt = Thread.interrupted();
+    }
+
+    private synchronized void deliverInterrupts(Job job) {
+        job.defersInterrupts = false;
+        if (job.hasDeferredInterrupt) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** Converts a delay for the result of a step; {@code Long.MAX_VALUE} becomes {@link #NEVER}. */
     public static long afterMillis(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis);
@@ -155,7 +190,9 @@ public final class Scheduler {
     }
 
     synchronized void interrupt(Job job) {
-        if (job.thread != null) {
+        if (job.defersInterrupts) {
+            job.hasDeferredInterrupt = true;
+        } else if (job.thread != null) {
             job.thread.interrupt();
         }
     }
@@ -227,8 +264,10 @@ public final class Scheduler {
             if (!queue.isEmpty() && counted() >= parallelism) {
                 busy.forEach(worker -> worker.reviewStanding(now));
             }
+            // A step usually wakes further jobs, and would have to wake the watcher only to set this time.
+            boolean hasWork = !queue.isEmpty();
             dispatch(now);
-            watcherDueNanos = queue.isEmpty() ? nextTimerNanos : Math.min(nextTimerNanos, now + LOOK_NANOS);
+            watcherDueNanos = hasWork ? Math.min(nextTimerNanos, now + LOOK_NANOS) : nextTimerNanos;
         } catch (OutOfMemoryError e) {
             watcherDueNanos = now + SLICE_NANOS; // the pipeline that has filled the heap will fail, and free it
         }
@@ -296,10 +335,12 @@ public final class Scheduler {
             CURRENT.set(this);
             long cpuNanos = cpuNanos();
             for (Job next = awaitJob(); next != null; next = awaitJob()) {
+                long startNanos = nowNanos();
                 long delayNanos = next.runStep();
                 long before = cpuNanos;
-                cpuNanos = cpuNanos();
-                next.addCpuNanos(Math.max(0, cpuNanos - before));
+                long tookNanos = nowNanos() - startNanos;
+                cpuNanos = tookNanos < UNMEASURED_NANOS ? before + tookNanos : cpuNanos();
+                next.addCpuNanos(Math.max(0, Math.min(tookNanos, cpuNanos - before)));
                 finish(this, next, delayNanos);
             }
         }

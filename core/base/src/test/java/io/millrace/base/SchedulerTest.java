@@ -157,6 +157,30 @@ class SchedulerTest {
     }
 
     @Test
+    void anInterruptWaitsForTheEndOfAnUninterruptedAction() throws Exception {
+        Semaphore begun = new Semaphore(0);
+        AtomicBoolean waits = new AtomicBoolean(true);
+        BlockingQueue<Boolean> interrupted = new LinkedBlockingQueue<>();
+        Job job = once(() -> Scheduler.tryRunUninterrupted(() -> {
+                    begun.release();
+                    while (waits.get()) {
+                        LockSupport.parkNanos(1_000);
+                    }
+                    interrupted.add(Thread.currentThread().isInterrupted());
+                })
+                && interrupted.add(Thread.currentThread().isInterrupted()));
+        job.wake();
+        begun.acquire();
+
+        job.interrupt();
+        waits.set(false);
+
+        assertThat(List.of(interrupted.take(), interrupted.take())).containsExactly(false, true);
+        assertThat(Scheduler.tryRunUninterrupted(() -> interrupted.add(true))).isFalse();
+        assertThat(interrupted).isEmpty();
+    }
+
+    @Test
     void anInterruptReachesOnlyTheStepThatRuns() throws Exception {
         Semaphore begun = new Semaphore(0);
         BlockingQueue<Boolean> interrupted = new LinkedBlockingQueue<>();

@@ -1,6 +1,7 @@
 package io.millrace.backbone;
 
 import io.millrace.base.DiskSpace;
+import io.millrace.base.Scheduler;
 import io.millrace.base.Threads;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LogAppender;
@@ -53,8 +54,8 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
     private static final Slice NOTHING = new Slice(ByteBuffer.allocate(0), List.of());
 
     /**
-     * Readers are stopped by interrupts, and an interrupt during a read closes the file channel, which the broker shares. So files are read
-     * on these threads, which nothing interrupts.
+     * Readers are stopped by interrupts, and an interrupt during a read closes the file channel, which the broker shares. So a reader that
+     * cannot defer interrupts has its files read on these threads.
      */
     private final Executor files =
             Threads.onDemand("millrace-log-reader", Runtime.getRuntime().availableProcessors());
@@ -244,7 +245,9 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
         @Override
         public Slice read(long offset, int maxBytes) {
             FutureTask<Slice> reading = new FutureTask<>(() -> readFile(offset, maxBytes));
-            files.execute(reading);
+            if (!Scheduler.tryRunUninterrupted(reading)) {
+                files.execute(reading);
+            }
             try {
                 return reading.get();
             } catch (InterruptedException e) {

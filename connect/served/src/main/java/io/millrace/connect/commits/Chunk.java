@@ -15,6 +15,9 @@ final class Chunk {
     /** The records for readers in the process, by partition, while that is within the log's budget. */
     private volatile byte @Nullable [][] encoded;
 
+    /** See {@link #cache}. */
+    private volatile @Nullable Content cached;
+
     /** Where the frame's body is. */
     record Place(CommitFile file, long position, int length) {}
 
@@ -82,7 +85,15 @@ final class Chunk {
 
     /** The file has to be open. */
     Content read() throws IOException {
-        return CommitFormat.readContent(place.file().read(place.position(), place.length()), table.layout());
+        Content known = cached;
+        return known != null
+                ? known
+                : CommitFormat.readContent(place.file().read(place.position(), place.length()), table.layout());
+    }
+
+    /** Spares {@link #read} the file, until it is called with null. */
+    void cache(@Nullable Content content) {
+        cached = content;
     }
 
     long[] offsetsOfRows(Content content) {

@@ -39,6 +39,9 @@ public final class LogWriter implements AutoCloseable {
     /** The markers of a committed transaction arrive within milliseconds. After this time, one is taken to be open. */
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** The rows of a commit up to this size stay in memory for its readers and its export, until the next commit. */
+    private static final long MAX_CACHED_BYTES = 256 << 10;
+
     /** Applies the commits that had to wait for their tables. */
     private static final Executor LATE = Threads.onDemand("millrace-late-commits", 2);
 
@@ -53,6 +56,7 @@ public final class LogWriter implements AutoCloseable {
     private final Map<String, Long> lastEpochs = new HashMap<>();
 
     private CompletableFuture<Void> applied = CompletableFuture.completedFuture(null);
+    private List<Chunk> cached = List.of();
     private volatile long intervalNanos = Long.MAX_VALUE;
     private volatile boolean hasDefaultInterval;
     private volatile boolean isReleased;
@@ -178,6 +182,7 @@ public final class LogWriter implements AutoCloseable {
         }
         CommitFile file = commit.chunks().get(0).file();
         commit.chunks().forEach(chunk -> lastEpochs.put(chunk.topic().name(), epoch));
+        cache(commit, contents);
         try {
             publish(file, ends);
         } catch (IOException | RuntimeException e) {
@@ -190,6 +195,16 @@ public final class LogWriter implements AutoCloseable {
                         : applied.thenComposeAsync(done -> apply(commit, shown), LATE))
                 .whenComplete((done, failure) -> file.release());
         return applied;
+    }
+
+    private void cache(Commit commit, @Nullable List<Chunk.Content> contents) {
+        cached.forEach(chunk -> chunk.cache(null));
+        cached = commit.chunks();
+        if (contents != null && commit.sizeBytes() <= MAX_CACHED_BYTES) {
+            for (int chunk = 0; chunk < contents.size(); chunk++) {
+                commit.chunks().get(chunk).cache(contents.get(chunk));
+            }
+        }
     }
 
     private void awaitRoom() throws InterruptedException {
@@ -292,6 +307,7 @@ public final class LogWriter implements AutoCloseable {
 
     /** Called by the exporter with the oldest commits. */
     void exported(List<Commit> commits) {
+        commits.get(commits.size() - 1).chunks().forEach(chunk -> chunk.cache(null));
         for (ReservedTopic topic : topics) {
             topic.removeExported((int) commits.stream()
                     .flatMap(commit -> commit.chunks().stream())

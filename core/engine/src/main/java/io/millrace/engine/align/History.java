@@ -1,7 +1,6 @@
 package io.millrace.engine.align;
 
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The recent points of one pipeline. The last one stays when the pipeline ends, since its tables do. */
@@ -11,8 +10,8 @@ final class History {
     /** Compaction may have removed rows that an older point includes. */
     private static final long MAX_AGE_MILLIS = 60_000;
 
-    private final TreeMap<Long, Point> byId = new TreeMap<>();
-    private final TreeMap<Long, Point> byTick = new TreeMap<>();
+    /** Their ids ascend, and their ticks never descend. */
+    private RecentList<Point> points = new RecentList<>();
 
     /** The running version whose tables readers see; null if there is none. */
     private @Nullable Member publisher;
@@ -26,22 +25,18 @@ final class History {
 
     void add(Member member, Point point) {
         if (!member.equals(publisher)) {
-            byId.clear();
-            byTick.clear();
+            points = new RecentList<>();
             publisher = member;
             isFinal = false;
         }
-        byId.put(point.id(), point);
-        byTick.put(point.tick(), point);
+        points.add(point);
         expire(point.atMillis());
     }
 
     void expire(long nowMillis) {
-        while (byId.size() > 1
-                && (byId.size() > MAX_POINTS
-                        || nowMillis - byId.firstEntry().getValue().atMillis() > MAX_AGE_MILLIS)) {
-            Point oldest = byId.pollFirstEntry().getValue();
-            byTick.remove(oldest.tick(), oldest);
+        while (points.size() > 1
+                && (points.size() > MAX_POINTS || nowMillis - points.get(0).atMillis() > MAX_AGE_MILLIS)) {
+            points.removeOldest();
         }
     }
 
@@ -71,20 +66,31 @@ final class History {
 
     @Nullable
     Point last() {
-        return value(byId.lastEntry());
+        return points.size() == 0 ? null : points.get(points.size() - 1);
     }
 
     @Nullable
     Point at(long tick) {
-        return value(byTick.floorEntry(tick));
+        return lastUpTo(tick, Point::tick);
     }
 
     @Nullable
     Point withId(long id) {
-        return byId.get(id);
+        Point found = lastUpTo(id, Point::id);
+        return found != null && found.id() == id ? found : null;
     }
 
-    private static @Nullable Point value(Map.@Nullable Entry<Long, Point> entry) {
-        return entry == null ? null : entry.getValue();
+    private @Nullable Point lastUpTo(long limit, ToLongFunction<Point> order) {
+        int low = 0;
+        int high = points.size();
+        // The newest point is tried first, since it is nearly always the one.
+        for (int middle = high - 1; low < high; middle = (low + high) >>> 1) {
+            if (order.applyAsLong(points.get(middle)) <= limit) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low == 0 ? null : points.get(low - 1);
     }
 }

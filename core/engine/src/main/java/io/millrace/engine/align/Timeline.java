@@ -28,7 +28,10 @@ public final class Timeline {
     private static final int MAX_TICKS = 4_096;
 
     private final InstantSource clock;
-    private final TreeMap<Long, Map<String, Long>> ticks = new TreeMap<>(Map.of(0L, Map.of()));
+
+    /** The offsets of the ticks up to {@link #head}. */
+    private final RecentList<Map<String, Long>> ticks = new RecentList<>();
+
     private final Map<String, String> writers = new HashMap<>();
     private final Map<String, Set<String>> reads = new HashMap<>();
 
@@ -50,11 +53,13 @@ public final class Timeline {
     private final List<Read> freshReads = new ArrayList<>();
 
     private Set<String> sharedKeys = Set.of();
+    private long head;
     private long lastId;
     private volatile Predicate<String> isTableBehind = topic -> false;
 
     public Timeline(InstantSource clock) {
         this.clock = clock;
+        ticks.add(Map.of());
     }
 
     /**
@@ -187,15 +192,15 @@ public final class Timeline {
     }
 
     long head() {
-        return ticks.lastKey();
+        return head;
     }
 
     long oldest() {
-        return ticks.firstKey();
+        return head + 1 - ticks.size();
     }
 
     Map<String, Long> offsets(long tick) {
-        return ticks.getOrDefault(tick, Map.of());
+        return tick < oldest() || tick > head ? Map.of() : ticks.get((int) (tick - oldest()));
     }
 
     /** Appends a tick with these offsets in place of the newest tick's. */
@@ -206,20 +211,21 @@ public final class Timeline {
             offsets.putAll(changed);
             offsets.keySet().retainAll(sharedKeys);
         }
-        ticks.put(head() + 1, offsets);
+        ticks.add(offsets);
+        head++;
         if (ticks.size() > MAX_TICKS) {
-            ticks.pollFirstEntry();
+            ticks.removeOldest();
         }
         return head();
     }
 
     /** A partition does not have the events that ticks name, since its log was truncated. */
     void forget(String key) {
-        ticks.replaceAll((tick, offsets) -> {
-            Map<String, Long> others = new HashMap<>(offsets);
+        for (int index = 0; index < ticks.size(); index++) {
+            Map<String, Long> others = new HashMap<>(ticks.get(index));
             others.remove(key);
-            return others;
-        });
+            ticks.set(index, others);
+        }
         members.forEach(Member::wake);
     }
 

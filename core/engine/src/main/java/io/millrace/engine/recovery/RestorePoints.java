@@ -87,7 +87,7 @@ public final class RestorePoints {
         long newestBytes = bytes(points.subList(points.size() - 1, points.size()));
         long budget = Math.min(
                 Math.max(MIN_BUDGET_BYTES, BUDGET_FACTOR * newestBytes),
-                newestBytes + Files.getFileStore(folder).getUsableSpace() / FREE_SPACE_DIVISOR);
+                newestBytes + folder.toFile().getUsableSpace() / FREE_SPACE_DIVISOR);
         while (points.size() > MAX_POINTS || (points.size() > 1 && bytes(points) > budget)) {
             delete(points.remove(leastUseful(points, nowMillis)));
         }
