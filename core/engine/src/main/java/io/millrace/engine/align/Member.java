@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** One running version of a pipeline on the {@link Timeline}: it is told where to end its epochs, and reports their commits. */
 public final class Member {
     /** How long an input that is not needed for agreement may be late before the pipeline continues without it. */
-    static final long PATIENCE_MILLIS = 1_000;
+    static final long PATIENCE_MILLIS = 2_000;
 
     /** A pipeline that is more epochs behind the newest tick reads at its own pace, so that its sources advance evenly. */
     private static final int MAX_EPOCHS_BEHIND = 16;

@@ -21,13 +21,16 @@ final class Pacer {
     private static final long MAX_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A round lasts no longer than this for the sake of the budget, but only to stay within {@link #LIMIT_DIVISOR}. */
-    private static final long USUAL_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(35);
+    private static final long USUAL_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
-    /** Rounds of any cost take about one part in so many of a core. */
+    /** Rounds of up to {@link #LARGE_COST_NANOS} take about one part in so many of a core. */
     private static final int LIMIT_DIVISOR = 6;
 
+    /** What a round costs beyond this stays within the budget. With so many views, the export and the collector add half as much again. */
+    private static final long LARGE_COST_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
+
     /** Below the time after which a pipeline stops waiting for another. */
-    private static final long MAX_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(750);
+    private static final long MAX_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
 
     /** Work for each row is not saved by waiting, so this much of it is free. */
     private static final long ROW_ALLOWANCE_NANOS = 500;
@@ -67,9 +70,10 @@ final class Pacer {
         return now;
     }
 
-    /** How long a round has to last to keep this cost within the limit. */
+    /** How long a round has to last to keep this cost within the limits. */
     private static long withinLimitNanos(long costNanos) {
-        return Math.min(MAX_ROUND_NANOS, costNanos * LIMIT_DIVISOR);
+        long usualNanos = Math.min(costNanos, LARGE_COST_NANOS);
+        return Math.min(MAX_ROUND_NANOS, usualNanos * LIMIT_DIVISOR + (costNanos - usualNanos) * BUDGET_DIVISOR);
     }
 
     private long untilNextRoundNanos(long now) {

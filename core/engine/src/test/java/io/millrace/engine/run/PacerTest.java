@@ -61,18 +61,20 @@ class PacerTest {
     void anOrdinaryProjectExceedsTheBudgetRatherThanWaitLong() {
         Outcome outcome = steadily(MILLI, 12, 300 * MICRO, 1);
 
-        assertThat(outcome.longestWaitNanos()).isLessThanOrEqualTo(35 * MILLI);
+        assertThat(outcome.longestWaitNanos()).isLessThanOrEqualTo(40 * MILLI);
         assertThat(outcome.cores()).isLessThan(0.11);
     }
 
     @Test
     void theWaitGrowsWithTheCostOfARoundUpToALimit() {
+        Outcome medium = steadily(10 * MILLI, 60, 250 * MICRO, 1);
         Outcome large = steadily(10 * MILLI, 200, 250 * MICRO, 1);
         Outcome huge = steadily(10 * MILLI, 1_000, 250 * MICRO, 1);
 
-        assertThat(large.cores()).isLessThan(0.3);
-        assertThat(large.longestWaitNanos()).isBetween(150 * MILLI, 300 * MILLI);
-        assertThat(huge.longestWaitNanos()).isLessThanOrEqualTo(750 * MILLI);
+        assertThat(medium.longestWaitNanos()).isBetween(60 * MILLI, 90 * MILLI);
+        assertThat(large.cores()).isLessThan(0.2);
+        assertThat(large.longestWaitNanos()).isBetween(150 * MILLI, 600 * MILLI);
+        assertThat(huge.longestWaitNanos()).isLessThanOrEqualTo(1_500 * MILLI);
     }
 
     @Test
@@ -87,7 +89,7 @@ class PacerTest {
             pacer.account().charge(300 * MICRO + 500 * 3 * MICRO, 500);
         }
 
-        assertThat(gate.waitNanos()).isEqualTo(35 * MILLI);
+        assertThat(gate.waitNanos()).isEqualTo(40 * MILLI);
     }
 
     @Test
@@ -117,6 +119,6 @@ class PacerTest {
             expensive.charge(50 * MILLI, 1);
         }
 
-        assertThat(gate.waitNanos()).isLessThanOrEqualTo(35 * MILLI);
+        assertThat(gate.waitNanos()).isLessThanOrEqualTo(40 * MILLI);
     }
 }
