@@ -107,8 +107,8 @@ final class BrokerSettings {
         settings.put("log.cleaner.io.buffer.load.factor", "0.75");
         // After a crash the newest segment of each partition is read as a whole before anybody can use it.
         settings.put("log.segment.bytes", Integer.toString(128 << 20));
-        // Kafka leaves this to replicas and the operating system, which takes half a minute.
-        settings.put("log.flush.interval.ms", "1000");
+        // Kafka flushes the topics that have their own flush.ms, and LogFlusher the others.
+        settings.put("log.flush.interval.ms", Long.toString(Long.MAX_VALUE));
         settings.put("log.flush.scheduler.interval.ms", "1000");
         // No-op records in the metadata log tell followers that the leader lives; there are none here.
         settings.put("metadata.max.idle.interval.ms", "0");

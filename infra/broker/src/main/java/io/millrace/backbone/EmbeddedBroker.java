@@ -143,6 +143,7 @@ public final class EmbeddedBroker implements AutoCloseable {
             forgetFormerSelf(controller);
         }
         broker.startup();
+        LogFlusher.start(broker, gate);
         losses = ends.reportLosses();
     }
 
@@ -333,6 +334,10 @@ public final class EmbeddedBroker implements AutoCloseable {
         synchronized (this) {
             brokerServer = broker;
             controllerServer = controller;
+        }
+        RequestGate requests = gate;
+        if (brokerServer != null && requests != null) {
+            stopQuietly("broker's transactions", () -> TransactionDrain.run(brokerServer, requests));
         }
         if (brokerServer != null) {
             stopQuietly("broker", () -> brokerServer.shutdown(Duration.ofMillis(CLOSE_TIMEOUT_MILLIS / 2)));

@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.CoordinatorNotAvailableException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.ResourceType;
@@ -39,6 +41,7 @@ final class RequestGate implements AutoCloseable {
     private final DiskGuard disk;
     private volatile @Nullable LogOverlay overlay;
     private volatile @Nullable WritePause pause;
+    private volatile boolean refusesTransactionEnds;
 
     private RequestGate(Path kafkaFolder, boolean needsOverlay) {
         this.kafkaFolder = kafkaFolder;
@@ -73,6 +76,11 @@ final class RequestGate implements AutoCloseable {
         pause = newPause;
     }
 
+    /** From now on, clients are told to commit, abort and fence later. */
+    void refuseTransactionEnds() {
+        refusesTransactionEnds = true;
+    }
+
     void awaitWritable() {
         WritePause last = pause;
         if (last != null) {
@@ -84,11 +92,20 @@ final class RequestGate implements AutoCloseable {
         overlay = newOverlay;
     }
 
+    /** See {@link LogOverlay#firstOwnOffset}. */
+    long firstOffsetOfOverlay(TopicPartition name) {
+        LogOverlay attached = overlay;
+        return attached == null ? Long.MAX_VALUE : attached.firstOwnOffset(name);
+    }
+
     /** @param allowed those of the request's actions that the client may do */
     void pass(AuthorizableRequestContext request, List<Action> actions, List<Action> allowed) {
         ApiKeys api = ApiKeys.forId(request.requestType());
         if (WRITES.contains(api)) {
             awaitWritable();
+        }
+        if (refusesTransactionEnds && (api == ApiKeys.END_TXN || api == ApiKeys.INIT_PRODUCER_ID)) {
+            throw new CoordinatorNotAvailableException("The broker is stopping.");
         }
         if (api == ApiKeys.PRODUCE) {
             disk.check(actions);

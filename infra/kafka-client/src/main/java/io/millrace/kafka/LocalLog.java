@@ -80,9 +80,16 @@ public abstract class LocalLog {
      * @param onChange is called when the partition may have grown or gone. It must not block, because the broker holds a lock
      */
     public final @Nullable Partition open(TopicPartition partition, IsolationLevel isolation, Runnable onChange) {
-        Partition stored = openStored(partition, isolation, onChange);
         LogOverlay attached = overlay;
-        return stored == null || attached == null ? stored : attached.over(partition, stored, onChange);
+        if (attached == null) {
+            return openStored(partition, isolation, onChange);
+        }
+        Partition stored = openStored(partition, isolation, () -> {
+            if (attached.firstOwnOffset(partition) == Long.MAX_VALUE) {
+                onChange.run();
+            }
+        });
+        return stored == null ? null : attached.over(partition, stored, onChange);
     }
 
     protected abstract @Nullable Partition openStored(

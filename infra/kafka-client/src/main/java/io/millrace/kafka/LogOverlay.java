@@ -10,6 +10,12 @@ public interface LogOverlay {
     /** The partition with the records that are held for it, for a reader in this process; closing that closes the stored one. */
     LocalLog.Partition over(TopicPartition name, LocalLog.Partition stored, Runnable onChange);
 
+    /**
+     * The offset from which it writes a partition, wakes its readers, and restores its records after a power failure; {@code Long.MAX_VALUE}
+     * if it does not. It must not block.
+     */
+    long firstOwnOffset(TopicPartition name);
+
     /** A client asks for offsets of a topic, or deletes its records up to an offset. */
     void beforeOffsets(String topic);
 

@@ -52,6 +52,7 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
 
     private volatile @Nullable Subscription subscription;
     private volatile Predicate<String> hasReaders = topic -> false;
+    private volatile boolean isClosed;
 
     private record Reservation(ReservedTopic topic, LogWriter writer) {}
 
@@ -137,6 +138,12 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
             }
         }
         return readers.open(name, stored, onChange);
+    }
+
+    @Override
+    public long firstOwnOffset(TopicPartition name) {
+        ReservedTopic topic = isClosed ? null : reserved(name.topic());
+        return topic == null || topic.isDeleted() ? Long.MAX_VALUE : topic.firstOffset(name.partition());
     }
 
     @Override
@@ -277,6 +284,7 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
     public void close() {
         queue.close();
         exporter.awaitEnd(CLOSE_MILLIS);
+        isClosed = true;
         reservations.values().forEach(reservation -> reservation.topic().clear());
     }
 }

@@ -29,6 +29,7 @@ final class ReservedTopic {
     private final String name;
     private final List<LogAppender> partitions;
     private final String idText;
+    private final long[] firstOffsets;
     private final TopicExport export;
 
     /** Guarded by this. */
@@ -45,6 +46,7 @@ final class ReservedTopic {
         this.partitions = partitions;
         this.reservedEnds =
                 partitions.stream().mapToLong(LogAppender::endOffset).toArray();
+        this.firstOffsets = reservedEnds;
         this.committedEnds = reservedEnds;
         this.idText = partitions.get(0).topicId().toString();
         this.export = new TopicExport(partitions, reservedEnds);
@@ -111,6 +113,11 @@ final class ReservedTopic {
 
     RecordBatchWriter[] newWriters() {
         return export.newWriters();
+    }
+
+    /** Where a partition ended when the topic was reserved; {@code Long.MAX_VALUE} if it was added later. */
+    long firstOffset(int partition) {
+        return partition < firstOffsets.length ? firstOffsets[partition] : Long.MAX_VALUE;
     }
 
     /** A copy of the offsets that the next rows get. */
