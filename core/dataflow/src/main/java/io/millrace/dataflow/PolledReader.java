@@ -37,6 +37,9 @@ public interface PolledReader extends SourceReader {
         /** Whether a statement or an epoch that is under way waits for events of this source. */
         boolean isAwaited();
 
+        /** Whether {@link #defers} is ever true. */
+        boolean isPaced();
+
         /**
          * Whether new events are to stay unread for now, so that the next epoch takes more of them. If so, the engine polls again when it
          * wants them. A reader that is catching up does not ask.

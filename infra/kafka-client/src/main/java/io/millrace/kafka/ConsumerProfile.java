@@ -6,7 +6,6 @@ import static org.apache.kafka.clients.consumer.ConsumerConfig.DEFAULT_API_TIMEO
 import static org.apache.kafka.clients.consumer.ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG;
 import static org.apache.kafka.clients.consumer.ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG;
 import static org.apache.kafka.clients.consumer.ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG;
-import static org.apache.kafka.clients.consumer.ConsumerConfig.FETCH_MIN_BYTES_CONFIG;
 import static org.apache.kafka.clients.consumer.ConsumerConfig.ISOLATION_LEVEL_CONFIG;
 import static org.apache.kafka.clients.consumer.ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG;
 import static org.apache.kafka.clients.consumer.ConsumerConfig.MAX_POLL_RECORDS_CONFIG;
@@ -41,13 +40,7 @@ public enum ConsumerProfile {
     FOLLOW,
 
     /** Reads a few records at any offset while a user waits. Like {@link #FOLLOW}, with small fetches that return promptly. */
-    BROWSE,
-
-    /**
-     * Waits for the next record of partitions that others read. A fetch waits for a second and brings as little as it can, whatever
-     * the user's properties say. It has no metrics reporters.
-     */
-    WATCH;
+    BROWSE;
 
     /** The settings that the user's properties override. */
     Map<String, Object> defaults() {
@@ -58,7 +51,7 @@ public enum ConsumerProfile {
                                 MAX_POLL_RECORDS_CONFIG, "1024",
                                 MAX_PARTITION_FETCH_BYTES_CONFIG, Integer.toString(1 << 20),
                                 RECEIVE_BUFFER_CONFIG, "-1");
-                    case WATCH -> KafkaClients.WITHOUT_METRICS;
+
                     case FOLLOW, BROWSE ->
                         Map.of(
                                 MAX_POLL_RECORDS_CONFIG, "5000",
@@ -81,12 +74,6 @@ public enum ConsumerProfile {
                 switch (this) {
                     case SOURCE -> Map.of(AUTO_OFFSET_RESET_CONFIG, "none");
                     case SCAN -> Map.of(AUTO_OFFSET_RESET_CONFIG, "none", FETCH_MAX_WAIT_MS_CONFIG, "5");
-                    case WATCH ->
-                        Map.of(
-                                AUTO_OFFSET_RESET_CONFIG, "none",
-                                FETCH_MAX_WAIT_MS_CONFIG, "1000",
-                                FETCH_MIN_BYTES_CONFIG, "1",
-                                MAX_PARTITION_FETCH_BYTES_CONFIG, "1024");
                     case FOLLOW -> Map.of(AUTO_OFFSET_RESET_CONFIG, "earliest");
                     case BROWSE -> Map.of(AUTO_OFFSET_RESET_CONFIG, "earliest", FETCH_MAX_WAIT_MS_CONFIG, "10");
                 });

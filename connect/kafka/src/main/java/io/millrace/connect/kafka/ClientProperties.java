@@ -155,6 +155,11 @@ final class ClientProperties {
                         && !name.equals(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG));
     }
 
+    /** Whether the user's code sees, and may change, the events of this table. */
+    boolean hasInterceptors() {
+        return given.containsKey(ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG);
+    }
+
     IsolationLevel isolation() {
         String level = given.getOrDefault(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "");
         return level.strip().equals("read_uncommitted")

@@ -32,10 +32,6 @@ final class Discovery {
         return isEnabled;
     }
 
-    boolean isMoreFrequentThan(Duration time) {
-        return isEnabled && interval.compareTo(time) < 0;
-    }
-
     /** {@link PolledReader#IDLE} if this reader never looks. */
     long millisUntilDue() {
         long sinceMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastLookNanos);

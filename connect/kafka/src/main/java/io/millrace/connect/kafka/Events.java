@@ -22,6 +22,7 @@ final class Events {
     static final Events NONE = new Builder(new TopicPartition("", 0), 0).build();
 
     private static final byte[] NO_BYTES = {};
+    private static final int EVENT_OVERHEAD_BYTES = 160;
     private static final List<TimestampType> TIMESTAMP_TYPES = List.of(TimestampType.values());
 
     // The fields of an event in Builder.fields.
@@ -142,10 +143,27 @@ final class Events {
         if (isEmpty() || later.isEmpty()) {
             return isEmpty() ? later : this;
         }
-        Builder both = new Builder(all.partition, size + later.size);
-        both.addAll(this);
-        both.addAll(later);
-        return both.build();
+        return concat(List.of(this, later));
+    }
+
+    /** @param parts of one partition, in order, and none empty */
+    static Events concat(List<Events> parts) {
+        if (parts.size() < 2) {
+            return parts.isEmpty() ? NONE : parts.get(0);
+        }
+        Builder all = new Builder(
+                parts.get(0).partition(), parts.stream().mapToInt(Events::size).sum());
+        parts.forEach(all::addAll);
+        return all.build();
+    }
+
+    /** An estimate of the memory that they keep alive. */
+    long heapBytes() {
+        long bytes = (long) size * EVENT_OVERHEAD_BYTES;
+        for (int event = 0; event < size; event++) {
+            bytes += keySize(event) + valueSize(event);
+        }
+        return bytes;
     }
 
     /** Collects events; it must not be used after {@link #build}. */

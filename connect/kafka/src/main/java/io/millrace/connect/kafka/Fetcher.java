@@ -59,7 +59,7 @@ interface Fetcher extends AutoCloseable {
 
     void forgetNewMetadata();
 
-    /** Whether a poll sends requests even if there are no events. */
+    /** Whether a poll may have to wait for the answer to a request. */
     boolean isRemote();
 
     void wakeup();

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads some partitions of a table with a {@link Fetcher} of its own. Partitions are assigned, not subscribed to: the epochs keep
- * the positions, so there is no group to balance. It reads in rounds, which wait for events if it has a thread. On the embedded broker
+ * the positions, so there is no group to balance. It reads in rounds, which wait for events if it has a thread. Usually
  * the engine polls it instead, when the log has grown.
  */
 final class KafkaReader implements PolledReader {
@@ -32,9 +32,6 @@ final class KafkaReader implements PolledReader {
 
     /** While there is something else to do soon: a poll does not learn that a partition is wanted again. */
     private static final Duration SHORT_POLL = Duration.ofMillis(5);
-
-    /** Between two rounds of a reader that does not poll, in which it refreshes its lag and takes new partitions. */
-    private static final Duration REST = Duration.ofSeconds(1);
 
     static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -53,7 +50,6 @@ final class KafkaReader implements PolledReader {
     private volatile @Nullable String missingTopic;
     private volatile @Nullable EventDecoder ownDecoder;
     private volatile @Nullable SharedReading sharing;
-    private final QuietPartitions.Watch quiet;
 
     /** Whether the splits have moved without the consumer, which was idle while the reader followed another one. */
     private boolean hasFollowed;
@@ -72,7 +68,7 @@ final class KafkaReader implements PolledReader {
     private long lastEventNanos;
     private long lastLagNanos;
 
-    private record Polling(Output output, LogFetcher log) {}
+    private record Polling(Output output, PolledFetcher log) {}
 
     /** What the rounds use, from the first to the last. */
     private final class Session implements AutoCloseable {
@@ -104,7 +100,7 @@ final class KafkaReader implements PolledReader {
         this.initialSplits = splits;
         this.initialEnds = new InitialEnds(splits);
         this.discovery = discovery;
-        this.quiet = new QuietPartitions.Watch(source.scan().properties());
+
         this.retries = BrokerRetries.whileReading(
                 source.scan().properties(), source.request().table().name());
         this.moves = new SplitMoves(source, this.splits, retries);
@@ -125,7 +121,6 @@ final class KafkaReader implements PolledReader {
         } catch (KafkaException e) {
             throw retries.translate(e);
         } finally {
-            quiet.close();
             consumer = null;
             own.close();
         }
@@ -133,7 +128,9 @@ final class KafkaReader implements PolledReader {
 
     @Override
     public boolean canBePolled() {
-        return Fetcher.isLocal(source.scan().properties());
+        ClientProperties properties = source.scan().properties();
+        return Fetcher.isLocal(properties)
+                || (!properties.hasInterceptors() && source.scan().range().isEndless(source.request()));
     }
 
     @Override
@@ -142,7 +139,9 @@ final class KafkaReader implements PolledReader {
             Session session = polledSession;
             if (session == null) {
                 ClientProperties properties = source.scan().properties();
-                LogFetcher log = new LogFetcher(properties.bootstrapServers(), properties.isolation(), output::wake);
+                PolledFetcher log = Fetcher.isLocal(properties)
+                        ? new LogFetcher(properties.bootstrapServers(), properties.isolation(), output::wake)
+                        : new ClusterFetcher(properties, source.topicIds(), output::wake);
                 polling = new Polling(output, log);
                 consumer = log;
                 session = new Session(log, output, output::wake);
@@ -251,9 +250,7 @@ final class KafkaReader implements PolledReader {
         initialEnds.afterFollowing(session.own, splits, hasBacklog, retries);
         if (polled != null) {
             splits.keySet().forEach(partition -> seekBack(session.own, partition));
-            if (!hasFollowed) {
-                long unused = polled.log().unreadEvents(); // opens the partitions, to measure the lag
-            }
+            polled.log().follow(!hasBacklog);
             isAtEnd = !hasBacklog;
             if (polled.output().isAwaited()) {
                 shared.hurryLeader();
@@ -263,11 +260,15 @@ final class KafkaReader implements PolledReader {
     }
 
     private boolean defers(Polling polled) {
-        if (isMoreToCome || !initialEnds.areReached() || isAnyDue()) {
+        if (!polled.output().isPaced() || isMoreToCome || !initialEnds.areReached() || isAnyDue()) {
             return false;
         }
         long unread = polled.log().unreadEvents();
-        return unread > 0 && polled.output().defers(unread);
+        boolean defers = unread > 0 && polled.output().defers(unread);
+        if (defers) {
+            polled.log().reportOnlyBursts();
+        }
+        return defers;
     }
 
     /** False if the consumer had to be moved. */
@@ -293,7 +294,7 @@ final class KafkaReader implements PolledReader {
         return true;
     }
 
-    private long idleMillis(LogFetcher log, boolean isAnyPaused) {
+    private long idleMillis(PolledFetcher log, boolean isAnyPaused) {
         long millis = log.idleMillis();
         if (isAnyDue()) {
             return Math.min(millis, SHORT_POLL.toMillis());
@@ -327,12 +328,11 @@ final class KafkaReader implements PolledReader {
     /** Null if the consumer had to be moved. */
     private @Nullable Map<TopicPartition, Events> pollFetcher(
             Fetcher own, boolean isAnyPaused, TopicRenewal renewal, SplitOutput output) throws InterruptedException {
-        if (!isAnyPaused && rest(own)) {
-            return Map.of();
-        }
+
         Map<TopicPartition, Events> events;
         try {
-            events = own.poll(polling != null ? Duration.ZERO : isAnyPaused || isAnyDue() ? SHORT_POLL : POLL);
+            events = own.poll(
+                    polling != null && !own.isRemote() ? Duration.ZERO : isAnyPaused || isAnyDue() ? SHORT_POLL : POLL);
         } catch (OffsetOutOfRangeException e) {
             if (!restartRenewed(own, renewal, output)) {
                 moves.goOnAfter(own, e, output);
@@ -363,21 +363,6 @@ final class KafkaReader implements PolledReader {
             probe(own, renewal);
         }
         return events;
-    }
-
-    /** Waits without polling while {@link QuietPartitions} watches all splits; returns whether there is still nothing to fetch. */
-    private boolean rest(Fetcher own) throws InterruptedException {
-        Map<TopicPartition, Long> covered = quiet.covered();
-        if (covered.isEmpty() || !covered.keySet().equals(splits.keySet()) || waitingFor() != null) {
-            return false;
-        }
-        for (PartitionSplit split : splits.values()) {
-            if (split.isDue() || position(own, split) != covered.getOrDefault(split.partition(), 0L)) {
-                return false;
-            }
-        }
-        boolean discoversSooner = discovery.isMoreFrequentThan(REST);
-        return quiet.rest(discoversSooner ? POLL : REST);
     }
 
     private boolean areAccepted(Map<TopicPartition, Events> events) {
@@ -521,12 +506,6 @@ final class KafkaReader implements PolledReader {
                     source.updateLag(split.name(), Math.max(0, end - own.position(partition, PROBE_TIMEOUT)));
                 }
             });
-            if (existing.size() < splits.size() || source.isFollowing() || !own.isRemote()) {
-                quiet.close();
-            } else if (splits.values().stream()
-                    .allMatch(split -> position(own, split) == ends.getOrDefault(split.partition(), 0L))) {
-                quiet.awaitAt(ends);
-            }
         } catch (RetriableException e) {
             retries.noAnswer(e);
         }
@@ -578,7 +557,7 @@ final class KafkaReader implements PolledReader {
 
     /** Ends a poll that waits; from any thread. */
     void wakeUp() {
-        quiet.wake();
+
         Fetcher own = consumer;
         if (own != null) {
             own.wakeup();

@@ -24,7 +24,7 @@ import org.apache.kafka.common.errors.WakeupException;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches from the log of the embedded broker, without a connection. The broker wakes a poll when a partition grows. */
-final class LogFetcher implements Fetcher {
+final class LogFetcher implements PolledFetcher {
     /** With the index of its events, this fits in a core's cache, from where it is decoded. */
     private static final int READ_BYTES = 256 << 10;
 
@@ -57,6 +57,9 @@ final class LogFetcher implements Fetcher {
         private long end = UNKNOWN;
         private volatile boolean isPaused;
 
+        /** Changes are not reported while fewer events are unread. */
+        private volatile long reportedLag = UNKNOWN;
+
         Assigned(TopicPartition name) {
             this.name = name;
         }
@@ -79,7 +82,7 @@ final class LogFetcher implements Fetcher {
         }
 
         private void report() {
-            if (!isPaused && !isMuted) {
+            if (!isPaused && !isMuted && (reportedLag == UNKNOWN || lag() >= reportedLag)) {
                 onChange.run();
             }
         }
@@ -122,13 +125,28 @@ final class LogFetcher implements Fetcher {
         this.onChange = onChange;
     }
 
-    /** While it is muted, changes are not reported. */
-    void mute(boolean mutes) {
+    @Override
+    public void mute(boolean mutes) {
         isMuted = mutes;
+        assigned.values().forEach(each -> each.reportedLag = UNKNOWN);
     }
 
-    /** The events behind the positions now, as far as partitions exist. */
-    long unreadEvents() {
+    @Override
+    public void reportOnlyBursts() {
+        assigned.values().forEach(each -> each.reportedLag = each.lag() + BURST_EVENTS);
+    }
+
+    @Override
+    public void follow(boolean isAtEnd) {
+        for (Assigned each : assigned.values()) {
+            if (each.opened == null) {
+                var unused = each.current(); // to measure the lag
+            }
+        }
+    }
+
+    @Override
+    public long unreadEvents() {
         long events = 0;
         for (Assigned each : assigned.values()) {
             events += each.current() == null ? 0 : each.lag();
@@ -136,13 +154,13 @@ final class LogFetcher implements Fetcher {
         return events;
     }
 
-    /** Measures the unread events of a partition, from any thread; negative while that is not known. */
-    LongSupplier lagOf(TopicPartition partition) {
+    @Override
+    public LongSupplier lagOf(TopicPartition partition) {
         return assigned(partition)::lag;
     }
 
-    /** When to poll again if no change is reported, in the terms of {@link PolledReader#poll}. */
-    long idleMillis() {
+    @Override
+    public long idleMillis() {
         if (!isAnyUnserved()) {
             return PolledReader.IDLE;
         }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The unread events of a source, by split. Readers report them while they poll. One that is blocked by a slow pipeline does not, so an
- * outdated value is measured in the background when somebody looks at it. The embedded broker's log is asked directly. Thread-safe.
+ * outdated value is measured in the background when somebody looks at it. A fetcher that knows the end of its log is asked directly. Thread-safe.
  */
 final class PartitionLag {
     private static final Logger LOG = LoggerFactory.getLogger(PartitionLag.class);
@@ -37,12 +37,10 @@ final class PartitionLag {
 
     /** @param events negative if a new leader's end offset is still behind the reader's position */
     void update(String split, long events) {
-        if (!tracked.containsKey(split)) {
-            samples.put(split, new Sample(Math.max(0, events), System.nanoTime(), false));
-        }
+        samples.put(split, new Sample(Math.max(0, events), System.nanoTime(), false));
     }
 
-    /** @param events gives the current value without blocking, or a negative one if there is none; updates are ignored from now on */
+    /** @param events gives the current value without blocking, or a negative one while only updates tell it */
     void track(String split, LongSupplier events) {
         tracked.put(split, events);
     }
@@ -66,6 +64,7 @@ final class PartitionLag {
             long events = supplier.getAsLong();
             if (events >= 0) {
                 lag.put(split, events);
+                outdated.remove(split);
             }
         });
         if (!outdated.isEmpty() && isMeasuring.compareAndSet(false, true)) {

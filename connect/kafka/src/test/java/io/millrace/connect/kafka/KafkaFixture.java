@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -172,6 +173,7 @@ final class KafkaFixture {
         private final Source source;
         private final RowType type;
         private final List<Thread> threads = new ArrayList<>();
+        private final List<Polls> polls = new CopyOnWriteArrayList<>();
         private final List<String> rows = new ArrayList<>();
         private final List<DeadLetter> deadLetters = new ArrayList<>();
         private final List<String> losses = new ArrayList<>();
@@ -215,7 +217,9 @@ final class KafkaFixture {
 
         private void run(SourceReader reader) {
             try (reader) {
-                new Polls(this).run(reader);
+                Polls own = new Polls(this);
+                polls.add(own);
+                own.run(reader);
             } catch (Exception e) {
                 synchronized (this) {
                     failure = e;
@@ -236,7 +240,14 @@ final class KafkaFixture {
 
         /** Whether all readers have stopped polling, and wait to be woken. */
         boolean isResting() {
-            return threads.stream().allMatch(thread -> LockSupport.getBlocker(thread) instanceof QuietPartitions.Watch);
+            return !polls.isEmpty() && polls.stream().allMatch(each -> each.isResting);
+        }
+
+        void setRoom(boolean hasRoom) {
+            for (Polls each : polls) {
+                each.hasRoom = hasRoom;
+                each.wake();
+            }
         }
 
         /** Where splits begin, as the engine records it. */

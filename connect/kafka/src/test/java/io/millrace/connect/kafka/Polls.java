@@ -21,6 +21,9 @@ final class Polls implements PolledReader.Output {
     volatile boolean isAwaited;
     volatile boolean defers;
 
+    /** Whether the reader has nothing to do for a minute, unless it is woken. */
+    volatile boolean isResting;
+
     Polls(SplitOutput output) {
         this.output = output;
     }
@@ -32,7 +35,9 @@ final class Polls implements PolledReader.Output {
         }
         try {
             for (long millis = polled.poll(this); millis != PolledReader.ENDED; millis = polled.poll(this)) {
+                isResting = millis > 60_000;
                 boolean unused = wakeUps.tryAcquire(millis, TimeUnit.MILLISECONDS);
+                isResting = false;
                 int unusedCount = wakeUps.drainPermits();
             }
         } finally {
@@ -53,6 +58,11 @@ final class Polls implements PolledReader.Output {
     @Override
     public boolean isAwaited() {
         return isAwaited;
+    }
+
+    @Override
+    public boolean isPaced() {
+        return true;
     }
 
     @Override

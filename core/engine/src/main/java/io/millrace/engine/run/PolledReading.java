@@ -115,6 +115,11 @@ final class PolledReading extends FeedOutput implements PolledReader.Output {
     }
 
     @Override
+    public boolean isPaced() {
+        return pacing.appliesTo(source, 0);
+    }
+
+    @Override
     public boolean defers(long unreadEvents) {
         if (hasTurn.getAndSet(false) || !pacing.appliesTo(source, unreadEvents) || isAwaited()) {
             return false;
