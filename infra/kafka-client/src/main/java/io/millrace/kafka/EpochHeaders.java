@@ -13,6 +13,7 @@ import org.apache.kafka.common.header.Header;
 
 /** Adds an {@link EpochHeader} to the rows of served tables in one transaction: the long form to the last row of each topic. */
 public final class EpochHeaders {
+    private final EpochHeader header;
     private final Header ofAnyRow;
     private final Header ofLastRow;
 
@@ -27,16 +28,23 @@ public final class EpochHeaders {
         List<TopicCount> counts = new ArrayList<>();
         rows.forEach((topic, count) -> counts.add(new TopicCount(topic, before.getOrDefault(topic, -1L), count)));
         ofAnyRow = new EpochHeader(writer, epoch).encode();
-        ofLastRow = new EpochHeader(writer, epoch, System.currentTimeMillis(), counts).encode();
+        header = new EpochHeader(writer, epoch, System.currentTimeMillis(), counts);
+        ofLastRow = header.encode();
         rows.forEach((topic, count) -> left.put(topic, new long[] {count}));
     }
 
-    /** A marked copy of the next row: the row itself may have to go into another attempt. */
+    /** The long form. */
+    public EpochHeader header() {
+        return header;
+    }
+
+    /** A marked copy of the next row, with the header's time unless it has its own. The row itself may have to go into another attempt. */
     public ProducerRecord<byte[], byte[]> mark(ProducerRecord<byte[], byte[]> row) {
         Header[] own = row.headers().toArray();
         Header[] headers = Arrays.copyOf(own, own.length + 1);
         headers[own.length] = --Objects.requireNonNull(left.get(row.topic()))[0] == 0 ? ofLastRow : ofAnyRow;
+        Long timestamp = Objects.requireNonNullElse(row.timestamp(), header.timeMillis());
         return new ProducerRecord<>(
-                row.topic(), row.partition(), row.timestamp(), row.key(), row.value(), Arrays.asList(headers));
+                row.topic(), row.partition(), timestamp, row.key(), row.value(), Arrays.asList(headers));
     }
 }

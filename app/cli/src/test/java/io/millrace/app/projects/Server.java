@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.app.CommandProcess;
 import io.millrace.app.Main;
 import io.millrace.app.service.FolderClaim;
+import io.millrace.backbone.BrokerOptions;
+import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.KafkaClients;
@@ -31,6 +33,7 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /** One life of {@code millrace up} in a process of its own, with clients of its ports. */
 final class Server implements AutoCloseable {
@@ -43,6 +46,10 @@ final class Server implements AutoCloseable {
     /** Whether the commit log is trimmed after every export, so that recoveries depend on the topics. */
     private static final boolean TRIMS_LOG = Boolean.getBoolean("oracle.trim");
 
+    /** Whether the broker is outside the server's process, so that tables are written in Kafka transactions. It stops after the server. */
+    private static final boolean HAS_EXTERNAL_BROKER = Boolean.getBoolean("oracle.external");
+
+    private final @Nullable EmbeddedBroker externalBroker;
     private final HttpClient http = HttpClient.newHttpClient();
     private final CommandProcess process;
     private final FolderClaim.Place place;
@@ -61,12 +68,19 @@ final class Server implements AutoCloseable {
         if (TRIMS_LOG) {
             jvmOptions.add("-Dmillrace.commit-file-bytes=0");
         }
+        externalBroker = HAS_EXTERNAL_BROKER
+                ? EmbeddedBroker.start((brokerPort == 0
+                                ? BrokerOptions.onAnyPort()
+                                : BrokerOptions.defaults().withExactPort(brokerPort))
+                        .withAutoCreateTopics(true)
+                        .withDataDirectory(folder.resolve(".broker")))
+                : null;
         String[] arguments = {
             "up",
             folder.toString(),
             "--port=0",
             "--sql-port=0",
-            "--broker-port=" + brokerPort,
+            externalBroker == null ? "--broker-port=" + brokerPort : "--broker=" + externalBroker.bootstrapServers(),
             "--registry-port=0",
             "--workers=1"
         };
@@ -86,6 +100,7 @@ final class Server implements AutoCloseable {
             sql = DriverManager.getConnection("jdbc:" + place.sql() + "?sslmode=disable");
         } catch (Exception | AssertionError e) {
             process.close();
+            closeExternalBroker();
             throw new AssertionError("the server did not start:\n" + process.err(), e);
         }
         clients = KafkaClients.of(place.broker(), "oracle");
@@ -204,6 +219,13 @@ final class Server implements AutoCloseable {
         process.process().onExit().join();
         producer.close(Duration.ZERO);
         admin.close(Duration.ZERO);
+        closeExternalBroker();
         sql.close();
+    }
+
+    private void closeExternalBroker() {
+        if (externalBroker != null) {
+            externalBroker.close();
+        }
     }
 }

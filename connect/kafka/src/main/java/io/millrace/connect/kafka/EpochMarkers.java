@@ -11,9 +11,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
-import org.apache.kafka.clients.admin.Admin;
+import java.util.function.BiPredicate;
+import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class EpochMarkers {
     static final String TOPIC = InternalTopics.EPOCHS;
 
+    private static final int FENCE_TIMEOUT_MILLIS = 5_000;
     private static final SharedTopic MARKERS = new SharedTopic(TOPIC);
 
     private final ClientProperties properties;
@@ -48,9 +50,21 @@ final class EpochMarkers {
      * @param lineage the id of what the epoch's number counts
      * @param epoch its number; 0 before the first one
      * @param process who wrote it: another one has taken over if it is not us
-     * @param writer the transactional id under which it was written: another table's, if they are written together
+     * @param writer the transactional id under which it is written: another table's or that of a {@link SharedProducer}, if they are written together
+     * @param alone beside a shared id, the pipeline's own, under which it may be written too; else null
      */
-    record Marker(String lineage, long epoch, String process, String writer) {}
+    record Marker(
+            String lineage,
+            long epoch,
+            String process,
+            String writer,
+            @Nullable String alone) {
+
+        /** In the order in which they have to be fenced; see {@link Transactions}. */
+        List<String> transactionalIds() {
+            return alone == null ? List.of(writer) : List.of(writer, alone);
+        }
+    }
 
     /** @param writer of the table: who writes under another name has epochs of its own */
     EpochMarkers(ClientProperties properties, BrokerRetries retries, String writer) {
@@ -83,7 +97,7 @@ final class EpochMarkers {
 
     /** A marker of who writes the table alone, and only once. */
     ProducerRecord<byte[], byte[]> event(String lineage, long epoch, String process) {
-        return event(new Marker(lineage, epoch, process, writer));
+        return event(new Marker(lineage, epoch, process, writer, null));
     }
 
     /** Called for every epoch, so it builds no tree. */
@@ -94,6 +108,9 @@ final class EpochMarkers {
         appendQuoted(marker.process(), value.append(",\"process\":"));
         if (!marker.writer().equals(writer)) {
             appendQuoted(marker.writer(), value.append(",\"writer\":"));
+        }
+        if (marker.alone() != null) {
+            appendQuoted(marker.alone(), value.append(",\"alone\":"));
         }
         return new ProducerRecord<>(TOPIC, 0, key, value.append('}').toString().getBytes(StandardCharsets.UTF_8));
     }
@@ -133,23 +150,49 @@ final class EpochMarkers {
     /**
      * The newest marker, read after its writer has been fenced.
      *
-     * @param needsFencing whether the transactional id of a marker has yet to be fenced
+     * @param needsFencing whether a transactional id of a marker has yet to be fenced
      */
     @Nullable
-    Marker lastAfterFencing(Predicate<Marker> needsFencing) throws InterruptedException {
-        Set<String> fenced = new HashSet<>();
-        Marker last = last();
-        while (last != null && needsFencing.test(last) && fenced.add(last.writer())) {
-            Set<String> other = Set.of(last.writer());
-            retries.retry(() -> {
-                try (Admin admin = properties.clients().admin()) {
-                    admin.fenceProducers(other).all().get();
+    Marker lastAfterFencing(BiPredicate<Marker, String> needsFencing) throws InterruptedException {
+        Set<List<String>> fenced = new HashSet<>();
+        while (true) {
+            Marker last = last();
+            int before = fenced.size();
+            for (String id : last == null ? List.<String>of() : last.transactionalIds()) {
+                if (last != null
+                        && needsFencing.test(last, id)
+                        && fenced.add(List.of(id, last.process()))
+                        && !SharedProducer.revoke(id, last.process())) {
+                    fence(id);
                 }
-                return true;
-            });
-            last = last();
+            }
+            if (fenced.size() == before) {
+                return last;
+            }
         }
-        return last;
+    }
+
+    /** Ends the open transaction of an id, and stops its producer from writing. */
+    void fence(String transactionalId) throws InterruptedException {
+        retries.retry(() -> {
+            SharedAdmin shared = SharedAdmin.take(properties);
+            try {
+                shared.admin()
+                        .fenceProducers(
+                                Set.of(transactionalId), new FenceProducersOptions().timeoutMs(FENCE_TIMEOUT_MILLIS))
+                        .all()
+                        .get();
+            } finally {
+                shared.release();
+            }
+            return true;
+        });
+    }
+
+    /** The broker, while it does not answer; else null. From any thread. */
+    @Nullable
+    String waitingFor() {
+        return retries.waitingFor();
     }
 
     private Marker marker(JsonNode value) {
@@ -157,6 +200,7 @@ final class EpochMarkers {
                 value.path("lineage").asText(),
                 value.path("epoch").asLong(),
                 value.path("process").asText(),
-                value.path("writer").asText(writer));
+                value.path("writer").asText(writer),
+                value.path("alone").textValue());
     }
 }

@@ -167,7 +167,7 @@ final class FeedWriter implements AutoCloseable {
     private Map<TopicPartition, Long> commit(List<ProducerRecord<byte[], byte[]>> records) throws InterruptedException {
         StagedEvents staged = new StagedEvents();
         records.forEach(staged::add);
-        Transactions.Part part = new Transactions.Part(written, ++writes, List.of(staged));
+        TransactionPart part = new TransactionPart(written, ++writes, List.of(staged));
         part.trackEnds();
         try {
             transactions.commit(List.of(part));

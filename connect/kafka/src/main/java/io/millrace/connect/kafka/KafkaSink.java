@@ -6,8 +6,10 @@ import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
+import io.millrace.kafka.LocalLog;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -165,8 +167,23 @@ final class KafkaSink implements Sink {
     }
 
     private TransactionalTable table(String writer, @Nullable EpochMarkers markers) {
+        // With the embedded broker, transactions are the exception, and the commit log follows their ids.
+        boolean shares = servedTopic != null
+                && markers != null
+                && usesTransactions()
+                && LocalLog.at(bootstrapServers()).isEmpty();
         return new TransactionalTable(
-                target.table(), writer, markers, new Refusals(properties, target.table()), servedTopic);
+                target.table(),
+                writer,
+                markers,
+                new Refusals(properties, target.table()),
+                servedTopic,
+                shares ? transactionalId("") : null);
+    }
+
+    /** Tells a listener of the epochs from now on; it has to write in transactions. */
+    void listen(CommitListener listener) {
+        ((TransactionalDelivery) Objects.requireNonNull(delivery)).listen(listener);
     }
 
     /** Says, before it is opened, that it writes a served table. */

@@ -2,34 +2,59 @@ package io.millrace.connect.kafka;
 
 import io.millrace.base.Threads;
 import io.millrace.dataflow.Lineage;
+import io.millrace.kafka.ServedFormat.EpochHeader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the tables of a pipeline that are on one cluster together: the rows of an epoch are visible in all of them at one moment.
- * On a thread of its own, each transaction takes all epochs that were handed over while the last one was committed. So there is one
- * commit at a time, an epoch never waits for another one's, and an idle pipeline commits at once.
+ * Each transaction takes all epochs that were handed over while the last one was committed. So there is one commit at a time, an epoch never
+ * waits for another one's, and an idle pipeline commits at once. It has a thread only while it commits by itself, and not through the {@link
+ * SharedProducer}.
  */
 final class PipelineTransactions {
     private static final long CLOSE_MILLIS = 1_000;
+
+    /** A pipeline that can share transactions keeps its own producer this long, in case the next epoch is large too. */
+    private static final long KEEP_PRODUCER_MILLIS = 3_000;
+
+    /** The shared producer's thread does nothing but write. */
+    private static final Executor OUTCOMES = Threads.onDemand(
+            "millrace-shared-commits", Math.max(2, Runtime.getRuntime().availableProcessors()));
 
     /** Those that tables can still join; the lock for it and for {@link #tables}. */
     private static final Map<Group, PipelineTransactions> JOINABLE = new HashMap<>();
 
     private final @Nullable Group group;
-    private final BrokerRetries retries;
+
     private final Transactions transactions;
-    private final Thread thread;
+    private final Executor alone;
+
+    /** Its holder uses {@link #transactions}. */
+    private final Semaphore turn = new Semaphore(1);
+
+    private final Map<TransactionalTable, CommitListener> listeners = new ConcurrentHashMap<>();
+    private final AtomicBoolean isDisconnectDue = new AtomicBoolean();
+    private volatile @Nullable Thread committer;
+    private volatile long lastAloneNanos;
     private final List<TransactionalTable> tables = new ArrayList<>();
 
     private final LinkedBlockingQueue<Epoch> handedOver = new LinkedBlockingQueue<>();
     private @Nullable Epoch current;
-    private volatile CompletableFuture<Void> last = CompletableFuture.completedFuture(null);
+
     private volatile @Nullable Throwable failure;
     private volatile boolean isClosed;
 
@@ -42,15 +67,14 @@ final class PipelineTransactions {
     record Group(Lineage lineage, String prefix, Map<String, String> client) {}
 
     /** What the tables have of an epoch, until it is committed. */
-    private record Epoch(long number, List<Transactions.Part> parts, CompletableFuture<Void> committed) {}
+    private record Epoch(long number, List<TransactionPart> parts, CompletableFuture<Void> committed) {}
 
     private PipelineTransactions(@Nullable Group group, TransactionalTable first, ClientProperties properties) {
         this.group = group;
-        this.retries = BrokerRetries.whileWriting(properties, first.name());
+        BrokerRetries retries = BrokerRetries.whileWriting(properties, first.name());
         this.transactions = new Transactions(
                 properties, first.writer(), group == null ? "" : group.lineage().id(), retries);
-        this.thread = Threads.daemon("millrace-" + first.name() + "-transactions", this::run);
-        thread.start();
+        this.alone = Threads.onDemand("millrace-" + first.name() + "-transactions", 1);
     }
 
     /** For a table that is written with those of its group that came before; see {@link #takeOver}. */
@@ -89,13 +113,22 @@ final class PipelineTransactions {
 
     /** See {@link Transactions#takeOver}. */
     long takeOver(TransactionalTable table, @Nullable StagedEvents announcement) throws InterruptedException {
-        synchronized (transactions) {
+        turn.acquire();
+        try {
             return transactions.takeOver(table, announcement);
+        } finally {
+            noteAlone();
+            passTurn();
         }
     }
 
+    /** Called before the table's first epoch. */
+    void listen(TransactionalTable table, CommitListener listener) {
+        listeners.put(table, listener);
+    }
+
     /** Takes what a table has of an epoch; completes when the epoch is committed. */
-    synchronized CompletableFuture<Void> add(Transactions.Part part) {
+    synchronized CompletableFuture<Void> add(TransactionPart part) {
         if (current != null && current.number() != part.epoch()) {
             endEpoch();
         }
@@ -113,46 +146,120 @@ final class PipelineTransactions {
             return;
         }
         current = null;
-        last = ended.committed();
         handedOver.add(ended);
-        if (failure != null) {
-            fail(failure);
+        commitNext();
+    }
+
+    private void passTurn() {
+        turn.release();
+        commitNext();
+    }
+
+    private void commitNext() {
+        while (!handedOver.isEmpty() && turn.tryAcquire()) {
+            List<Epoch> epochs = new ArrayList<>();
+            handedOver.drainTo(epochs);
+            Throwable cause = failure == null && isClosed ? new InterruptedException("the sink was closed") : failure;
+            if (cause == null && !epochs.isEmpty()) {
+                commit(epochs);
+                return;
+            } else if (cause != null) {
+                fail(epochs, cause);
+            }
+            turn.release();
         }
     }
 
-    private void run() {
-        List<Epoch> epochs = new ArrayList<>();
-        try {
-            while (!isClosed) {
-                epochs.clear();
-                epochs.add(handedOver.take());
-                handedOver.drainTo(epochs);
-                List<Transactions.Part> parts = new ArrayList<>();
-                epochs.forEach(epoch -> parts.addAll(epoch.parts()));
-                synchronized (transactions) {
-                    transactions.commit(parts);
-                }
+    /** The turn is passed on when the epochs are acknowledged, or have failed. */
+    private void commit(List<Epoch> epochs) {
+        List<TransactionPart> parts = new ArrayList<>();
+        epochs.forEach(epoch -> parts.addAll(epoch.parts()));
+        CompletableFuture<Boolean> shared = transactions.share(parts);
+        CompletableFuture<Void> shown = shared == null
+                ? commitAlone(parts, false)
+                : shared.thenComposeAsync(
+                        isCommitted ->
+                                isCommitted ? show(transactions.committed(parts), parts) : commitAlone(parts, true),
+                        OUTCOMES);
+        var unused = shown.whenComplete((done, thrown) -> {
+            if (thrown == null) {
                 epochs.forEach(epoch -> epoch.committed().complete(null));
+            } else {
+                fail(
+                        epochs,
+                        thrown instanceof CompletionException ? Objects.requireNonNull(thrown.getCause()) : thrown);
             }
-            fail(new InterruptedException("the sink was closed"));
-        } catch (Throwable e) {
-            epochs.forEach(epoch -> epoch.committed().completeExceptionally(e));
-            fail(e);
+            passTurn();
+        });
+    }
+
+    /** @param wasShared whether a shared transaction with these parts has failed */
+    private CompletableFuture<Void> commitAlone(List<TransactionPart> parts, boolean wasShared) {
+        return CompletableFuture.supplyAsync(() -> commitOnThisThread(parts, wasShared), alone)
+                .thenCompose(header -> show(header, parts));
+    }
+
+    private EpochHeader commitOnThisThread(List<TransactionPart> parts, boolean wasShared) {
+        committer = Thread.currentThread();
+        try {
+            if (wasShared && isClosed) {
+                throw new InterruptedException("the sink was closed");
+            } else if (wasShared) {
+                transactions.disconnect();
+            }
+            return transactions.commit(parts);
+        } catch (InterruptedException e) {
+            throw new CompletionException(e);
+        } finally {
+            committer = null;
+            noteAlone();
         }
+    }
+
+    private CompletableFuture<Void> show(EpochHeader header, List<TransactionPart> parts) {
+        return listeners.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : listeners.values().iterator().next().committed(header, parts, listeners);
+    }
+
+    /** Called with the turn. */
+    private void noteAlone() {
+        lastAloneNanos = System.nanoTime();
+        disconnectLater();
+    }
+
+    private void disconnectLater() {
+        if (!isClosed && transactions.hasSpareProducer() && isDisconnectDue.compareAndSet(false, true)) {
+            CompletableFuture.delayedExecutor(KEEP_PRODUCER_MILLIS, TimeUnit.MILLISECONDS, OUTCOMES)
+                    .execute(this::disconnectIfIdle);
+        }
+    }
+
+    private void disconnectIfIdle() {
+        isDisconnectDue.set(false);
+        if (System.nanoTime() - lastAloneNanos >= TimeUnit.MILLISECONDS.toNanos(KEEP_PRODUCER_MILLIS)
+                && turn.tryAcquire()) {
+            try {
+                transactions.disconnectIfShared();
+            } finally {
+                passTurn();
+            }
+        }
+        disconnectLater();
     }
 
     /** Nothing is committed any more. */
-    private void fail(Throwable cause) {
+    private void fail(List<Epoch> epochs, Throwable cause) {
         failure = cause;
-        for (Epoch epoch = handedOver.poll(); epoch != null; epoch = handedOver.poll()) {
-            epoch.parts().forEach(Transactions.Part::release);
+        for (Epoch epoch : epochs) {
+            epoch.parts().forEach(TransactionPart::release);
             epoch.committed().completeExceptionally(cause);
         }
     }
 
     @Nullable
     String waitingFor() {
-        return retries.waitingFor();
+        return turn.availablePermits() > 0 ? null : transactions.waitingFor();
     }
 
     /** With the last table, all ends: what is being committed may come to its end, and what waits behind it is left out. */
@@ -167,12 +274,17 @@ final class PipelineTransactions {
             }
         }
         try {
-            if (!handedOver.isEmpty() || !last.isDone()) {
-                thread.join(CLOSE_MILLIS);
+            boolean isIdle = turn.tryAcquire(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+            Thread busy = committer;
+            if (!isIdle && busy != null) {
+                busy.interrupt();
+                isIdle = turn.tryAcquire(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
             }
-            thread.interrupt();
-            thread.join(CLOSE_MILLIS);
+            if (isIdle) {
+                passTurn();
+            }
         } catch (InterruptedException e) {
+            Optional.ofNullable(committer).ifPresent(Thread::interrupt);
             Thread.currentThread().interrupt();
         }
         transactions.close();

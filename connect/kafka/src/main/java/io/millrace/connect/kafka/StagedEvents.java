@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.data.Batch;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.spill.SpillingList;
@@ -25,6 +26,7 @@ final class StagedEvents implements StagedOutput, Iterable<ProducerRecord<byte[]
     private final List<DeadLetter> refused = new ArrayList<>();
     private final List<ProducerRecord<byte[], byte[]>> markers = new ArrayList<>();
     private long bytes;
+    private @Nullable List<Batch> columns;
 
     void add(ProducerRecord<byte[], byte[]> event) {
         bytes += size(event);
@@ -46,6 +48,17 @@ final class StagedEvents implements StagedOutput, Iterable<ProducerRecord<byte[]
 
     List<ProducerRecord<byte[], byte[]>> markers() {
         return markers;
+    }
+
+    /** Keeps the rows of a served table, one for each event and in their order, for the tables of this process. */
+    void setColumns(List<Batch> rows) {
+        columns = rows;
+    }
+
+    /** Null unless they were set. */
+    @Nullable
+    List<Batch> columns() {
+        return columns;
     }
 
     long eventCount() {

@@ -9,7 +9,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 
 /** Follows where each epoch of a served table ends in its topic. Several epochs may share a transaction. */
 final class TableEnds {
-    private final ArrayDeque<Transactions.Part> parts = new ArrayDeque<>();
+    private final ArrayDeque<TransactionPart> parts = new ArrayDeque<>();
     private LogEnds ends;
 
     private TableEnds(LogEnds ends) {
@@ -26,7 +26,7 @@ final class TableEnds {
         return new TableEnds(new LogEnds(description.topicId().toString(), positions));
     }
 
-    synchronized void add(Transactions.Part part) {
+    synchronized void add(TransactionPart part) {
         parts.add(part);
     }
 

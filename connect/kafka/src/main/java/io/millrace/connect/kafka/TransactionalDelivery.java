@@ -19,6 +19,10 @@ final class TransactionalDelivery implements EpochDelivery {
         this.transactions = transactions;
     }
 
+    void listen(CommitListener listener) {
+        transactions.listen(table, listener);
+    }
+
     /** Has the epochs from now on reported to {@code newEnds}. */
     void track(TableEnds newEnds) {
         ends = newEnds;
@@ -26,7 +30,7 @@ final class TransactionalDelivery implements EpochDelivery {
 
     @Override
     public CompletableFuture<Void> deliver(long epoch, List<StagedOutput> staged) {
-        Transactions.Part part = new Transactions.Part(
+        TransactionPart part = new TransactionPart(
                 table, epoch, staged.stream().map(StagedEvents.class::cast).toList());
         TableEnds tracked = ends;
         if (tracked != null) {
@@ -58,7 +62,9 @@ final class TransactionalDelivery implements EpochDelivery {
 
     @Override
     public @Nullable String waitingFor() {
-        return transactions.waitingFor();
+        String waitingFor = transactions.waitingFor();
+        EpochMarkers markers = table.markers();
+        return waitingFor != null || markers == null ? waitingFor : markers.waitingFor();
     }
 
     @Override

@@ -11,15 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param markers where the numbers of its epochs are kept; null if they are not
  * @param refusals gets the rows that were left out
  * @param servedTopic its topic if it is a served table, whose rows get {@link EpochHeaders}; else null
+ * @param sharedPrefix the prefix of transactional ids if it may use a {@link SharedProducer}; else null
  */
 record TransactionalTable(
         String name,
         String writer,
         @Nullable EpochMarkers markers,
         Refusals refusals,
-        @Nullable String servedTopic) {
+        @Nullable String servedTopic,
+        @Nullable String sharedPrefix) {
 
     TransactionalTable(String name, String writer, @Nullable EpochMarkers markers, Refusals refusals) {
-        this(name, writer, markers, refusals, null);
+        this(name, writer, markers, refusals, null, null);
     }
 }

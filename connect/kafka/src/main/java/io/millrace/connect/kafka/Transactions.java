@@ -1,28 +1,28 @@
 package io.millrace.connect.kafka;
 
-import static io.millrace.connect.kafka.StagedEvents.size;
-
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.Steps;
 import io.millrace.kafka.EpochHeaders;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.kafka.ServedFormat.EpochHeader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ObjLongConsumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
@@ -31,30 +31,35 @@ import org.apache.kafka.common.errors.TransactionAbortedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one transaction after the other under one transactional id, each until it is committed. What the broker refuses for
- * what it is leaves the transaction, which is then written again. So it is after trouble that passes: a broker that is away, a
- * transaction that was open for too long.
+ * Writes one transaction after the other, each until it is committed. What the broker refuses for what it is leaves the transaction, which is
+ * then written again. So it is after trouble that passes: a broker that is away, a transaction that was open for too long.
  *
- * <p>Whoever starts under an id ends what another process has left open there, and fences that process if it still runs. Whether
- * a transaction was committed whose answer was lost, the markers tell, and also whether there is such a successor. Used by one
- * thread.
+ * <p>A process that starts under a transactional id ends what another one has left open there, and fences that process if it still runs. Whether
+ * a transaction was committed whose answer was lost, the markers tell, and also whether there is such a successor.
+ *
+ * <p>Small epochs of served tables go to the {@link SharedProducer} instead, once a transaction under the own id has put the shared id into
+ * their markers. A successor fences the shared id first, and then the own one. So if the own producer starts again and the shared one can
+ * still commit afterwards, no successor has passed it. Used by one thread at a time.
  */
 final class Transactions implements AutoCloseable {
     /** A new broker creates its transaction log for the first producer that needs it. */
     private static final Duration FIRST_CONNECT = Duration.ofSeconds(5);
 
     /** So long after it was fenced a process looks for the marker of the one that has taken over. */
-    private static final long SUCCESSOR_MILLIS = 3_000;
+    private static final long SUCCESSOR_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private static final long SUCCESSOR_POLL_MILLIS = 50;
 
     /** What brokers allow if nobody has set 'transaction.max.timeout.ms'. */
     private static final int LONGEST_TIMEOUT_MILLIS = 900_000;
 
-    /** What the lengths of parts may take more in one event than in another. */
-    private static final int SIZE_MARGIN = 32;
+    /** More would keep the other pipelines of a shared transaction waiting. */
+    private static final long MAX_SHARED_EVENTS = 16_384;
 
-    private static final long MARKER = -1;
+    private static final long MAX_SHARED_BYTES = 4 << 20;
+
+    /** After its own transaction has failed, a pipeline stays out of shared ones for this time. */
+    private static final long ISOLATION_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final ClientProperties properties;
     private final String transactionalId;
@@ -69,7 +74,16 @@ final class Transactions implements AutoCloseable {
     /** By table, until its first commit: the process of the marker that was found. */
     private final Map<TransactionalTable, String> predecessors = new HashMap<>();
 
+    /** The tables whose markers name the id of {@link #lease}. */
+    private final Set<TransactionalTable> leased = new HashSet<>();
+
+    /** The prefix of transactional ids; null unless all tables may share transactions with other pipelines. */
+    private volatile @Nullable String sharedPrefix;
+
+    private long isolatedUntilNanos = System.nanoTime();
     private int timeoutMillis;
+    private @Nullable TransactionAttempt lastAttempt;
+    private volatile SharedProducer.@Nullable Lease lease;
     private volatile @Nullable Producer<byte[], byte[]> producer;
 
     /** @param lineage the id of what the numbers of epochs count */
@@ -81,66 +95,6 @@ final class Transactions implements AutoCloseable {
         this.timeoutMillis = properties.transactionTimeoutMillis();
     }
 
-    /** What a table has of an epoch, and what had to leave it. */
-    static final class Part {
-        private final TransactionalTable table;
-        private final long epoch;
-        private final List<DeadLetter> refused = new ArrayList<>();
-        private final List<ProducerRecord<byte[], byte[]>> markers = new ArrayList<>();
-        private final Map<TopicPartition, Long> ends = new ConcurrentHashMap<>();
-        private boolean tracksEnds;
-        private List<StagedEvents> staged;
-
-        Part(TransactionalTable table, long epoch, List<StagedEvents> staged) {
-            this.table = table;
-            this.epoch = epoch;
-            this.staged = staged;
-            staged.forEach(events -> refused.addAll(events.refused()));
-            staged.forEach(events -> markers.addAll(events.markers()));
-            this.tracksEnds = table.servedTopic() != null;
-        }
-
-        /** Has {@link #ends} filled, which is otherwise done only for served tables. */
-        void trackEnds() {
-            tracksEnds = true;
-        }
-
-        long epoch() {
-            return epoch;
-        }
-
-        /** The offset behind the last of these events in each partition. Complete once they are committed. */
-        Map<TopicPartition, Long> ends() {
-            return ends;
-        }
-
-        private long eventCount() {
-            return staged.stream().mapToLong(StagedEvents::eventCount).sum();
-        }
-
-        /** An event that waits on disk is another object each time, so it is known by its index. */
-        private void forEachEvent(ObjLongConsumer<ProducerRecord<byte[], byte[]>> action) {
-            long index = 0;
-            for (StagedEvents events : staged) {
-                for (ProducerRecord<byte[], byte[]> event : events) {
-                    action.accept(event, index++);
-                }
-            }
-        }
-
-        /** Deletes the files of its events. */
-        void release() {
-            staged.forEach(StagedEvents::close);
-        }
-    }
-
-    /**
-     * An event that was not taken.
-     *
-     * @param index among the events of the part, or {@link #MARKER}
-     */
-    private record Failed(Part part, long index, ProducerRecord<byte[], byte[]> event, Exception reason) {}
-
     /**
      * Takes over a table from whatever process wrote it before.
      *
@@ -149,139 +103,250 @@ final class Transactions implements AutoCloseable {
      * @return the last epoch of this lineage that was committed, 0 if there is none
      */
     long takeOver(TransactionalTable table, @Nullable StagedEvents announcement) throws InterruptedException {
-        if (producer == null) {
+        if (tables.isEmpty()) {
             connect(FIRST_CONNECT);
         }
+        sharedPrefix = tables.isEmpty() || sharedPrefix != null ? table.sharedPrefix() : null;
+        List<TransactionalTable> others = List.copyOf(tables);
         tables.add(table);
-        if (table.markers() == null) {
+        EpochMarkers markers = table.markers();
+        if (markers == null) {
             return 0;
         }
-        EpochMarkers.Marker last =
-                table.markers().lastAfterFencing(marker -> !marker.writer().equals(transactionalId));
-        long epoch = last != null && last.lineage().equals(lineage) ? last.epoch() : 0;
-        if (last != null) {
-            predecessors.put(table, last.process());
-        }
-        if (announcement != null) {
-            commit(List.of(new Part(table, epoch, List.of(announcement))));
-        }
-        return epoch;
+        // After a failure the predecessor may have continued, so its marker is read again.
+        return retries.retry(() -> {
+            if (producer == null) {
+                var unused = reconnect(others);
+            }
+            EpochMarkers.Marker last = markers.lastAfterFencing((marker, id) ->
+                    !id.equals(transactionalId) && !marker.process().equals(process));
+            long epoch = last != null && last.lineage().equals(lineage) ? last.epoch() : 0;
+            if (last != null && !last.process().equals(process)) {
+                predecessors.put(table, last.process());
+            }
+            if (announcement != null) {
+                List<TransactionPart> content = List.of(new TransactionPart(table, epoch, List.of(announcement)));
+                if (!tryCommit(content)) {
+                    throw new TimeoutException("the marker was refused");
+                }
+                var unused = committed(content);
+            }
+            return epoch;
+        });
     }
 
-    /** Commits events, in order, and for each table the number of the last epoch that they belong to. */
-    void commit(List<Part> content) throws InterruptedException {
+    /** Commits events, in order, and for each table the number of the last epoch that they belong to. Returns what {@link #committed} does. */
+    EpochHeader commit(List<TransactionPart> content) throws InterruptedException {
         try {
             retries.retry(() -> {
-                while (!isCommitted(content)) {
+                while (!wasCommitted(content) && !tryCommit(content)) {
                     // Something has left it.
                 }
                 return true;
             });
         } finally {
-            content.forEach(Part::release);
+            content.forEach(TransactionPart::release);
         }
-        content.forEach(part -> part.table.refusals().add(part.refused));
-        for (Part part : content) {
-            predecessors.remove(part.table);
-            if (part.table.servedTopic() != null && part.eventCount() > 0) {
-                servedEpochs.put(part.table.servedTopic(), lastEpoch(content));
+        return committed(content);
+    }
+
+    /**
+     * Submits the same to the shared producer; null if it is not for that. If the outcome is true, {@link #committed} has to follow.
+     * Otherwise {@link #disconnect} and {@link #commit} have to.
+     */
+    @Nullable
+    CompletableFuture<Boolean> share(List<TransactionPart> content) {
+        SharedProducer.Lease held = lease;
+        long events = 0;
+        long bytes = 0;
+        for (TransactionPart part : content) {
+            if (!leased.contains(part.table())) {
+                return null;
+            }
+            events += part.eventCount();
+            bytes += part.bytes();
+        }
+        boolean isSmall = events <= MAX_SHARED_EVENTS && bytes <= MAX_SHARED_BYTES;
+        if (held == null
+                || !held.isValid()
+                || sharedPrefix == null
+                || !isSmall
+                || System.nanoTime() - isolatedUntilNanos < 0) {
+            return null;
+        }
+        TransactionAttempt attempt = newAttempt(content);
+        return held.commit(shared -> attempt.send(shared, epoch -> marker(epoch, held)));
+    }
+
+    /** Returns the header of the rows of served tables. */
+    EpochHeader committed(List<TransactionPart> content) {
+        for (TransactionPart part : content) {
+            part.release();
+            part.table().refusals().add(part.refused());
+            predecessors.remove(part.table());
+            if (part.table().servedTopic() != null && part.eventCount() > 0) {
+                servedEpochs.put(part.table().servedTopic(), lastEpoch(content));
             }
         }
+        EpochHeader header = Objects.requireNonNull(lastAttempt).header();
+        lastAttempt = null;
+        return header;
     }
 
-    private static long lastEpoch(List<Part> content) {
-        return content.get(content.size() - 1).epoch;
+    private static long lastEpoch(List<TransactionPart> content) {
+        return content.get(content.size() - 1).epoch();
     }
 
-    private EpochHeaders headers(List<Part> content) {
+    private TransactionAttempt newAttempt(List<TransactionPart> content) {
+        TransactionAttempt attempt = new TransactionAttempt(content, headers(content));
+        lastAttempt = attempt;
+        return attempt;
+    }
+
+    private EpochHeaders headers(List<TransactionPart> content) {
         Map<String, Long> rows = new LinkedHashMap<>();
         for (TransactionalTable table : tables) {
             if (table.servedTopic() != null) {
                 rows.put(table.servedTopic(), 0L);
             }
         }
-        for (Part part : content) {
-            if (part.table.servedTopic() != null) {
-                rows.merge(part.table.servedTopic(), part.eventCount(), Long::sum);
+        for (TransactionPart part : content) {
+            if (part.table().servedTopic() != null) {
+                rows.merge(part.table().servedTopic(), part.eventCount(), Long::sum);
             }
         }
         return new EpochHeaders(ServedFormat.shortId(process), lastEpoch(content), rows, servedEpochs);
     }
 
+    private EpochMarkers.Marker marker(long epoch, SharedProducer.@Nullable Lease named) {
+        return named == null
+                ? new EpochMarkers.Marker(lineage, epoch, process, transactionalId, null)
+                : new EpochMarkers.Marker(lineage, epoch, process, named.id(), transactionalId);
+    }
+
+    /** Connects if that is needed; returns whether the last attempt was committed, although its answer was lost. */
+    private boolean wasCommitted(List<TransactionPart> content) throws InterruptedException {
+        if (producer != null) {
+            return false;
+        }
+        TransactionPart any = content.get(0);
+        EpochMarkers.Marker last =
+                reconnect(lease == null ? List.of(any.table()) : tables).get(any.table());
+        return lastAttempt != null
+                && last != null
+                && last.process().equals(process)
+                && epochOf(any.table(), last) >= any.epoch();
+    }
+
     /**
-     * Tries once.
+     * Starts the own producer again, and returns the markers of some tables.
+     *
+     * @throws MillraceException if another process has taken one of them over
+     * @throws TimeoutException if it is to be tried again later
+     */
+    private Map<TransactionalTable, EpochMarkers.Marker> reconnect(List<TransactionalTable> checked)
+            throws InterruptedException {
+        SharedProducer.Lease held = lease;
+        boolean wasValid = held != null && held.isValid();
+        if (held != null && !wasValid) {
+            Long fencedNanos = held.fencedNanos();
+            if (held.hasEnded()) {
+                held.settle(Objects.requireNonNull(tables.get(0).markers()));
+            }
+            awaitSuccessor(checked, fencedNanos == null ? System.nanoTime() : fencedNanos + SUCCESSOR_NANOS);
+        }
+        boolean isChecked = false;
+        try {
+            connect(Duration.ZERO);
+            Map<TransactionalTable, EpochMarkers.Marker> markers = new HashMap<>();
+            leased.removeAll(Set.copyOf(checked));
+            for (TransactionalTable table : checked) {
+                EpochMarkers.Marker last =
+                        table.markers() == null ? null : table.markers().last();
+                long epoch = epochOf(table, last);
+                if (last != null) {
+                    markers.put(table, last);
+                }
+                if (held != null && wasValid && marker(epoch, held).equals(last)) {
+                    confirm(held, table, epoch);
+                }
+            }
+            isChecked = true;
+            return markers;
+        } finally {
+            if (!isChecked) {
+                disconnect();
+            }
+        }
+    }
+
+    /** Writes a table's marker again, to learn that the shared producer has not been fenced. */
+    private void confirm(SharedProducer.Lease held, TransactionalTable table, long epoch) throws InterruptedException {
+        leased.add(table);
+        ProducerRecord<byte[], byte[]> event =
+                Objects.requireNonNull(table.markers()).event(marker(epoch, held));
+        try {
+            if (!held.commit(shared -> {
+                        var unused = shared.send(event);
+                    })
+                    .get()) {
+                throw new TimeoutException("a shared transaction has failed");
+            }
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** The lease that the next markers name; null if none. */
+    private SharedProducer.@Nullable Lease leaseToName() throws InterruptedException {
+        SharedProducer.Lease held = lease;
+        String prefix = sharedPrefix;
+        if (prefix != null && (held == null || held.hasEnded())) {
+            SharedProducer.Lease next = SharedProducer.lease(properties, prefix, process);
+            if (next != null) {
+                leased.clear();
+                lease = next;
+                if (held != null) {
+                    held.close();
+                }
+                held = next;
+            }
+        }
+        return sharedPrefix != null && held != null && held.isValid() ? held : null;
+    }
+
+    /**
+     * Tries once, with the own producer, which is connected.
      *
      * @return false if it is to be tried again at once
      * @throws TimeoutException if it is to be tried again later
      */
-    private boolean isCommitted(List<Part> content) throws InterruptedException {
-        Producer<byte[], byte[]> own = producer;
-        if (own == null) {
-            own = connect(Duration.ZERO);
-            Part any = content.get(0);
-            EpochMarkers.Marker last =
-                    any.table.markers() == null ? null : any.table.markers().last();
-            if (last != null
-                    && epochOf(any.table, last) >= any.epoch
-                    && last.process().equals(process)) {
-                return true; // it was, and the answer was lost
-            }
-        }
-        List<Failed> failed = new ArrayList<>();
+    private boolean tryCommit(List<TransactionPart> content) throws InterruptedException {
+        Producer<byte[], byte[]> own = Objects.requireNonNull(producer);
+        SharedProducer.Lease named = leaseToName();
+        TransactionAttempt attempt = newAttempt(content);
+        content.forEach(part -> leased.remove(part.table()));
         long begunNanos = System.nanoTime();
         try {
             own.beginTransaction();
             Steps.done("transaction begun");
-            Map<TransactionalTable, Part> lastParts = new LinkedHashMap<>();
-            EpochHeaders headers = headers(content);
-            Producer<byte[], byte[]> sender = own;
-            for (Part part : content) {
-                part.ends.clear(); // of an attempt that was aborted
-                boolean isServed = part.table.servedTopic() != null;
-                part.forEachEvent((event, index) ->
-                        send(sender, part, index, isServed ? headers.mark(event) : event, event, failed));
-                part.markers.forEach(marker -> send(sender, part, MARKER, marker, marker, failed));
-                lastParts.put(part.table, part);
-            }
-            for (Part last : lastParts.values()) {
-                EpochMarkers markers = last.table.markers();
-                if (markers != null) {
-                    ProducerRecord<byte[], byte[]> event =
-                            markers.event(new EpochMarkers.Marker(lineage, last.epoch, process, transactionalId));
-                    send(own, last, MARKER, event, event, failed);
-                }
-            }
+            attempt.send(own, epoch -> marker(epoch, named));
             Steps.done("transaction filled");
             commit(own);
             Steps.done("transaction committed");
-            return true;
         } catch (KafkaException e) {
             if (e instanceof InterruptException) {
                 throw retries.translate(e);
             }
             long openMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begunNanos);
-            return repeat(own, content, failed, e, openMillis);
+            isolatedUntilNanos = System.nanoTime() + ISOLATION_NANOS;
+            prepareRetry(own, content.get(0).table(), attempt, e, openMillis);
+            return false;
         }
-    }
-
-    private static void send(
-            Producer<byte[], byte[]> own,
-            Part part,
-            long index,
-            ProducerRecord<byte[], byte[]> sent,
-            ProducerRecord<byte[], byte[]> event,
-            List<Failed> failed) {
-        var unused = own.send(sent, (metadata, exception) -> {
-            if (exception != null) {
-                synchronized (failed) {
-                    failed.add(new Failed(part, index, event, Refusals.reasonInTransaction(exception)));
-                }
-            } else if (part.tracksEnds && index != MARKER) {
-                // A batch that is retried can be acknowledged after a later one.
-                part.ends.merge(
-                        new TopicPartition(metadata.topic(), metadata.partition()), metadata.offset() + 1, Math::max);
-            }
-        });
+        if (named != null) {
+            content.forEach(part -> leased.add(part.table()));
+        }
+        return true;
     }
 
     /** Once asked for, a commit cannot be taken back: it is asked for until there is an answer. */
@@ -296,30 +361,27 @@ final class Transactions implements AutoCloseable {
         }
     }
 
-    /** Makes ready for another try; whether it is needed. */
-    private boolean repeat(
+    /** Returns if the next attempt can follow at once, without the refused events. */
+    private void prepareRetry(
             Producer<byte[], byte[]> own,
-            List<Part> content,
-            List<Failed> failed,
+            TransactionalTable any,
+            TransactionAttempt attempt,
             KafkaException failure,
             long openMillis)
             throws InterruptedException {
         boolean isUsable = !isFenced(failure) && isAborted(own);
-        List<Failed> reasons;
-        synchronized (failed) {
-            reasons = List.copyOf(failed);
-        }
+        List<TransactionAttempt.Failed> reasons = attempt.failed();
         Exception first = failure;
         String topic = null;
-        TransactionalTable table = content.get(0).table;
+        TransactionalTable table = any;
         boolean isAnyRefused = false;
-        for (Failed event : reasons) {
+        for (TransactionAttempt.Failed event : reasons) {
             if (Refusals.isOfTheEvent(event.reason())) {
                 isAnyRefused = true;
             } else if (first == failure && !isConsequence(event.reason())) {
                 first = event.reason();
                 topic = event.event().topic();
-                table = event.part().table;
+                table = event.part().table();
             }
         }
         if (isFenced(failure) || isFenced(first)) {
@@ -332,13 +394,12 @@ final class Transactions implements AutoCloseable {
             }
         }
         if (isAnyRefused) {
-            leaveOut(content, reasons);
-            return false;
-        }
-        if (Refusals.needsUser(first)) {
+            attempt.leaveOutRefused(properties.compresses());
+        } else if (Refusals.needsUser(first)) {
             throw table.refusals().failure(first, topic);
+        } else {
+            throw new TimeoutException(first.getMessage(), first);
         }
-        throw new TimeoutException(first.getMessage(), first);
     }
 
     private boolean isAborted(Producer<byte[], byte[]> own) {
@@ -354,7 +415,7 @@ final class Transactions implements AutoCloseable {
         }
     }
 
-    private static boolean isFenced(Exception exception) {
+    static boolean isFenced(Exception exception) {
         for (Throwable cause = exception; cause != null; cause = cause.getCause()) {
             if (cause instanceof ProducerFencedException || cause instanceof InvalidProducerEpochException) {
                 return true;
@@ -368,47 +429,6 @@ final class Transactions implements AutoCloseable {
         return exception instanceof TransactionAbortedException || Refusals.isOfAnotherEvent(exception);
     }
 
-    /** Moves refused events out, and with them those that are larger: a topic would refuse them one transaction after the other. */
-    private void leaveOut(List<Part> content, List<Failed> failed) {
-        Map<Part, Map<Long, Exception>> refused = new HashMap<>();
-        Map<String, Failed> tooLarge = new HashMap<>();
-        for (Failed event : failed) {
-            if (Refusals.isOfTheEvent(event.reason())) {
-                refused.computeIfAbsent(event.part(), first -> new HashMap<>()).put(event.index(), event.reason());
-            }
-            if (Refusals.isOfItsSize(event.reason()) && !properties.compresses()) {
-                tooLarge.merge(
-                        event.event().topic(),
-                        event,
-                        (one, other) -> size(one.event()) <= size(other.event()) ? one : other);
-            }
-        }
-        content.forEach(part -> leaveOut(part, refused.getOrDefault(part, Map.of()), tooLarge));
-    }
-
-    private static void leaveOut(Part part, Map<Long, Exception> refused, Map<String, Failed> tooLarge) {
-        StagedEvents left = new StagedEvents();
-        part.forEachEvent((event, index) -> {
-            Exception reason = refused.get(index);
-            Failed smaller = tooLarge.get(event.topic());
-            if (reason == null && smaller != null && size(event) > size(smaller.event()) + SIZE_MARGIN) {
-                reason = smaller.reason();
-            }
-            if (reason == null) {
-                left.add(event);
-            } else {
-                part.refused.add(part.table.refusals().letter(event, reason));
-                if (part.table.servedTopic() != null && event.key() != null && event.value() != null) {
-                    // The previous row of the key must not pass for the current one.
-                    left.add(new ProducerRecord<>(
-                            event.topic(), event.partition(), event.timestamp(), event.key(), null, event.headers()));
-                }
-            }
-        });
-        part.release();
-        part.staged = List.of(left);
-    }
-
     /** Fails if another process has taken over: a transaction that was open for too long looks the same. */
     private void failIfFollowed(Exception cause, long openMillis) throws InterruptedException {
         if (tables.get(0).markers() == null) {
@@ -419,15 +439,49 @@ final class Transactions implements AutoCloseable {
             // Much may have to go over a slow line; the same would end so again.
             timeoutMillis = Math.max(timeoutMillis, Math.min(4 * timeoutMillis, LONGEST_TIMEOUT_MILLIS));
         }
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(mayHaveTimedOut ? 0 : SUCCESSOR_MILLIS);
-        do {
-            for (TransactionalTable table : tables) {
+        awaitSuccessor(tables, System.nanoTime() + (mayHaveTimedOut ? 0 : SUCCESSOR_NANOS));
+    }
+
+    /** Fails if the marker of a successor appears until then. It looks at least once. */
+    private void awaitSuccessor(List<TransactionalTable> watched, long untilNanos) throws InterruptedException {
+        // All pipelines of a shared producer may wait at once, so they look less and less often.
+        for (long pauseMillis = SUCCESSOR_POLL_MILLIS; ; pauseMillis *= 2) {
+            long leftMillis = TimeUnit.NANOSECONDS.toMillis(untilNanos - System.nanoTime());
+            for (TransactionalTable table : watched) {
                 if (table.markers() != null) {
                     epochOf(table, table.markers().last());
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(SUCCESSOR_POLL_MILLIS);
-        } while (System.nanoTime() < deadline);
+            if (leftMillis <= 0) {
+                return;
+            }
+            TimeUnit.MILLISECONDS.sleep(Math.min(pauseMillis, leftMillis));
+        }
+    }
+
+    /** The cluster, while it does not answer; else null. From any thread. */
+    @Nullable
+    String waitingFor() {
+        String own = retries.waitingFor();
+        SharedProducer.Lease held = lease;
+        return own != null || held == null ? own : held.waitingFor();
+    }
+
+    /** Closes the own producer if all tables can do without it. */
+    void disconnectIfShared() {
+        SharedProducer.Lease held = lease;
+        if (sharedPrefix != null
+                && held != null
+                && held.isValid()
+                && leased.containsAll(tables)
+                && System.nanoTime() - isolatedUntilNanos >= 0) {
+            disconnect();
+        }
+    }
+
+    /** Whether the own producer runs, and {@link #disconnectIfShared} may close it some time. */
+    boolean hasSpareProducer() {
+        return producer != null && sharedPrefix != null;
     }
 
     /** The epoch of a marker; fails if it is of a process that has taken over. */
@@ -484,7 +538,8 @@ final class Transactions implements AutoCloseable {
         }
     }
 
-    private void disconnect() {
+    /** The next commit starts the own producer again, and reads the markers. */
+    void disconnect() {
         Producer<byte[], byte[]> own = producer;
         producer = null;
         if (own != null) {
@@ -494,6 +549,10 @@ final class Transactions implements AutoCloseable {
 
     @Override
     public void close() {
+        SharedProducer.Lease held = lease;
+        if (held != null) {
+            held.close();
+        }
         Producer<byte[], byte[]> own = producer;
         if (own != null) {
             Delivery.closeProducer(own); // aborts what is open

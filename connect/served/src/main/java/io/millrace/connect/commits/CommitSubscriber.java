@@ -19,6 +19,13 @@ public interface CommitSubscriber {
     /** Called after {@link #apply} returned false; completes when the pipeline's next commit is to be offered. */
     CompletableFuture<Void> catchUp(Epoch epoch);
 
+    /**
+     * In place of {@link #catchUp}, for a commit that is in its topics already.
+     *
+     * @param next where the next commit will start
+     */
+    CompletableFuture<Void> readUpTo(List<Topic> next);
+
     /** The log has stopped writing a topic, so its table may have to read rows from it. */
     void released(String topic);
 

@@ -118,7 +118,7 @@ public final class TableLayout {
     }
 
     /** A new one. */
-    RowEncoder encoder() {
+    public RowEncoder encoder() {
         return new RowEncoder(keys == null ? null : keys.get(), values.get());
     }
 

@@ -87,7 +87,9 @@ public final class ServedConnector implements KafkaBackedConnector {
         }
         ClientProperties properties = client(asKafkaTable(table, topic.name()));
         KafkaSink kafka = (KafkaSink) createSink(request, topic);
-        TableSink sink = new TableSink(table.name(), topic.name(), properties, kafka, route(request, properties));
+        TableLayout layout = layout(request, properties);
+        TableSink sink =
+                new TableSink(table.name(), topic.name(), properties, kafka, layout, route(table, layout, properties));
         if (table.primaryKey().isEmpty()) {
             return sink;
         }
@@ -105,19 +107,22 @@ public final class ServedConnector implements KafkaBackedConnector {
                 .decoders(DecoderRequest.all(type));
     }
 
-    /** Null if the table's broker has no commit log, or the table needs what only Kafka's producer does. */
-    private static TableSink.@Nullable Route route(SinkRequest request, ClientProperties properties) {
+    /** Null if the records of the table's topic cannot be derived from its columns. */
+    private static @Nullable TableLayout layout(SinkRequest request, ClientProperties properties) {
         TableDefinition table = request.table();
+        boolean hasMetadata = !request.consumedType()
+                .getFieldNames()
+                .equals(table.physicalType().getFieldNames());
+        return hasMetadata || properties.hasInterceptors()
+                ? null
+                : TableLayout.of(table.physicalType(), table.primaryKey());
+    }
+
+    /** Null if the table's broker has no commit log, or the table needs what only Kafka's producer does. */
+    private static TableSink.@Nullable Route route(
+            TableDefinition table, @Nullable TableLayout layout, ClientProperties properties) {
         CommitLog log = CommitLog.at(properties.bootstrapServers()).orElse(null);
-        if (log == null
-                || properties.needsProducer()
-                || !request.consumedType()
-                        .getFieldNames()
-                        .equals(table.physicalType().getFieldNames())) {
-            return null;
-        }
-        TableLayout layout = TableLayout.of(table.physicalType(), table.primaryKey());
-        return layout == null
+        return log == null || layout == null || properties.needsProducer()
                 ? null
                 : new TableSink.Route(log, layout, ServedOptions.exportInterval(new TableOptions(table)));
     }

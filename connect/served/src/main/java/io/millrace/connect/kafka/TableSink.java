@@ -1,12 +1,11 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.connect.commits.CommitLog;
+import io.millrace.connect.commits.CommitSubscribers;
 import io.millrace.connect.commits.EncodedRows;
 import io.millrace.connect.commits.LogWriter;
 import io.millrace.connect.commits.LoggedTable;
 import io.millrace.connect.commits.TableLayout;
-import io.millrace.data.Batch;
-import io.millrace.data.BatchBuilder;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
@@ -23,22 +22,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the topic of a served table: through the commit log of the embedded broker, or else as a Kafka table does. */
+/** Writes the topic of a served table: through the commit log of the embedded broker, or else in Kafka transactions. */
 final class TableSink implements Sink, KafkaSink.Neighbor {
-    /** Smaller batches, as the shards of a small epoch give them, are joined: each costs a frame of the log. */
-    private static final int SMALL_BATCH_ROWS = 256;
-
     private final String name;
     private final String topic;
     private final ClientProperties properties;
     private final KafkaSink kafka;
+    private final @Nullable TableLayout layout;
     private final @Nullable Route route;
     private final Refusals refusals;
 
@@ -75,8 +72,18 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
 
     private record EpochEnds(long epoch, LogEnds ends) {}
 
-    /** @param route null if the table cannot use a commit log */
-    TableSink(String name, String topic, ClientProperties properties, KafkaSink kafka, @Nullable Route route) {
+    /**
+     * @param layout null if the table cannot take its rows as columns
+     * @param route null if the table cannot use a commit log
+     */
+    TableSink(
+            String name,
+            String topic,
+            ClientProperties properties,
+            KafkaSink kafka,
+            @Nullable TableLayout layout,
+            @Nullable Route route) {
+        this.layout = layout;
         this.name = name;
         this.topic = topic;
         this.properties = properties;
@@ -151,11 +158,31 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
         if (last.isPresent() || (wanted == Claim.WRITER && !kafka.usesTransactions())) {
             return last;
         }
-        long epoch = kafka.joinTransactions(lineage, announcement(lineage));
+        long epoch = joinTransactions(lineage);
         if (wanted != Claim.DEFERRED) {
             kafka.leaveUnwantedTransactions();
         }
         return kafka.usesTransactions() ? OptionalLong.of(epoch) : OptionalLong.empty();
+    }
+
+    /** Returns the last epoch of the lineage. */
+    private long joinTransactions(Lineage lineage) throws InterruptedException {
+        long epoch = kafka.joinTransactions(lineage, announcement(lineage));
+        if (layout != null && isServedHere()) {
+            try (TopicDirectory topics = new TopicDirectory(properties, BrokerRetries.whileWriting(properties, name))) {
+                Optional.ofNullable(TransactedTable.atEndOf(topic, layout, topics, properties.bootstrapServers()))
+                        .ifPresent(kafka::listen);
+            }
+        }
+        return epoch;
+    }
+
+    private boolean isServedHere() {
+        return kafka.usesTransactions() && CommitSubscribers.at(properties.bootstrapServers()) != null;
+    }
+
+    private SinkWriter createEventWriter() {
+        return layout != null && isServedHere() ? new ColumnKeepingWriter(kafka.createWriter()) : kafka.createWriter();
     }
 
     /** The first epoch after a {@linkplain Claim#DEFERRED deferred} claim was acknowledged. */
@@ -188,8 +215,8 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
         }
         EpochMarkers markers = new EpochMarkers(properties, retries, id);
         writer.fenceOthers(id);
-        EpochMarkers.Marker last = markers.lastAfterFencing(marker ->
-                !marker.process().startsWith(EpochHeader.LOG_WRITER_PREFIX) && !writer.hasClaimed(marker.writer()));
+        EpochMarkers.Marker last = markers.lastAfterFencing((marker, other) ->
+                !marker.process().startsWith(EpochHeader.LOG_WRITER_PREFIX) && !writer.hasClaimed(other));
         writer.claim(id);
         LoggedTable table = writer.add(topic, own.layout(), own.exportInterval());
         if (table == null) {
@@ -226,7 +253,7 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     /** Continues with Kafka's producer, after the log has released the topic. */
     void resumeInTransactions() throws InterruptedException {
         Lineage lineage = Objects.requireNonNull(logged).lineage();
-        var unused = kafka.joinTransactions(lineage, announcement(lineage));
+        var unused = joinTransactions(lineage);
         if (tracksEnds) {
             kafka.trackEnds();
         }
@@ -276,9 +303,8 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     @Override
     public SinkWriter createWriter() {
         return route == null
-                ? kafka.createWriter()
-                : new ColumnWriter(
-                        route.layout(), kafka.createWriter(), this::mayUseLog, this::maxBatchBytes, refusals);
+                ? createEventWriter()
+                : new ColumnWriter(route.layout(), createEventWriter(), this::mayUseLog, this::maxBatchBytes, refusals);
     }
 
     private boolean mayUseLog() {
@@ -309,7 +335,7 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
         for (StagedOutput output : staged) {
             if (output instanceof StagedRows rows) {
                 try (rows;
-                        SinkWriter writer = kafka.createWriter()) {
+                        SinkWriter writer = createEventWriter()) {
                     rows.forEach(writer::write);
                     StagedEvents encoded =
                             Objects.requireNonNullElseGet((StagedEvents) writer.stage(), StagedEvents::new);
@@ -337,50 +363,10 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
             }
         }
         if (all.stream().allMatch(StagedRows::fitsInMemory)) {
-            parts.add(new LogWriter.Part(table, joinSmall(all), true));
+            parts.add(new LogWriter.Part(table, SmallBatches.join(all), true));
         } else {
             all.forEach(rows -> parts.add(new LogWriter.Part(table, rows, false)));
         }
-    }
-
-    private static List<Batch> joinSmall(List<StagedRows> staged) {
-        List<Batch> joined = new ArrayList<>();
-        List<Batch> small = new ArrayList<>();
-        long smallBytes = 0;
-        int smallRows = 0;
-        for (StagedRows rows : staged) {
-            for (Batch batch : rows) {
-                smallRows += batch.size();
-                smallBytes += batch.sizeBytes();
-                if (batch.size() >= SMALL_BATCH_ROWS
-                        || smallRows > Limits.BATCH_ROWS
-                        || smallBytes > Limits.BATCH_BYTES) {
-                    join(small, joined);
-                    joined.add(batch);
-                    smallRows = 0;
-                    smallBytes = 0;
-                } else {
-                    small.add(batch);
-                }
-            }
-        }
-        join(small, joined);
-        return joined;
-    }
-
-    /** Moves batches to a list as one. */
-    private static void join(List<Batch> batches, List<Batch> joined) {
-        if (batches.size() == 1) {
-            joined.add(batches.get(0));
-        } else if (!batches.isEmpty()) {
-            BatchBuilder all = BatchBuilder.like(batches.get(0));
-            int[] rows = IntStream.range(
-                            0, batches.stream().mapToInt(Batch::size).max().orElse(0))
-                    .toArray();
-            batches.forEach(batch -> all.appendAll(batch, rows, 0, batch.size()));
-            joined.add(all.build());
-        }
-        batches.clear();
     }
 
     /** The log has what the writers have staged. */

@@ -2,6 +2,7 @@ package io.millrace.app.pipeline;
 
 import io.millrace.connect.commits.CommitLog;
 import io.millrace.connect.commits.CommitSubscriber;
+import io.millrace.connect.commits.CommitSubscribers;
 import io.millrace.connect.commits.RowEncoder;
 import io.millrace.data.Batch;
 import io.millrace.serve.log.FollowedTables;
@@ -9,11 +10,12 @@ import io.millrace.serve.log.LogClients;
 import io.millrace.serve.table.ColumnChanges;
 import io.millrace.serve.table.TableCommit;
 import io.millrace.serve.table.TableRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.StreamSupport;
 
-/** Hands commits from the commit log to the served tables; those two are in layers that do not know each other. */
+/** Hands the commits of pipelines to the served tables; those two are in layers that do not know each other. */
 final class TableSubscriber implements CommitSubscriber {
     private final FollowedTables tables;
 
@@ -21,11 +23,17 @@ final class TableSubscriber implements CommitSubscriber {
         this.tables = tables;
     }
 
-    /** Subscribes if the broker is in this process; returns what ends that. */
+    /** Returns what ends the subscription. */
     static Runnable subscribe(FollowedTables tables, String bootstrapServers) {
-        return CommitLog.at(bootstrapServers)
-                .map(log -> log.subscribe(new TableSubscriber(tables), LogClients.LOCAL_FOLLOWER_ID))
+        TableSubscriber subscriber = new TableSubscriber(tables);
+        Runnable toTransactions = CommitSubscribers.subscribe(bootstrapServers, subscriber);
+        Runnable toLog = CommitLog.at(bootstrapServers)
+                .map(log -> log.subscribe(subscriber, LogClients.LOCAL_FOLLOWER_ID))
                 .orElse(() -> {});
+        return () -> {
+            toTransactions.run();
+            toLog.run();
+        };
     }
 
     @Override
@@ -36,6 +44,19 @@ final class TableSubscriber implements CommitSubscriber {
     @Override
     public CompletableFuture<Void> catchUp(Epoch epoch) {
         return tables.catchUp(commit(epoch));
+    }
+
+    @Override
+    public CompletableFuture<Void> readUpTo(List<Topic> next) {
+        return tables.readUpTo(topics(next));
+    }
+
+    private static List<TableCommit.Topic> topics(List<Topic> topics) {
+        List<TableCommit.Topic> converted = new ArrayList<>(topics.size());
+        for (Topic topic : topics) {
+            converted.add(new TableCommit.Topic(topic.name(), topic.id(), topic.starts()));
+        }
+        return converted;
     }
 
     @Override
@@ -50,14 +71,10 @@ final class TableSubscriber implements CommitSubscriber {
 
     private static TableCommit commit(Epoch epoch) {
         long timeMillis = epoch.header().timeMillis();
-        return new TableCommit(
-                epoch.header(),
-                epoch.topics().stream()
-                        .map(topic -> new TableCommit.Topic(topic.name(), topic.id(), topic.starts()))
-                        .toList(),
-                () -> StreamSupport.stream(epoch.rows().spliterator(), false)
-                        .map(rows -> new TableCommit.Part(rows.topic(), changes(rows, timeMillis)))
-                        .iterator());
+        return new TableCommit(epoch.header(), topics(epoch.topics()), () -> StreamSupport.stream(
+                        epoch.rows().spliterator(), false)
+                .map(rows -> new TableCommit.Part(rows.topic(), changes(rows, timeMillis)))
+                .iterator());
     }
 
     private static ColumnChanges changes(Rows rows, long timeMillis) {

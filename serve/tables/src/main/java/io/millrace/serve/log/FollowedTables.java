@@ -15,6 +15,7 @@ import io.millrace.spill.MemoryBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
@@ -39,6 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class FollowedTables implements TableTopics, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedTables.class);
     private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(30);
+    private static final long READ_TIMEOUT_SECONDS = 10;
 
     /** Records that wait for the rest of their transaction may take this fraction of the budget, beside it. */
     private static final int HELD_SHARE_DIVISOR = 8;
@@ -298,6 +300,33 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
                         .forEach(sink -> epochs.noteRead(sink.table, topic.starts()));
             }
         });
+    }
+
+    /**
+     * In place of {@link #catchUp}, for a Kafka transaction. Its rows may become readable only a moment after its commit, so the ends of the
+     * topics do not tell. It gives up after some seconds, as a topic may have been deleted; the commit is safe whatever becomes of the tables.
+     *
+     * @param next where the next commit will start
+     */
+    public CompletableFuture<Void> readUpTo(List<TableCommit.Topic> next) {
+        List<CompletableFuture<Void>> reads = new ArrayList<>();
+        List<Runnable> afterwards = new ArrayList<>();
+        for (TableCommit.Topic topic : next) {
+            Sink sink = sinks.get(topic.name());
+            if (!isClosed && sink != null && topic.id().equals(sink.topicId) && !epochs.isLoading(sink.table)) {
+                for (int partition = 0; partition < topic.starts().length; partition++) {
+                    reads.add(follower.reached(new TopicPartition(topic.name(), partition), topic.starts()[partition]));
+                }
+                afterwards.add(() -> epochs.noteRead(sink.table, topic.starts()));
+            }
+        }
+        return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
+                .orTimeout(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .thenRun(() -> afterwards.forEach(Runnable::run))
+                .exceptionally(failure -> {
+                    reads.forEach(read -> read.cancel(false));
+                    return null;
+                });
     }
 
     /** Has the table of a topic read again. */
