@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -39,6 +40,8 @@ final class EpochMarkers {
     private static final int FENCE_TIMEOUT_MILLIS = 5_000;
     private static final SharedTopic MARKERS = new SharedTopic(TOPIC);
 
+    private static volatile @Nullable String lastFencedShared;
+
     private final ClientProperties properties;
     private final BrokerRetries retries;
     private final String writer;
@@ -58,13 +61,7 @@ final class EpochMarkers {
             long epoch,
             String process,
             String writer,
-            @Nullable String alone) {
-
-        /** In the order in which they have to be fenced; see {@link Transactions}. */
-        List<String> transactionalIds() {
-            return alone == null ? List.of(writer) : List.of(writer, alone);
-        }
-    }
+            @Nullable String alone) {}
 
     /** @param writer of the table: who writes under another name has epochs of its own */
     EpochMarkers(ClientProperties properties, BrokerRetries retries, String writer) {
@@ -158,17 +155,33 @@ final class EpochMarkers {
         while (true) {
             Marker last = last();
             int before = fenced.size();
-            for (String id : last == null ? List.<String>of() : last.transactionalIds()) {
-                if (last != null
-                        && needsFencing.test(last, id)
-                        && fenced.add(List.of(id, last.process()))
-                        && !SharedProducer.revoke(id, last.process())) {
-                    fence(id);
-                }
+            if (last != null) {
+                fenceWriters(last, id -> needsFencing.test(last, id) && fenced.add(List.of(id, last.process())));
             }
             if (fenced.size() == before) {
                 return last;
             }
+        }
+    }
+
+    private void fenceWriters(Marker marker, Predicate<String> needsFencing) throws InterruptedException {
+        String alone = marker.alone();
+        if (alone != null
+                && needsFencing.test(marker.writer())
+                && !SharedProducer.revoke(marker.writer(), marker.process())) {
+            fenceShared(marker.writer());
+        }
+        String own = alone == null ? marker.writer() : alone; // second; see Transactions
+        if (needsFencing.test(own)) {
+            fence(own);
+        }
+    }
+
+    /** A shared id is never used again once it is fenced, so that is done once for all its tables. */
+    void fenceShared(String transactionalId) throws InterruptedException {
+        if (!transactionalId.equals(lastFencedShared)) {
+            fence(transactionalId);
+            lastFencedShared = transactionalId;
         }
     }
 

@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads some partitions of a table with a {@link Fetcher} of its own. Partitions are assigned, not subscribed to: the epochs keep
+ * Reads some partitions of a table with a {@link Fetcher}. Partitions are assigned, not subscribed to: the epochs keep
  * the positions, so there is no group to balance. It reads in rounds, which wait for events if it has a thread. Usually
  * the engine polls it instead, when the log has grown.
  */
@@ -100,7 +100,6 @@ final class KafkaReader implements PolledReader {
         this.initialSplits = splits;
         this.initialEnds = new InitialEnds(splits);
         this.discovery = discovery;
-
         this.retries = BrokerRetries.whileReading(
                 source.scan().properties(), source.request().table().name());
         this.moves = new SplitMoves(source, this.splits, retries);
@@ -148,7 +147,7 @@ final class KafkaReader implements PolledReader {
                 polledSession = session;
                 begin(session);
             }
-            if (isAtEnd) {
+            if (isAtEnd && !session.own.isRemote()) { // a cluster continues while this machine sleeps
                 session.tombstones.wasAtEnd();
             }
             isAtEnd = false;
@@ -328,7 +327,6 @@ final class KafkaReader implements PolledReader {
     /** Null if the consumer had to be moved. */
     private @Nullable Map<TopicPartition, Events> pollFetcher(
             Fetcher own, boolean isAnyPaused, TopicRenewal renewal, SplitOutput output) throws InterruptedException {
-
         Map<TopicPartition, Events> events;
         try {
             events = own.poll(
@@ -557,7 +555,6 @@ final class KafkaReader implements PolledReader {
 
     /** Ends a poll that waits; from any thread. */
     void wakeUp() {
-
         Fetcher own = consumer;
         if (own != null) {
             own.wakeup();

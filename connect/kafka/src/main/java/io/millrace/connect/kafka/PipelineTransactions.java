@@ -39,7 +39,6 @@ final class PipelineTransactions {
     private static final Map<Group, PipelineTransactions> JOINABLE = new HashMap<>();
 
     private final @Nullable Group group;
-
     private final Transactions transactions;
     private final Executor alone;
 
@@ -54,7 +53,6 @@ final class PipelineTransactions {
 
     private final LinkedBlockingQueue<Epoch> handedOver = new LinkedBlockingQueue<>();
     private @Nullable Epoch current;
-
     private volatile @Nullable Throwable failure;
     private volatile boolean isClosed;
 

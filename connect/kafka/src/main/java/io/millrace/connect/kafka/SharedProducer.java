@@ -74,7 +74,7 @@ final class SharedProducer {
     private final Thread thread = Threads.daemon("millrace-shared-transactions", this::run);
     private volatile boolean hasConnected;
     private volatile boolean hasEnded;
-    private volatile boolean isSettled;
+
     private volatile @Nullable Long fencedNanos;
 
     private record Key(String prefix, Map<String, String> client) {}
@@ -114,14 +114,6 @@ final class SharedProducer {
         @Nullable
         Long fencedNanos() {
             return revokedNanos == null ? fencedNanos : revokedNanos;
-        }
-
-        /** Has the broker end the last transaction of a producer that has ended, so that the markers say whether it counts. */
-        void settle(EpochMarkers markers) throws InterruptedException {
-            if (!isSettled) {
-                markers.fence(id);
-                isSettled = true;
-            }
         }
 
         /**

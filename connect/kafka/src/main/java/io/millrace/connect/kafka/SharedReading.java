@@ -102,9 +102,8 @@ final class SharedReading implements AutoCloseable {
     /** Passes what the leader has decoded to the followers, and returns the leader's own batches. */
     List<SourceBatch> lead(Map<TopicPartition, SharedTail.Part> parts, boolean hasBacklog) {
         tail().append(this, decodedColumns, parts, hasBacklog);
-        if (wake == null) { // polled readers measure their own
-            tail().setLag(source.lag());
-        }
+        // At the end of their partitions, polled readers measure their own.
+        tail().setLag(wake == null || hasBacklog ? source.lag() : Map.of());
         List<SourceBatch> batches = new ArrayList<>();
         take(new SharedTail.Chunk(0, decodedColumns, parts), batches);
         return batches;

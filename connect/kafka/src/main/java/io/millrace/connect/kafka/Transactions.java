@@ -230,8 +230,8 @@ final class Transactions implements AutoCloseable {
             return false;
         }
         TransactionPart any = content.get(0);
-        EpochMarkers.Marker last =
-                reconnect(lease == null ? List.of(any.table()) : tables).get(any.table());
+        EpochMarkers.Marker last = reconnect(lease == null && predecessors.isEmpty() ? List.of(any.table()) : tables)
+                .get(any.table());
         return lastAttempt != null
                 && last != null
                 && last.process().equals(process)
@@ -251,7 +251,7 @@ final class Transactions implements AutoCloseable {
         if (held != null && !wasValid) {
             Long fencedNanos = held.fencedNanos();
             if (held.hasEnded()) {
-                held.settle(Objects.requireNonNull(tables.get(0).markers()));
+                Objects.requireNonNull(tables.get(0).markers()).fenceShared(held.id());
             }
             awaitSuccessor(checked, fencedNanos == null ? System.nanoTime() : fencedNanos + SUCCESSOR_NANOS);
         }
@@ -261,8 +261,12 @@ final class Transactions implements AutoCloseable {
             Map<TransactionalTable, EpochMarkers.Marker> markers = new HashMap<>();
             leased.removeAll(Set.copyOf(checked));
             for (TransactionalTable table : checked) {
-                EpochMarkers.Marker last =
-                        table.markers() == null ? null : table.markers().last();
+                // A predecessor that has seen no marker of ours may have continued, also under a new shared id.
+                EpochMarkers.Marker last = table.markers() == null
+                        ? null
+                        : table.markers()
+                                .lastAfterFencing((marker, id) -> !id.equals(transactionalId)
+                                        && marker.process().equals(predecessors.get(table)));
                 long epoch = epochOf(table, last);
                 if (last != null) {
                     markers.put(table, last);

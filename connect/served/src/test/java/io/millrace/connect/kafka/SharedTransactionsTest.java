@@ -254,6 +254,29 @@ class SharedTransactionsTest {
                 .anyMatch(frame -> frame.getMethodName().equals("awaitSuccessor"));
     }
 
+    /** A new version announces nothing before its first epoch, so the older process takes the fence for an accident. */
+    @Test
+    void aPredecessorThatHasContinuedIsFencedAgain() throws Exception {
+        Pipeline older = new Pipeline();
+        ClientProperties properties =
+                ClientProperties.of(Map.of("bootstrap.servers", broker.bootstrapServers()), "test");
+        TransactionalTable table = new TransactionalTable(
+                older.name, older.ownId(), older.markers(), new Refusals(properties, older.name));
+        try (Transactions newer =
+                new Transactions(properties, older.ownId(), "next", BrokerRetries.atStart(properties, older.name))) {
+            Pipeline neighbor = new Pipeline();
+            fenceFromOutside(older);
+            neighbor.commit(1, "notices the fence").get();
+            long unused = newer.takeOver(table, null);
+            older.commit(1, "a").get();
+            assertThat(older.markers().last().alone()).isEqualTo(older.ownId());
+
+            newer.commit(List.of(new TransactionPart(table, 1, List.of(new StagedEvents()))));
+
+            assertTakenOver(older.commit(2, "b"));
+        }
+    }
+
     @Test
     void largeAndSmallEpochsKeepTheirOrder() throws Exception {
         Pipeline pipeline = new Pipeline();
