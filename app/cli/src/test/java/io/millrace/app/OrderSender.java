@@ -29,7 +29,7 @@ final class OrderSender implements AutoCloseable {
         settings.put("bootstrap.servers", broker);
         settings.put("acks", "all");
         settings.put("enable.idempotence", "true");
-        settings.put("max.block.ms", "120000");
+        settings.put("max.block.ms", "600000"); // no broker runs while the class archive is created between two starts
         settings.put("request.timeout.ms", "5000");
         settings.put("delivery.timeout.ms", "600000");
         settings.put("reconnect.backoff.max.ms", "100");

@@ -107,7 +107,8 @@ final class BrokerSettings {
         settings.put("log.cleaner.io.buffer.load.factor", "0.75");
         // After a crash the newest segment of each partition is read as a whole before anybody can use it.
         settings.put("log.segment.bytes", Integer.toString(128 << 20));
-        // A read finds its offset by reading the header of each batch since the last index entry, a system call for each.
+        // A read finds its offset by reading the header of each batch since the last index entry, a system call for
+        // each.
         settings.put("log.index.interval.bytes", "1024");
         // Kafka flushes the topics that have their own flush.ms, and LogFlusher the others.
         settings.put("log.flush.interval.ms", Long.toString(Long.MAX_VALUE));
