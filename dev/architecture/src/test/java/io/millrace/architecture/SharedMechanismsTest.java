@@ -112,7 +112,9 @@ class SharedMechanismsTest {
                         "DeletedLogs",
                         "EmbeddedBroker",
                         "Faults",
-                        "RoleAuthorizer");
+                        "LogFlusher",
+                        "RoleAuthorizer",
+                        "TransactionDrain");
     }
 
     @Test
