@@ -20,19 +20,41 @@ case " $* " in
       -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 ${MAVEN_OPTS:-}" ;;
 esac
 case " $* " in
-  *" -pl"* | *" --projects"* | *" -rf"* | *" --resume-from"*) exec "$maven/bin/mvn" "$@" ;;
-  *" test "* | *" package "* | *" verify "* | *" install "*) ;;
+  *" test "* | *" package "* | *" verify "* | *" install "* | *" surefire:test "*) ;;
   *) exec "$maven/bin/mvn" "$@" ;;
 esac
+case " $* " in
+  *" -pl"* | *" --projects"* | *" -rf"* | *" --resume-from"*) whole= ;;
+  *) [ "$(pwd -P)" = "$(cd "$root" && pwd -P)" ] && whole=true || whole= ;;
+esac
 
-# What a whole build has packed, ./millrace starts as it is. Files that were edited meanwhile are newer than its beginning.
 began=$root/.mvn/dist/began.$$
+trap 'rm -f "$began" "$began.status"' EXIT
 touch "$began"
 status=0
-"$maven/bin/mvn" "$@" || status=$?
-if [ -n "$(find "$root/app/target/lib" -name 'millrace-[0-9]*.jar' -newer "$began" 2>/dev/null)" ]; then
-  touch -r "$began" "$root/app/target/built"
+if [ -z "$whole" ]; then
+  "$maven/bin/mvn" "$@" || status=$?
+else
+  # A whole build shows its progress, warnings and errors. The thousands of other lines are only in its log.
+  mkdir -p target
+  { "$maven/bin/mvn" -B "$@" 2>&1 || status=$?; echo "$status" > "$began.status"; } | tee target/build.log | while IFS= read -r line; do
+    case $line in
+      "[INFO] Building "[Mm]illrace*"]" | "[INFO] BUILD "* | "[INFO] Total time"*) printf '%s\n' "$line" ;;
+      "[INFO]"*) ;;
+      *) printf '%s\n' "$line" ;;
+    esac
+  done
+  status=$(cat "$began.status")
+  [ "$status" = 0 ] || echo "All output of the build is in target/build.log."
+  # What a whole build has packed, ./millrace starts as it is. Files that were edited meanwhile are newer than its beginning.
+  if [ -n "$(find app/target/lib -name 'millrace-[0-9]*.jar' -newer "$began" 2>/dev/null)" ]; then
+    touch -r "$began" app/target/built
+  fi
 fi
-[ ! -x "$root/.ci/test-times" ] || "$root/.ci/test-times" "$began" || true
-rm -f "$began"
+if [ -x "$root/.ci/test-summary" ] && "$root/.ci/test-summary" "$began"; then
+  case "$whole $* " in
+    *" -Dslow"* | *" -Dextended"* | *" -Dtest="* | *" -Dgroups="*) ;;
+    true*) echo "That was the first tier. './mvnw verify -Dslow' runs the slow tests too, and '.ci/run' all that CI runs." ;;
+  esac
+fi
 exit "$status"

@@ -14,6 +14,7 @@
     <module>core/base</module>
     <module>core/data</module>
     <module>core/plan</module>
+    <module>core/rewrite</module>
     <module>core/planner</module>
     <module>core/state</module>
     <module>core/expression</module>
@@ -90,8 +91,10 @@
     <mcp.version>2.2.0</mcp.version>
     <tribuo.version>4.3.2</tribuo.version>
     <junit.version>5.14.1</junit.version>
-    <!-- ./quick and ./millrace give something harmless instead: a new compiler may have new warnings. -->
-    <on.warning>-Werror</on.warning>
+    <!-- The first tier of the tests. .ci/parts has the others. -->
+    <groups>!programs &amp; !isolated &amp; (!slow | smoke)</groups>
+    <excludedGroups>extended</excludedGroups>
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <errorprone.version>2.42.0</errorprone.version>
     <!-- Later ones refuse their JSpecify mode on most builds of JDK 17. -->
     <nullaway.version>0.12.10</nullaway.version>
@@ -139,6 +142,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-plan</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-rewrite</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -789,7 +797,6 @@
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-serial,-classfile,-options,-path</arg>
-            <arg>${on.warning}</arg>
           </compilerArgs>
           <proc>none</proc>
         </configuration>
@@ -813,6 +820,11 @@
                ShortLivedJvm explains the options for huge pages and the symbol table. -->
           <argLine>"-Djava.io.tmpdir=${test.tmpdir}" -Djdk.httpclient.keepalive.timeout=20 -da:org.apache.calcite... -Xmx2g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=512m -XX:-MethodFlushing -Xmn256m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:${verify.bytecode}BytecodeVerificationRemote -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:+UnlockExperimentalVMOptions -XX:SymbolTableSize=524288 --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED</argLine>
           <trimStackTrace>false</trimStackTrace>
+          <reportsDirectory>${project.basedir}/target/surefire-reports</reportsDirectory>
+          <enableOutErrElements>false</enableOutErrElements>
+          <systemPropertyVariables>
+            <build.directory>${project.build.directory}</build.directory>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -863,13 +875,27 @@
   </build>
 
   <profiles>
-    <!-- Error Prone as the compiler, not as its plugin: a plugin is loaded and warmed up anew for each of seventy compilations.
-         ./quick and ./millrace only need classes, and switch it off with -Dstatic.checks=false. -->
+    <!-- ./quick and ./millrace only need classes. These go to a folder of their own: the checks run while a file is compiled, and would
+         skip every file whose class is up to date. -->
+    <profile>
+      <id>unchecked</id>
+      <activation>
+        <property>
+          <name>static.checks</name>
+          <value>false</value>
+        </property>
+      </activation>
+      <build>
+        <directory>${project.basedir}/target/unchecked</directory>
+      </build>
+    </profile>
+    <!-- Error Prone as the compiler, not as its plugin: a plugin is loaded and warmed up anew for each of seventy compilations. -->
     <profile>
       <id>static-checks</id>
       <activation>
         <property>
-          <name>!static.checks</name>
+          <name>static.checks</name>
+          <value>!false</value>
         </property>
       </activation>
       <build>
@@ -879,6 +905,7 @@
             <configuration>
               <compilerId>javac-with-errorprone</compilerId>
               <compilerArgs combine.children="append">
+                <arg>-Werror</arg>
                 <arg>-XepDisableWarningsInGeneratedCode</arg>
                 <arg>-XepExcludedPaths:.*/(${errorprone.excluded})/.*</arg>
                 <arg>-Xep:MissingSummary:OFF</arg>
@@ -972,23 +999,42 @@
         </plugins>
       </build>
     </profile>
-    <!-- Leaves out what CI has no time for, unless -Dextended is given. -->
+    <!-- -Dslow runs all tiers in one build. -->
     <profile>
-      <id>regular</id>
+      <id>slow</id>
       <activation>
         <property>
-          <name>!extended</name>
+          <name>slow</name>
         </property>
       </activation>
       <properties>
-        <excludedGroups>extended</excludedGroups>
+        <groups />
       </properties>
     </profile>
-    <!-- The unit tier: tests that start no broker, server, browser or process, and run no long oracle. -->
+    <!-- -Dextended also runs the tests of the scheduled run. -->
     <profile>
-      <id>unit</id>
+      <id>extended</id>
+      <activation>
+        <property>
+          <name>extended</name>
+        </property>
+      </activation>
       <properties>
-        <excludedGroups>slow,programs</excludedGroups>
+        <groups />
+        <excludedGroups />
+      </properties>
+    </profile>
+    <!-- A test that -Dtest names runs whatever its tier, and prints to the console. -->
+    <profile>
+      <id>named</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <groups />
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
   </profiles>

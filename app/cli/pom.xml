@@ -15,6 +15,8 @@
   <properties>
     <!-- Where the launcher looks for the program in a checkout. -->
     <program.directory>${project.basedir}/../target</program.directory>
+    <!-- Nothing else is built beside this module, which is the last and has the longest tests. They wait a lot. -->
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
@@ -240,8 +242,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Nothing else is built beside this module, which is the last and has the longest tests. They wait a lot. -->
-          <forkCount>4</forkCount>
           <!-- This starts the longest tests first, so that no core is idle at the end. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>
@@ -263,6 +263,15 @@
                   <arg line="describe --always --dirty --abbrev=8 --exclude=*" />
                 </exec>
                 <property name="built.commit" value="" />
+              </target>
+            </configuration>
+          </execution>
+          <!-- `antrun:run@class-archive` before tests that start many child JVMs. The first tier starts too few to gain from it. -->
+          <execution>
+            <id>class-archive</id>
+            <configuration>
+              <target>
+                <java classname="io.millrace.app.ClassArchive" classpathref="maven.test.classpath" dir="${project.basedir}" fork="true" failonerror="true" />
               </target>
             </configuration>
           </execution>

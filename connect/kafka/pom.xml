@@ -62,6 +62,8 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- Maven resolves it even for a build that compiles no tests. -->
+              <skip>false</skip>
               <includes>
                 <include>**/KafkaFixture*</include>
                 <include>**/Polls*</include>

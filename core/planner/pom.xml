@@ -10,12 +10,16 @@
   </parent>
 
   <artifactId>millrace-planner</artifactId>
-  <description>SQL script to CompiledPlan, with a plan cache; the only module that sees the planner of Flink.</description>
+  <description>SQL script to CompiledPlan, with a plan cache.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-plan</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-rewrite</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.flink</groupId>

@@ -12,6 +12,10 @@
   <artifactId>millrace-distribution</artifactId>
   <description>Makes the packages that people install.</description>
 
+  <properties>
+    <forkCount>3</forkCount>
+  </properties>
+
   <dependencies>
     <!-- For the one below, which needs it as new as this. It comes first, since another library has an old copy inside. -->
     <dependency>
@@ -141,7 +145,6 @@
             </goals>
             <configuration>
               <skip>${skip.packages}</skip>
-              <forkCount>3</forkCount>
               <includes>
                 <include>**/*IT.java</include>
               </includes>

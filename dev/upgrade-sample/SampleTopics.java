@@ -10,12 +10,12 @@ class SampleTopics {
     public static void main(String[] arguments) throws Exception {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", arguments[0]))) {
             if (arguments[1].equals("create")) {
-                admin.createTopics(List.of(permanent("sales"), permanent("totals_out")))
+                admin.createTopics(List.of(permanent("sales"), permanent("totals_out"), permanent("sale"), permanent("visits")))
                         .all()
                         .get();
             } else {
                 RecordsToDelete all = RecordsToDelete.beforeOffset(-1);
-                admin.deleteRecords(Map.of(new TopicPartition("sales", 0), all))
+                admin.deleteRecords(Map.of(new TopicPartition("sales", 0), all, new TopicPartition("sale", 0), all))
                         .all()
                         .get();
             }

@@ -20,9 +20,15 @@
   <logger name="io.millrace.engine" level="INFO" additivity="false"><appender-ref ref="notices"/></logger>
   <logger name="io.millrace.backbone" level="INFO" additivity="false"><appender-ref ref="notices"/></logger>
   <logger name="io.millrace.serve.alert" level="INFO" additivity="false"><appender-ref ref="notices"/></logger>
+  <logger name="io.millrace.serve.log.FollowedTables" level="WARN" additivity="false"><appender-ref ref="notices"/></logger>
+  <logger name="io.millrace.app.pipeline.ReplayHolds" level="WARN" additivity="false"><appender-ref ref="notices"/></logger>
   <logger name="io.millrace.sql" level="INFO" additivity="false"><appender-ref ref="notices"/></logger>
   <!-- An exception that ends a thread is a defect: it is always shown, with its stack trace. -->
   <logger name="io.millrace.base.Threads" level="ERROR"/>
+  <!-- A request that fails unexpectedly tells its client that the log says why. -->
+  <logger name="io.millrace.serve.http" level="WARN"/>
+  <logger name="io.millrace.registry" level="WARN"/>
+  <logger name="io.millrace.access" level="WARN"/>
   <root level="${millrace.log:-OFF}">
     <appender-ref ref="stderr"/>
   </root>

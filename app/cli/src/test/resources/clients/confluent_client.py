@@ -51,7 +51,9 @@ def consumer(group, **settings):
 
 def take(reader, count):
     events = reader.consume(count, SECONDS)
-    assert len(events) == count and not any(event.error() for event in events), [(e.error(), e.value()) for e in events]
+    if len(events) != count or any(event.error() for event in events):
+        partitions = [(p, reader.get_watermark_offsets(p, SECONDS)) for p in reader.position(reader.assignment())]
+        raise AssertionError(f"wanted {count} events, got {[(e.error(), e.value()) for e in events]}; positions and ends: {partitions}")
     return events
 
 

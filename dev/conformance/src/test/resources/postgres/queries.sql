@@ -124,3 +124,9 @@ SELECT id, rank() OVER (ORDER BY one), sum(n) OVER (PARTITION BY one ORDER BY co
 SELECT DISTINCT ON (one) one, CASE WHEN false THEN n ELSE 2 END AS two FROM (SELECT n, 1 AS one FROM u) x ORDER BY one, two
 SELECT id, sum((SELECT count(*) FROM e WHERE e.k = t.k)) OVER (ORDER BY id), rank() OVER (ORDER BY (SELECT max(n) FROM u WHERE u.k = t.k)) FROM t ORDER BY 2, id LIMIT 5
 SELECT sum(big) AS total FROM t UNION SELECT price FROM u
+SELECT id, (SELECT x FROM unnest(ARRAY[n, k, id]) x LIMIT 1) AS first, ARRAY(SELECT x FROM unnest(ARRAY[n, k, id]) x OFFSET 1) AS rest FROM t -- view only
+SELECT id, x, row_number() OVER (PARTITION BY id), sum(x) OVER (PARTITION BY id ROWS UNBOUNDED PRECEDING) FROM t, unnest(ARRAY[n, k, id]) x WHERE id = 1 -- view only
+SELECT id, y.* FROM t, LATERAL (SELECT x, lag(x) OVER (), array_agg(x) OVER () FROM unnest(ARRAY[n, k, id]) x) y -- view only
+SELECT id, y.x FROM t, LATERAL (SELECT DISTINCT ON (x > 2) x FROM unnest(ARRAY[n, k, id]) x) y -- view only
+SELECT id, (SELECT string_agg(x::text, ',') FROM unnest(ARRAY[n, k, id]) x), ARRAY(SELECT x FROM unnest(ARRAY[n, k, id]) x WHERE x > k) FROM t -- view only
+SELECT id, (SELECT -g FROM generate_series(1, k) g LIMIT 1) AS first FROM t, unnest(ARRAY[n, k, id]) x -- view only

@@ -25,6 +25,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -97,12 +98,28 @@ class BrokerClientsTest {
         try {
             boolean hasEnded = client.waitFor(5, TimeUnit.MINUTES);
             assertThat(hasEnded && client.exitValue() == 0)
-                    .as(Files.readString(output))
+                    .as("%s%n%s", Files.readString(output), diagnosis())
                     .isTrue();
         } finally {
             client.destroyForcibly();
         }
         assertThat(server.get("/api/dead-letters").path("deadLetters")).isEmpty();
+    }
+
+    /** What can keep a committed event from a reader: a pipeline that has failed or rejected it, or an open transaction before it. */
+    private static String diagnosis() throws Exception {
+        try (Admin admin =
+                Admin.create(Map.of("bootstrap.servers", server.place().broker()))) {
+            List<TopicPartition> partitions = admin.listTopics().names().get().stream()
+                    .map(topic -> new TopicPartition(topic, 0))
+                    .toList();
+            return String.join(
+                    "\n",
+                    server.text("/api/pipelines"),
+                    server.text("/api/dead-letters"),
+                    admin.listTransactions().all().get().toString(),
+                    admin.describeProducers(partitions).all().get().toString());
+        }
     }
 
     @Test

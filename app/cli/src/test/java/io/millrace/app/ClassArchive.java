@@ -7,13 +7,10 @@ import io.millrace.testkit.Await;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,14 +21,12 @@ import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The class path of child JVMs, with a class data sharing (CDS) archive that saves a third of each start. All test JVMs share one
- * archive. Creating it costs as much as seven starts save, so a JVM that starts only a few children does without.
+ * archive, which {@link #main} builds before they start. Without an archive of the present classes, children start without one.
  */
-final class ClassArchive {
-    private static final int STARTS_WITHOUT_ARCHIVE = 3;
+public final class ClassArchive {
     private static final Path ROOT = Path.of("target", "class-archive").toAbsolutePath();
 
     /** Its presence means that the archive is complete. It has the class path on which the archive was created. */
@@ -46,23 +41,24 @@ final class ClassArchive {
             .filter(Files::exists)
             .toList();
 
-    private static @Nullable Path folder;
-    private static int starts;
+    private static final Path FOLDER = ROOT.resolve(fingerprint());
 
     private ClassArchive() {}
 
+    /** Builds the archive for this JVM's class path, unless it is there. Run it in the module's folder. */
+    public static void main(String[] arguments) throws IOException {
+        if (!Files.exists(FOLDER.resolve(CLASS_PATH_FILE))) {
+            FileTrees.delete(ROOT);
+            create(Files.createDirectories(FOLDER));
+        }
+    }
+
     /** JVM options with the class path, and with the archive if there is one. */
-    static synchronized List<String> options() {
+    static List<String> options() {
+        Path classPath = FOLDER.resolve(CLASS_PATH_FILE);
         try {
-            if (folder == null) {
-                folder = ROOT.resolve(fingerprint());
-            }
-            Path classPath = folder.resolve(CLASS_PATH_FILE);
-            if (++starts > STARTS_WITHOUT_ARCHIVE && !Files.exists(classPath)) {
-                createUnlessLocked(folder);
-            }
             return Files.exists(classPath)
-                    ? options(Files.readString(classPath), "-XX:SharedArchiveFile=" + folder.resolve(ARCHIVE_FILE))
+                    ? options(Files.readString(classPath), "-XX:SharedArchiveFile=" + FOLDER.resolve(ARCHIVE_FILE))
                     : List.of("-cp", join(CLASS_PATH));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -74,32 +70,19 @@ final class ClassArchive {
     }
 
     /** Changes with the JDK and with any file on the class path. */
-    private static String fingerprint() throws IOException {
+    private static String fingerprint() {
         StringBuilder text = new StringBuilder(System.getProperty("java.home") + Runtime.version());
-        for (Path entry : CLASS_PATH) {
-            for (Path file : files(entry)) {
-                text.append(file).append(Files.getLastModifiedTime(file)).append(Files.size(file));
+        try {
+            for (Path entry : CLASS_PATH) {
+                for (Path file : files(entry)) {
+                    text.append(file).append(Files.getLastModifiedTime(file)).append(Files.size(file));
+                }
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
         return UUID.nameUUIDFromBytes(text.toString().getBytes(StandardCharsets.UTF_8))
                 .toString();
-    }
-
-    /** Does not wait for another JVM that is creating the archive. */
-    private static void createUnlessLocked(Path folder) throws IOException {
-        Path lockFile = Files.createDirectories(ROOT).resolve("lock");
-        try (FileChannel channel = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-                FileLock lock = channel.tryLock()) {
-            if (lock == null || Files.exists(folder.resolve(CLASS_PATH_FILE))) {
-                return;
-            }
-            try (Stream<Path> outdated = Files.list(ROOT)) {
-                for (Path other : outdated.filter(Files::isDirectory).toList()) {
-                    FileTrees.delete(other);
-                }
-            }
-            create(Files.createDirectories(folder));
-        }
     }
 
     private static void create(Path folder) throws IOException {

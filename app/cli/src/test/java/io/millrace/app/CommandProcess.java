@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -92,15 +93,18 @@ public final class CommandProcess implements AutoCloseable {
     }
 
     /** Runs another build, such as an unpacked package or an earlier release, through its {@code millrace} script. */
-    public static CommandProcess launch(Path launcher, Path folder, List<String> options, String... arguments)
+    public static CommandProcess launch(
+            Path launcher, Path folder, List<String> options, Map<String, String> environment, String... arguments)
             throws IOException {
+        Map<String, String> all = new HashMap<>(environment);
+        all.put("MILLRACE_JAVA_OPTIONS", ShortLivedJvm.TEXT + " -Xmx1g " + String.join(" ", options));
         return start(
                 folder,
                 ProcessBuilder.Redirect.PIPE,
                 ProcessBuilder.Redirect.to(folder.resolve("stdout.txt").toFile()),
                 Stream.concat(Stream.of(launcher.toString()), Stream.of(arguments))
                         .toList(),
-                Map.of("MILLRACE_JAVA_OPTIONS", ShortLivedJvm.TEXT + " -Xmx1g " + String.join(" ", options)));
+                all);
     }
 
     /** The command of such a process, for a test in which another program starts it. */
@@ -142,7 +146,7 @@ public final class CommandProcess implements AutoCloseable {
         }
     }
 
-    String out() throws IOException {
+    public String out() throws IOException {
         return Files.readString(outFile);
     }
 

@@ -124,7 +124,10 @@ class DatabaseStreamTest {
         RunningFolder.until("the view follows, and equals its query", () -> CommandRun.of(
                         "verify", "ordered", "-C", folder.toString())
                 .out()
-                .equals("ordered equals its query: 20 rows equal.\n"));
+                .equals("""
+                        ordered equals its query: 20 rows equal.
+                          The query was planned afresh, and computed from scratch.
+                        """));
     }
 
     private void healthReturnsWhenASwappedTableIsDelivered() throws Exception {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Editable tables and DDL over the SQL port, on a real server. */
 @Tag("slow")
+@Tag("smoke")
 class EditsTest {
     private static final String HUBS = "CREATE TABLE hubs (code STRING PRIMARY KEY, region INT NOT NULL, gates INT);\n";
     private static final String REGIONS = "CREATE TABLE regions (id INT, name STRING, PRIMARY KEY (id));\n";

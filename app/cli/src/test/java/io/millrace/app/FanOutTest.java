@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** One epoch in which a join makes several times as many bytes of rows as the heap has. */
 @Tag("slow")
 @Tag("extended")
+@Tag("isolated")
 class FanOutTest {
     @TempDir
     private Path folder;

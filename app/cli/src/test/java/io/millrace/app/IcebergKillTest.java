@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Pipelines that write Iceberg tables are killed and edited. In the end every row is there once, and every key has its last row. */
 @Tag("slow")
 @Tag("extended")
+@Tag("isolated")
 class IcebergKillTest {
     private static final int FILES = 8;
     private static final int ROWS = 5_000;

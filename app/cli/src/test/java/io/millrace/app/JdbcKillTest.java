@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dkills=N -Dkills.seed=M} kills N times, in another way for each M.
  */
 @Tag("programs")
+@Tag("isolated")
 class JdbcKillTest {
     private static final int KILLS = Integer.getInteger("kills", 1);
     private static final long SEED = Long.getLong("kills.seed", 1);

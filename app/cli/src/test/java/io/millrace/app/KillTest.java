@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code -Dkills=N -Dkills.seed=M} kills N times, in another way for each M.
  */
 @Tag("slow")
+@Tag("isolated")
 class KillTest {
     private static final int KILLS = Integer.getInteger("kills", 4);
     private static final long SEED = Long.getLong("kills.seed", 1);

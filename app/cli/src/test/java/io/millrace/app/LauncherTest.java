@@ -39,6 +39,7 @@ class LauncherTest {
         program(".mvn/dist/apache-maven-" + version + "/bin/mvn", """
                 #!/bin/sh
                 echo "$*" >> builds
+                echo "[INFO] Compiling 1 source file"
                 if [ -f broken ]; then
                   echo "[ERROR] Shop.java:[3,7] ';' expected"
                   echo "[ERROR] Re-run Maven using the -X switch to enable full debug logging."
@@ -85,6 +86,24 @@ class LauncherTest {
         Files.writeString(source, "class Shop { int sales; }\n");
         assertThat(call("./millrace", "status")).endsWith("started\n0");
         assertThat(builds()).isEqualTo(2);
+    }
+
+    @Test
+    void compilesNoTestsAndLeavesTheStaticChecksToMaven() throws Exception {
+        call("./millrace", "status");
+
+        assertThat(checkout.resolve("builds")).content().contains(" -Dmaven.test.skip ", " -Dstatic.checks=false ");
+    }
+
+    @Test
+    void aWholeBuildShowsErrorsAndKeepsTheRestInItsLog() throws Exception {
+        Files.writeString(checkout.resolve("broken"), "");
+
+        assertThat(call("./mvnw", "verify"))
+                .contains("Shop.java:[3,7]", "target/build.log")
+                .doesNotContain("Compiling")
+                .endsWith("\n1");
+        assertThat(checkout.resolve("target/build.log")).content().contains("Compiling");
     }
 
     @Test

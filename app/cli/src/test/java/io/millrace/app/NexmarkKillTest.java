@@ -52,6 +52,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 @Tag("extended")
+@Tag("isolated")
 class NexmarkKillTest {
     private static final List<NexmarkQuery> QUERIES = List.of(
             NexmarkQuery.Q3,

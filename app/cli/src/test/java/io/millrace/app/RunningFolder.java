@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.app.service.FolderClaim;
+import io.millrace.kafka.KafkaClients;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.testkit.Await;
 import java.net.URI;
@@ -13,15 +14,21 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.TopicPartition;
 
 /** {@code millrace up} on a thread of this process, on free ports, and a client of its API. */
-final class RunningFolder implements AutoCloseable {
+public final class RunningFolder implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(Long.getLong("test.limitSeconds", 180));
 
     private final HttpClient http = HttpClient.newHttpClient();
+    private final Path folder;
     private final Thread thread;
     private final FolderClaim.Place place;
 
@@ -31,11 +38,12 @@ final class RunningFolder implements AutoCloseable {
     }
 
     /** Returns when so many pipelines have started, or failed to. */
-    RunningFolder(Path folder, int pipelines, String... options) throws Exception {
+    public RunningFolder(Path folder, int pipelines, String... options) throws Exception {
         this(folder, started -> started == pipelines, options);
     }
 
     private RunningFolder(Path folder, LongPredicate areEnough, String... options) throws Exception {
+        this.folder = folder;
         System.setProperty("millrace.cache", CommandRun.cache().toString());
         boolean hasBroker = List.of(options).contains("--broker");
         thread = new Thread(() -> Main.run(Stream.concat(
@@ -95,6 +103,50 @@ final class RunningFolder implements AutoCloseable {
                 HttpResponse.BodyHandlers.ofString());
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
         return ExactJson.MAPPER.readTree(answer.body());
+    }
+
+    /** Runs a command on this project that must succeed, and returns its output. */
+    public String command(String... arguments) {
+        CommandRun run = CommandRun.of(Stream.concat(Stream.of(arguments), Stream.of("--folder=" + folder))
+                .toArray(String[]::new));
+        assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
+        return run.out();
+    }
+
+    /** Waits until a table has exactly these rows, in any order. */
+    public void awaitRows(String table, String... expected) throws Exception {
+        List<String> sorted = Stream.of(expected).sorted().toList();
+        try {
+            until(table + " has " + sorted, () -> rows(table).equals(sorted));
+        } catch (AssertionError e) {
+            throw new AssertionError(table + " has " + rows(table) + " instead of " + sorted, e);
+        }
+    }
+
+    private List<String> rows(String table) throws Exception {
+        return get("/api/tables/" + table)
+                .path("rows")
+                .valueStream()
+                .map(row -> row.valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")))
+                .sorted()
+                .toList();
+    }
+
+    /** Deletes all events of a topic, as its retention would. */
+    void expire(String topic) throws Exception {
+        try (Admin admin = KafkaClients.of(place.broker(), "test").admin()) {
+            int partitions = admin.describeTopics(List.of(topic))
+                    .allTopicNames()
+                    .get()
+                    .get(topic)
+                    .partitions()
+                    .size();
+            for (int partition = 0; partition < partitions; partition++) {
+                admin.deleteRecords(Map.of(new TopicPartition(topic, partition), RecordsToDelete.beforeOffset(-1)))
+                        .all()
+                        .get();
+            }
+        }
     }
 
     private HttpRequest.Builder request(String path) {

@@ -44,6 +44,9 @@ class ServerHealthTest {
                 CREATE MATERIALIZED VIEW listed AS SELECT SUM(n) AS n FROM list;
                 """);
         RunningFolder.until("its start has failed", () -> up.text("/health").contains("list.csv"));
+        RunningFolder.until(
+                "its empty topic is read",
+                () -> table("listed").path("state").asText().matches("(?!loading).+"));
 
         assertThat(table("listed").path("state").asText()).isEqualTo("pending");
         assertThat(table("listed").path("message").asText()).contains("listed has not delivered a result");

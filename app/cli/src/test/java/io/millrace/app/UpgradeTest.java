@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -27,13 +26,14 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Project folders and backups that earlier releases wrote resume in this one: broker, served tables, state and versions.
  *
- * <p>{@code dev/upgrade-sample/write-sample} wrote the samples of c78e0081, and lists their events; their SQL is beside it. Sales 1 to 7 are
+ * <p>{@code dev/upgrade-sample/write-sample} wrote the samples of c78e0081 and 58da9967, and lists their events; their SQL is beside it. Sales 1 to 7 are
  * deleted from the topic, so only the state has them. Sales 8 and 9 came after the last snapshot, and before the backup and SIGKILL.
  */
 @Tag("slow")
 class UpgradeTest {
     private static final Path SAMPLES = Path.of("src/test/resources");
     private static final int PIPELINES = 6;
+    private static final int PIPELINES_OF_58DA9967 = 12;
 
     /** The samples were written on the day before, so this selects their last restore point. */
     private static final String AFTER_THE_SAMPLE = "2025-01-02T00:00:00Z";
@@ -78,6 +78,89 @@ class UpgradeTest {
         }
     }
 
+    @Test
+    @Tag("smoke")
+    void aKilledFolderOf58da9967Resumes() throws Exception {
+        unzip("project-58da9967.zip", folder);
+
+        try (RunningFolder up = new RunningFolder(folder, PIPELINES_OF_58DA9967)) {
+            resumes(up);
+            exportsTheCommitLog(up);
+            rightViewsKeepTheirHistory(up);
+            wrongViewsAreRebuiltOrReported(up);
+            addsNewSalesToOldTotals(up);
+            editsTheEditableTable(up);
+            rollsBackAndForward(up);
+            rewindsWithoutSale8(up);
+            deliversNothingElse(up);
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void aBackupOf58da9967IsRestoredAndResumes(@TempDir Path backup) throws Exception {
+        unzip("backup-58da9967.zip", backup);
+        CommandRun restore = CommandRun.of("restore", backup.toString(), folder.toString());
+        assertThat(restore.exitCode()).as(restore.err()).isZero();
+
+        try (RunningFolder up = new RunningFolder(folder, PIPELINES_OF_58DA9967, "--confirm-restore")) {
+            resumes(up);
+            up.awaitRows("pages", "home");
+            rightViewsKeepTheirHistory(up);
+            addsNewSalesToOldTotals(up);
+        }
+    }
+
+    private void exportsTheCommitLog(RunningFolder up) throws Exception {
+        up.post("/api/topics/visits", Map.of("page", "new"));
+
+        up.awaitRows("pages", "home", "unexported", "new");
+        assertThat(read("millrace.served.pages")).hasSize(3);
+    }
+
+    private void rightViewsKeepTheirHistory(RunningFolder up) throws Exception {
+        assertThat(read("sale")).isEmpty();
+        up.post("/api/topics/sale", Map.of("client", 1, "units", 1));
+        up.post("/api/topics/sale", Map.of("client", 3, "units", 7));
+
+        up.awaitRows("largest_sale", "1 3", "2 10", "3 7");
+        up.awaitRows("sale_counts", "Client1 3 6", "Client2 1 10", "Client3 1 7");
+    }
+
+    private void wrongViewsAreRebuiltOrReported(RunningFolder up) throws Exception {
+        up.awaitRows("kept_units", "1 5", "2 10", "3 null");
+        up.awaitRows("expired_units", "1 23", "2 23", "3 23");
+        RunningFolder.until(
+                "only the view that cannot be rebuilt is unhealthy",
+                () -> up.get("/health").findValuesAsText("name").equals(List.of("expired_units")));
+        assertThat(CommandRun.of("status", "--folder=" + folder).out())
+                .contains("can give wrong rows", "millrace apply expired_units --rebuild");
+        for (String table : List.of("expired_units", "all_units")) {
+            assertThat(up.text("/api/tables/" + table)).contains("may have wrong rows");
+        }
+        for (String table : List.of("kept_units", "largest_sale")) {
+            assertThat(up.text("/api/tables/" + table)).doesNotContain("may have wrong rows");
+        }
+        assertThat(CommandRun.of("verify", "kept_units", "all_units", "--folder=" + folder)
+                        .out())
+                .contains(
+                        "kept_units equals its query",
+                        "DuckDB",
+                        "all_units cannot be verified: it is computed from expired_units");
+
+        command("rollback", "kept_units");
+        RunningFolder.until("the old plan is reported again", () -> up.text("/api/tables/kept_units")
+                .contains("may have wrong rows"));
+        command("reset", "kept_units");
+        command("apply", "expired_units", "--rebuild");
+
+        up.awaitRows("kept_units", "1 5", "2 10", "3 null");
+        up.awaitRows("expired_units", "1 1", "2 null", "3 7");
+        up.awaitRows("all_units", "8");
+        RunningFolder.until(
+                "it is healthy", () -> up.get("/health").path("status").asText().equals("ok"));
+    }
+
     private void assertStateIsSpilled() throws IOException {
         for (String pipeline : List.of("shop", "large_counts", "amounts", "region_totals", "under_warranty")) {
             Path states = folder.resolve(".millrace/broker/pipelines").resolve(pipeline);
@@ -106,14 +189,14 @@ class UpgradeTest {
                 .extracting(event -> event.path("offset").asInt())
                 .containsExactly(7, 8);
 
-        awaitRows(up, "totals", "bern 15", "oslo 45", "paris 7", "rome 15", "turku 20");
-        awaitRows(up, "amounts", "7", "15", "15", "20", "45");
-        awaitRows(up, "large_sales", "1 oslo 10", "3 turku 20", "4 rome 15", "6 bern 15", "8 oslo 30");
-        awaitRows(up, "large_counts", "bern 1", "oslo 2", "rome 1", "turku 1");
-        awaitRows(up, "regions", "oslo north", "rome south", "turku north");
-        awaitRows(up, "region_totals", "north 65", "south 15");
+        up.awaitRows("totals", "bern 15", "oslo 45", "paris 7", "rome 15", "turku 20");
+        up.awaitRows("amounts", "7", "15", "15", "20", "45");
+        up.awaitRows("large_sales", "1 oslo 10", "3 turku 20", "4 rome 15", "6 bern 15", "8 oslo 30");
+        up.awaitRows("large_counts", "bern 1", "oslo 2", "rome 1", "turku 1");
+        up.awaitRows("regions", "oslo north", "rome south", "turku north");
+        up.awaitRows("region_totals", "north 65", "south 15");
         // The stored table still counts sales 2, 3 and 9, whose warranty ended a month after the kill.
-        awaitRows(up, "under_warranty", "bern 15", "oslo 40");
+        up.awaitRows("under_warranty", "bern 15", "oslo 40");
         awaitDelivery(
                 "oslo 10",
                 "oslo 15",
@@ -134,12 +217,12 @@ class UpgradeTest {
         sell(up, 11, "bern", 1);
         sell(up, 12, "rome", -2);
 
-        awaitRows(up, "totals", "bern 16", "oslo 45", "paris 7", "rome 15", "turku 32");
-        awaitRows(up, "amounts", "7", "15", "16", "32", "45");
-        awaitRows(up, "large_sales", "1 oslo 10", "3 turku 20", "4 rome 15", "6 bern 15", "8 oslo 30", "10 turku 12");
-        awaitRows(up, "large_counts", "bern 1", "oslo 2", "rome 1", "turku 2");
-        awaitRows(up, "region_totals", "north 77", "south 15");
-        awaitRows(up, "under_warranty", "bern 16", "oslo 40", "rome -2", "turku 12");
+        up.awaitRows("totals", "bern 16", "oslo 45", "paris 7", "rome 15", "turku 32");
+        up.awaitRows("amounts", "7", "15", "16", "32", "45");
+        up.awaitRows("large_sales", "1 oslo 10", "3 turku 20", "4 rome 15", "6 bern 15", "8 oslo 30", "10 turku 12");
+        up.awaitRows("large_counts", "bern 1", "oslo 2", "rome 1", "turku 2");
+        up.awaitRows("region_totals", "north 77", "south 15");
+        up.awaitRows("under_warranty", "bern 16", "oslo 40", "rome -2", "turku 12");
         awaitDelivery("bern 16", "turku 32");
     }
 
@@ -148,31 +231,31 @@ class UpgradeTest {
         command("sql", "UPDATE regions SET region = 'east' WHERE shop = 'rome'");
         command("sql", "DELETE FROM regions WHERE shop = 'turku'");
 
-        awaitRows(up, "regions", "bern south", "oslo north", "rome east");
-        awaitRows(up, "region_totals", "east 15", "north 45", "south 16");
+        up.awaitRows("regions", "bern south", "oslo north", "rome east");
+        up.awaitRows("region_totals", "east 15", "north 45", "south 16");
     }
 
     /** The earlier version counts refunds. Only its own state has those of sales 5 and 7. */
     private void rollsBackAndForward(RunningFolder up) throws Exception {
         command("rollback", "shop");
 
-        awaitRows(up, "totals", "bern 16", "oslo 45", "paris 7", "riga -4", "rome 10", "turku 32");
-        awaitRows(up, "amounts", "-4", "7", "10", "16", "32", "45");
-        awaitRows(up, "region_totals", "east 10", "north 45", "south 16");
+        up.awaitRows("totals", "bern 16", "oslo 45", "paris 7", "riga -4", "rome 10", "turku 32");
+        up.awaitRows("amounts", "-4", "7", "10", "16", "32", "45");
+        up.awaitRows("region_totals", "east 10", "north 45", "south 16");
         awaitDelivery("riga -4", "rome 10");
 
         command("rollback", "shop");
 
-        awaitRows(up, "totals", "bern 16", "oslo 45", "paris 7", "rome 15", "turku 32");
+        up.awaitRows("totals", "bern 16", "oslo 45", "paris 7", "rome 15", "turku 32");
         awaitDelivery("riga null", "rome 15");
     }
 
     private void rewindsWithoutSale8(RunningFolder up) throws Exception {
         command("rewind", "shop", "--to", AFTER_THE_SAMPLE, "--skip", "sales:0:7");
 
-        awaitRows(up, "totals", "bern 16", "oslo 15", "paris 7", "rome 15", "turku 32");
-        awaitRows(up, "amounts", "7", "15", "15", "16", "32");
-        awaitRows(up, "region_totals", "east 15", "north 15", "south 16");
+        up.awaitRows("totals", "bern 16", "oslo 15", "paris 7", "rome 15", "turku 32");
+        up.awaitRows("amounts", "7", "15", "15", "16", "32");
+        up.awaitRows("region_totals", "east 15", "north 15", "south 16");
         awaitDelivery("oslo 15");
     }
 
@@ -186,25 +269,6 @@ class UpgradeTest {
         up.post(
                 "/api/topics/sales",
                 Map.of("id", id, "shop", shop, "amount", amount, "warranty_end", "2199-01-01 00:00:00"));
-    }
-
-    /** Waits until a table has exactly these rows, in any order. */
-    private static void awaitRows(RunningFolder up, String table, String... expected) throws Exception {
-        List<String> sorted = Stream.of(expected).sorted().toList();
-        try {
-            RunningFolder.until(table + " has " + sorted, () -> rows(up, table).equals(sorted));
-        } catch (AssertionError e) {
-            throw new AssertionError(table + " has " + rows(up, table) + " instead of " + sorted, e);
-        }
-    }
-
-    private static List<String> rows(RunningFolder up, String table) throws Exception {
-        return up.get("/api/tables/" + table)
-                .path("rows")
-                .valueStream()
-                .map(row -> row.valueStream().map(JsonNode::asText).collect(Collectors.joining(" ")))
-                .sorted()
-                .toList();
     }
 
     /** Waits until the keyed sink has exactly these new events, in any order. A null value is a deletion. */

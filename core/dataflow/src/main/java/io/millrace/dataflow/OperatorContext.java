@@ -53,4 +53,9 @@ public interface OperatorContext {
     default ColdState coldState() {
         return ColdState.NONE;
     }
+
+    /** Whether this instance may hold so much state that cannot spill. The answer differs between runs, so it may only decide to fail. */
+    default boolean fitsInMemory(long stateBytes) {
+        return true;
+    }
 }

@@ -1,5 +1,6 @@
 package io.millrace.dataflow;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +73,18 @@ public interface Sink extends AutoCloseable {
     default @Nullable LogEnds endsAfter(long epoch) {
         return null;
     }
+
+    /**
+     * Asked before each {@link #commit} of a sink that remembers its epochs. By default, the engine syncs the inputs first.
+     *
+     * @return true if the sink itself ensures that the rows do not outlast their inputs: it stores these with the rows, or syncs them
+     */
+    default boolean protect(EpochInputs inputs) {
+        return false;
+    }
+
+    /** Returns when no power failure takes an acknowledged epoch. Called before a snapshot becomes valid, from any thread. */
+    default void sync() throws IOException {}
 
     /** Of a {@link #commit} that is done when it returns. */
     CompletableFuture<Void> DELIVERED = CompletableFuture.completedFuture(null);

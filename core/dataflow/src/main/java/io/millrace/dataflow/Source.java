@@ -1,5 +1,6 @@
 package io.millrace.dataflow;
 
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,9 @@ public interface Source extends AutoCloseable {
      * remembers positions outside (a consumer group) does it here.
      */
     default void commit(Map<String, Long> positions) throws Exception {}
+
+    /** Returns when no power failure of this machine takes the events of a split before a position. From any thread, also after {@link #close}. */
+    default void sync(String split, long position) throws IOException {}
 
     /**
      * The events that some rows of a batch came from, as dead letters: they could be decoded, but not computed. Nobody keeps

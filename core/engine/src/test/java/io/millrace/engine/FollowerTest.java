@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A pipeline that goes on with the state of a standby delivers what one would that had never stopped. */
 @Tag("slow")
+@Tag("smoke")
 class FollowerTest {
     private static final String[] SPLITS = {"a", "b", "c"};
     private static final long NO_SNAPSHOTS = 600_000;

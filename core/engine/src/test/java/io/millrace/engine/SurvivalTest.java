@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pipeline that is started again finds nothing missing and delivers nothing twice. */
 @Tag("slow")
+@Tag("smoke")
 class SurvivalTest {
     private static final String[] SPLITS = {"a", "b", "c"};
     private static final int EVENTS = 6_000;

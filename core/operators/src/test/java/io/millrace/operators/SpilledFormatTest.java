@@ -5,9 +5,7 @@ import static io.millrace.testkit.TestRow.row;
 import static io.millrace.testkit.TestRow.updateAfter;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.dataflow.EpochClock;
 import io.millrace.dataflow.Operator;
-import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.operators.aggregate.Calls;
 import io.millrace.operators.aggregate.GroupAggregateOperator;
@@ -29,8 +27,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.random.RandomGenerator;
 import org.apache.flink.table.types.logical.RowType;
 import org.junit.jupiter.api.Test;
 
@@ -57,26 +53,6 @@ class SpilledFormatTest {
             AYAAAAAAAAAAAAAAAQAlY29sZC01ZjdjMzE1ZDZjOTg0M2E5YjcwZjY4OTIzNDBjOTlmMAAAAAAAAADaAAAABH//////////f///////
             //8AAAAAAAAAAAEAAAAAAAAAAQAAAAMAAmIAAAAIAAECYgIOAAAAAAAAAAAAAAAAAAV//////////w==""";
 
-    private record Context(ColdState coldState, EpochClock clock) implements OperatorContext {
-        @Override
-        public RandomGenerator random() {
-            return new SplittableRandom(0);
-        }
-
-        @Override
-        public void countLateRows(int rows) {}
-
-        @Override
-        public long watermark() {
-            return Long.MIN_VALUE;
-        }
-
-        @Override
-        public long inputWatermark(int input) {
-            return Long.MIN_VALUE;
-        }
-    }
-
     private static ByteArrayInputStream bytes(String sample) {
         return new ByteArrayInputStream(Base64.getMimeDecoder().decode(sample));
     }
@@ -87,7 +63,7 @@ class SpilledFormatTest {
         try (SpillFolder folder = new SpillFolder();
                 ColdState cold = new ColdState(folder, new ColdState.Sizes(2, 3, 100));
                 Operator operator = factory.create()) {
-            operator.open(new Context(cold, new ManualClock(0)));
+            operator.open(new FixedContext(cold, new ManualClock(0)));
             DataInputStream in = new DataInputStream(bytes(snapshot));
             cold.store().restore(in, name -> {
                 try {

@@ -48,4 +48,25 @@ public record LookupJoin(
         ChangelogMode inputChangelogMode,
         @Nullable List<Integer> inputUpsertKey,
         boolean preferCustomShuffle)
-        implements PlanNode {}
+        implements PlanNode {
+    /** The same without state of its own. */
+    public LookupJoin withoutUpsertMaterialize() {
+        return new LookupJoin(
+                header,
+                joinType,
+                preFilterCondition,
+                joinCondition,
+                table,
+                tableOutputType,
+                lookupKeys,
+                projection,
+                filter,
+                lookupKeyContainsPrimaryKey,
+                false,
+                asyncOptions,
+                retryOptions,
+                inputChangelogMode,
+                inputUpsertKey,
+                preferCustomShuffle);
+    }
+}

@@ -1,9 +1,14 @@
 package io.millrace.planner;
 
+import io.millrace.plan.PlanCorrection;
 import io.millrace.planner.postgres.Catalog;
 import io.millrace.planner.postgres.InlineFunction;
+import io.millrace.planner.postgres.LostOrder;
+import io.millrace.rewrite.AppliedCorrections;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +28,7 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 
 /** What a table environment defines, for the translation of PostgreSQL's dialect. */
 final class FlinkCatalog implements Catalog {
+    private final Map<List<String>, LostOrder> lostOrders = new HashMap<>();
     private final TableEnvironmentInternal flink;
     private final InlineFunctions inlineFunctions;
 
@@ -98,5 +104,20 @@ final class FlinkCatalog implements Catalog {
     @Override
     public ZoneId zone() {
         return flink.getConfig().getLocalTimeZone();
+    }
+
+    @Override
+    public LostOrder lostOrder(List<String> path) {
+        return lostOrders.getOrDefault(path, LostOrder.NONE);
+    }
+
+    @Override
+    public void noteLostOrder(List<String> path, LostOrder order) {
+        lostOrders.put(path, order);
+    }
+
+    @Override
+    public void noteCorrection(PlanCorrection correction) {
+        AppliedCorrections.add(flink.getConfig(), correction);
     }
 }

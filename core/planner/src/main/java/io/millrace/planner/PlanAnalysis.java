@@ -2,14 +2,17 @@ package io.millrace.planner;
 
 import io.millrace.data.MillraceException;
 import io.millrace.plan.Plan;
+import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.PlanException;
 import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
+import io.millrace.plan.changelog.RetainedResults;
 import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.spec.CatalogTable;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -54,35 +57,46 @@ final class PlanAnalysis {
         }
     }
 
-    /** See {@link StructuredKeys#matterIn}. */
-    boolean hasStructuredKeys(String planJson) {
+    /** Adds the settings by which the engine runs a new plan differently from a stored one, where they matter, and the corrections that they are. */
+    void addEngineSettings(String planJson, Map<String, String> settings, List<PlanCorrection> corrections) {
         try {
-            return StructuredKeys.matterIn(read(planJson));
-        } catch (PlanException e) {
-            return false;
+            Plan plan = read(planJson);
+            if (StructuredKeys.matterIn(plan)) {
+                settings.put(StructuredKeys.EVERYWHERE.key(), "true");
+            }
+            if (SoundPlan.looksDecorrelated(plan)) {
+                settings.put(SoundPlan.DECORRELATED_BY_FLINK.key(), "false");
+                if (SoundPlan.wouldMatchNulls(plan)) {
+                    corrections.add(PlanCorrection.NULL_JOIN);
+                }
+            }
+            if (retainsResults(plan)) {
+                settings.put(RetainedResults.OPTION.key(), "true");
+                corrections.add(PlanCorrection.RETRACTION);
+            }
+        } catch (PlanException | MillraceException e) {
+            // The native engine cannot run this plan, and reports that itself.
         }
     }
 
-    /** Whether the plan that was just compiled has a join that only looks like one of Flink's decorrelation. */
-    boolean onlyLooksDecorrelated(String planJson) {
-        try {
-            return !flink.getConfig().get(SoundPlan.DECORRELATED_BY_FLINK)
-                    && planJson.contains("joinSpec")
-                    && SoundPlan.looksDecorrelated(read(planJson));
-        } catch (PlanException | MillraceException e) {
-            return false;
-        }
+    /** Whether {@link RetainedResults#OPTION} makes a difference. */
+    private boolean retainsResults(Plan plan) {
+        return plan.nodes().stream().anyMatch(RetainedResults::isExternalCall)
+                && sound(plan, sink -> true)
+                        .filter(sound -> sound.plan().nodes().stream().anyMatch(sound::retainsResults))
+                        .isPresent();
     }
 
     /** Empty if the native engine refuses the plan, which it reports itself. */
     Optional<SoundPlan> sound(Plan plan, Predicate<Sink> takesUpdates) {
         Map<Integer, Set<RowKind>> kinds = new HashMap<>();
+        Map<String, String> settings =
+                new HashMap<>(flink.getConfig().getConfiguration().toMap());
+        settings.put(SoundPlan.DECORRELATED_BY_FLINK.key(), "false");
+        settings.put(RetainedResults.OPTION.key(), "true");
         try {
             return Optional.of(SoundPlan.of(
-                    plan,
-                    scan -> kinds.computeIfAbsent(scan.id(), id -> rowKinds(scan)),
-                    takesUpdates,
-                    flink.getConfig().getConfiguration().toMap()));
+                    plan, scan -> kinds.computeIfAbsent(scan.id(), id -> rowKinds(scan)), takesUpdates, settings));
         } catch (MillraceException e) {
             return Optional.empty();
         }

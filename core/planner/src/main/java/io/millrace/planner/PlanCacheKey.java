@@ -18,8 +18,6 @@ import java.util.TreeMap;
 
 /** The hash of everything that a plan is a function of. */
 final class PlanCacheKey {
-    /** Raised when {@link PlannedScript} changes its shape, or scripts get other plans than before. */
-    private static final String FORMAT = "13";
 
     private final MessageDigest digest;
 
@@ -38,7 +36,7 @@ final class PlanCacheKey {
      */
     static String of(Script script, List<String> namedFiles, PlannerOptions options) {
         PlanCacheKey key = new PlanCacheKey();
-        key.add(FORMAT);
+        key.add(PlannerBuild.CHECKSUM);
         Properties versions = versions();
         key.add(versions.getProperty("millrace"));
         key.add(versions.getProperty("flink"));

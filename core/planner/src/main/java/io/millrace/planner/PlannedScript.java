@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A script as one plan, ready to run on either engine.
@@ -25,6 +26,8 @@ import java.util.stream.Stream;
  * @param files the text of the inserts, to find the places that messages are about; empty for a query
  * @param sql all statements with the values of variables, without comments: what was asked for, however it is planned
  * @param warnings what the script's author should know, by file and position
+ * @param code null if it calls no function in the user's jars, or an earlier release has stored it
+ * @param revision the planner that has made it
  */
 public record PlannedScript(
         String planJson,
@@ -35,11 +38,29 @@ public record PlannedScript(
         Map<String, String> functions,
         List<SqlFile> files,
         String sql,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<SqlWarning> warnings) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<SqlWarning> warnings,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FunctionCode code,
+        PlannerRevision revision) {
 
-    /** Plans that an earlier release has stored have no warnings. */
+    /** Plans that an earlier release has stored have no warnings and no revision. */
     public PlannedScript {
         warnings = warnings == null ? List.of() : List.copyOf(warnings);
+        revision = revision == null ? PlannerRevision.UNKNOWN : revision;
+    }
+
+    /** A script as the planner makes it, before the code of its functions is known. */
+    public PlannedScript(
+            String planJson,
+            Map<String, String> configuration,
+            List<PlannedTable> tables,
+            List<Insert> inserts,
+            List<String> jars,
+            Map<String, String> functions,
+            List<SqlFile> files,
+            String sql,
+            List<SqlWarning> warnings,
+            PlannerRevision revision) {
+        this(planJson, configuration, tables, inserts, jars, functions, files, sql, warnings, null, revision);
     }
 
     /** A script without warnings. */
@@ -52,16 +73,28 @@ public record PlannedScript(
             Map<String, String> functions,
             List<SqlFile> files,
             String sql) {
-        this(planJson, configuration, tables, inserts, jars, functions, files, sql, List.of());
+        this(planJson, configuration, tables, inserts, jars, functions, files, sql, List.of(), PlannerRevision.UNKNOWN);
     }
 
     /** The same for this SQL. */
     PlannedScript of(String newSql) {
-        return new PlannedScript(planJson, configuration, tables, inserts, jars, functions, files, newSql, warnings);
+        return new PlannedScript(
+                planJson, configuration, tables, inserts, jars, functions, files, newSql, warnings, code, revision);
     }
 
     PlannedScript with(List<SqlWarning> newWarnings) {
-        return new PlannedScript(planJson, configuration, tables, inserts, jars, functions, files, sql, newWarnings);
+        return new PlannedScript(
+                planJson, configuration, tables, inserts, jars, functions, files, sql, newWarnings, code, revision);
+    }
+
+    public PlannedScript withCode(@Nullable FunctionCode newCode) {
+        return new PlannedScript(
+                planJson, configuration, tables, inserts, jars, functions, files, sql, warnings, newCode, revision);
+    }
+
+    /** The classes of the functions that both scripts call, with different code. */
+    public List<String> changedFunctions(PlannedScript other) {
+        return FunctionCode.changed(code, other.code);
     }
 
     /** The warnings if this SQL runs with a plan that an earlier release has made of it. */
@@ -94,7 +127,8 @@ public record PlannedScript(
         return new URLClassLoader(urls, parent);
     }
 
-    private static URL url(String jar) {
+    /** Where one of the {@link #jars} is. */
+    public static URL url(String jar) {
         try {
             boolean isUri = jar.matches("[A-Za-z][A-Za-z0-9+.-]+:.*");
             return isUri
@@ -122,6 +156,7 @@ public record PlannedScript(
                 && configuration.equals(other.configuration)
                 && tables.equals(other.tables)
                 && jars.equals(other.jars)
-                && functions.equals(other.functions);
+                && functions.equals(other.functions)
+                && changedFunctions(other).isEmpty();
     }
 }

@@ -89,8 +89,16 @@ public final class Planner {
     }
 
     private static PlannedScript compile(Script script, List<String> files, PlannerOptions options) {
-        String sql = Stream.concat(files.stream(), script.statements().stream().map(SqlStatement::words))
+        return ScriptCompiler.compile(script, options).of(sql(script, files));
+    }
+
+    /** The {@link PlannedScript#sql} that the plan of a script has, without planning it. */
+    public static String sqlOf(Script script, PlannerOptions options) {
+        return sql(script, declarations(script.statements(), options.files()));
+    }
+
+    private static String sql(Script script, List<String> files) {
+        return Stream.concat(files.stream(), script.statements().stream().map(SqlStatement::words))
                 .collect(Collectors.joining(";\n"));
-        return ScriptCompiler.compile(script, options).of(sql);
     }
 }

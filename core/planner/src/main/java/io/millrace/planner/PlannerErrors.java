@@ -1,5 +1,7 @@
 package io.millrace.planner;
 
+import io.millrace.base.Causes;
+import io.millrace.rewrite.UnsupportedSubqueryException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,12 +60,10 @@ public final class PlannerErrors {
                     "A collection cannot be built from a query in this way",
                     "Write (SELECT ARRAY_AGG(x ORDER BY x) FROM …)."),
             refusal(
-                    Decorrelation.Unsupported.MESSAGE
-                            + "|unexpected correlate variable|correlation variable is not found|Missing conversion is \\w*Correlate",
+                    "unexpected correlate variable|correlation variable is not found|Missing conversion is \\w*Correlate",
                     "LATERAL EXISTS IN ON",
                     "A subquery of this form is not supported here",
-                    "A correlated subquery cannot have grouping sets or time windows. Neither it nor IN (SELECT …) can stand in the ON of an outer join,"
-                            + " or of a join in a plain view. Move it to WHERE, compute it before the join, or write it as a join."),
+                    "In a plain view, a correlated subquery cannot stand in ON or in the argument of an aggregate. Select it in a derived table and use that column, or write it as a join."),
             refusal(
                     "Correlate has invalid join type",
                     "RIGHT FULL",
@@ -159,6 +159,10 @@ public final class PlannerErrors {
     }
 
     static Optional<SqlError> translate(List<String> messages, QueryText text, Throwable failure) {
+        if (Causes.root(failure) instanceof UnsupportedSubqueryException subquery) {
+            return Optional.of(text.error(
+                    Set.of("LATERAL", "EXISTS", "IN", "ON"), subquery.getMessage(), subquery.hint(), failure));
+        }
         return Stream.concat(
                         REFUSALS.stream(), BESIDE_THEIR_WORD.stream().filter(refusal -> text.hasAny(refusal.words())))
                 .filter(refusal -> messages.stream()

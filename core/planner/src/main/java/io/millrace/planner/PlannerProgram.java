@@ -2,7 +2,7 @@ package io.millrace.planner;
 
 import static io.millrace.planner.Calcite.call;
 
-import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.rewrite.Rewrites;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The steps by which Flink plans streams, and two more, before and after the one that computes subqueries by joins. There the planner
  * takes a table that is read twice for one, so that a join is by another column where it is read for the second time; and it gives up
  * where a temporal join stands beside a subquery, since the time of that join refers to a row as well. Further steps are those of {@link OverWindows},
- * {@link SubquerySteps}, {@link SimilarNodes} and {@link TimeAttributes}.
+ * {@link Rewrites}, {@link SimilarNodes} and {@link TimeAttributes}.
  */
 final class PlannerProgram {
     private static final String PROGRAMS = "org.apache.flink.table.planner.plan.optimize.program.";
@@ -42,13 +42,14 @@ final class PlannerProgram {
                             .getPlanner()
                             .getClass()
                             .getClassLoader())
-                    .build(environment.getConfig(), without);
+                    .build(environment.getConfig(), Rewrites.of(environment), without);
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("Flink's planner is not that of Flink 2.3", e);
         }
     }
 
-    private PlannerConfig build(TableConfig config, @Nullable Pattern without) throws ReflectiveOperationException {
+    private PlannerConfig build(TableConfig config, Rewrites rewrites, @Nullable Pattern without)
+            throws ReflectiveOperationException {
         Class<?> chain = loader.loadClass(PROGRAMS + "FlinkChainedProgram");
         Class<?> step = loader.loadClass(PROGRAMS + "FlinkOptimizeProgram");
         Object program = loader.loadClass(PROGRAMS + "FlinkStreamProgram")
@@ -77,17 +78,11 @@ final class PlannerProgram {
                 }
             }
         }
+        rewrites.addSteps(program, config);
         Method addBefore = chain.getMethod("addBefore", String.class, String.class, step);
         addBefore.invoke(program, SUBQUERIES_AS_JOINS, "marked", step(step, (tree, context) -> trees.marked(tree)));
-        SubquerySteps subqueries = new SubquerySteps(loader, () -> config.set(SoundPlan.DECORRELATED_BY_FLINK, true));
-        addBefore.invoke(program, "subquery_rewrite", "prepared_subqueries", step(step, subqueries::prepared));
-        Object flinks = call(chain.getMethod("remove", String.class).invoke(program, SUBQUERIES_AS_JOINS), "get");
         addBefore.invoke(
-                program,
-                AFTER_IT,
-                SUBQUERIES_AS_JOINS,
-                step(step, (tree, context) -> subqueries.decorrelated(flinks, tree, context)));
-        addBefore.invoke(program, AFTER_IT, "unmarked", step(step, (tree, context) -> trees.unmarked(tree)));
+                program, Rewrites.AFTER_DECORRELATION, "unmarked", step(step, (tree, context) -> trees.unmarked(tree)));
         SimilarNodes similar = new SimilarNodes(loader);
         addBefore.invoke(program, AFTER_IT, "separated", step(step, (tree, context) -> similar.separated(tree)));
         Calcite calcite = new Calcite(loader);
@@ -103,11 +98,7 @@ final class PlannerProgram {
         addBefore.invoke(
                 program, "time_indicator", "prepared_times", step(step, (tree, context) -> times.prepared(tree)));
         addBefore.invoke(program, "physical", "restored_times", step(step, (tree, context) -> times.restored(tree)));
-        addBefore.invoke(
-                program,
-                "physical",
-                "no_empty_laterals",
-                step(step, (tree, context) -> subqueries.withoutEmptyLaterals(tree)));
+
         OverWindows windows = new OverWindows(loader);
         addBefore.invoke(program, "physical", "split", step(step, (tree, context) -> windows.split(tree)));
         addBefore.invoke(program, "physical_rewrite", "disguised", step(step, windows::disguise));

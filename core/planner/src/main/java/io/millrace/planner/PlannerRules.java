@@ -2,8 +2,14 @@ package io.millrace.planner;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Causes;
+import io.millrace.plan.PlanCorrection;
+import io.millrace.plan.PlanException;
 import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.expression.ConstantEvaluator;
+import io.millrace.plan.expression.Literal;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.json.PlanReader;
+import io.millrace.rewrite.AppliedCorrections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +25,7 @@ import org.apache.flink.table.api.CompiledPlan;
 import org.apache.flink.table.api.PlannerConfig;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.config.OptimizerConfigOptions;
+import org.apache.flink.table.types.logical.BooleanType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +39,8 @@ final class PlannerRules {
     private static final String COLUMNS_BEFORE_COMPARISON = "ProjectSetOpTransposeRule";
     /** Drops the aggregate of grouping sets over unique rows. The grand total of no rows then goes missing, or to the next aggregate. */
     private static final String REDUNDANT_GROUPS = "AggregateRemoveRule";
+    /** Moves HAVING below the aggregate of grouping sets, where the grand total of no rows cannot pass it. */
+    private static final String HAVING_BEFORE_GROUPS = "FilterAggregateTransposeRule";
     /** Takes any filter on a rank for a top-N, and fails if it has no upper bound. */
     static final String ANY_RANK_AS_TOP_N = "FlinkLogicalRankRuleForRangeEnd";
 
@@ -126,7 +135,23 @@ final class PlannerRules {
             return planWithout(environment, rules, compile);
         }
         plan = rules.addAll(doubtful(plan)) ? plan(environment, pattern(rules), compile) : plan;
+        if (plan.contains(GROUPING_SETS) && losesGrandTotal(environment, plan)) {
+            AppliedCorrections.add(environment.getConfig(), PlanCorrection.GRAND_TOTAL);
+            rules.add(HAVING_BEFORE_GROUPS);
+            plan = plan(environment, pattern(rules), compile);
+        }
         return sharesGroupingSets(plan) ? withoutReuse(environment, pattern(rules), compile) : plan;
+    }
+
+    private static boolean losesGrandTotal(TableEnvironment environment, String planJson) {
+        Literal holds = new Literal(true, new BooleanType(false));
+        try {
+            return SoundPlan.filtersBelowGrandTotals(PlanReader.read(planJson)).stream()
+                    .anyMatch(filter -> ConstantEvaluator.load().compare(filter, holds, environment.getConfig())
+                            != ConstantEvaluator.Comparison.DIFFERENT);
+        } catch (PlanException e) {
+            return true; // It has a type from one of the script's jars.
+        }
     }
 
     private static @Nullable Pattern pattern(Set<String> rules) {
@@ -171,7 +196,6 @@ final class PlannerRules {
 
     private static String plan(
             TableEnvironment environment, @Nullable Pattern without, Supplier<CompiledPlan> compile) {
-        environment.getConfig().set(SoundPlan.DECORRELATED_BY_FLINK, false);
         return withProgram(environment, without, () -> PlanJson.of(environment, compile.get()));
     }
 

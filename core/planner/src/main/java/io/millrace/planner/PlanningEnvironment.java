@@ -3,10 +3,11 @@ package io.millrace.planner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.WorkFolder;
 import io.millrace.data.Secrets;
+import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.changelog.KeyedChangelogs;
-import io.millrace.plan.changelog.SoundPlan;
-import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.rewrite.AppliedCorrections;
+import io.millrace.rewrite.Rewrites;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -106,7 +107,7 @@ final class PlanningEnvironment {
                     .getClassLoader()
                     .setPackageAssertionStatus("org.apache.calcite", false);
         }
-        ConstantExpressions.leaveWhatFails(environment);
+        Rewrites.of(environment).prepareOptimizer(environment);
         NeighborTypes.correct(environment);
         return new PlanningEnvironment((TableEnvironmentInternal) environment, options, loader);
     }
@@ -464,14 +465,19 @@ final class PlanningEnvironment {
         if (!RepeatedEvents.isDecided(options) && RepeatedEvents.matterIn(compiled, showsRows, analysis)) {
             options.put(KeyedChangelogs.OPTION.key(), "true");
         }
-        if (analysis.hasStructuredKeys(compiled)) {
-            options.put(StructuredKeys.EVERYWHERE.key(), "true");
-        }
-        if (analysis.onlyLooksDecorrelated(compiled)) {
-            options.put(SoundPlan.DECORRELATED_BY_FLINK.key(), "false");
-        }
+        List<PlanCorrection> corrections = new ArrayList<>(AppliedCorrections.take(environment.getConfig()));
+        analysis.addEngineSettings(compiled, options, corrections);
         return new PlannedScript(
-                json, options, tables, List.copyOf(places), List.copyOf(jars), functions.calledBy(json), files, "");
+                json,
+                options,
+                tables,
+                List.copyOf(places),
+                List.copyOf(jars),
+                functions.calledBy(json),
+                files,
+                "",
+                List.of(),
+                new PlannerRevision(PlannerRevision.CURRENT, corrections));
     }
 
     SqlError translate(Throwable failure, SqlStatement statement) {

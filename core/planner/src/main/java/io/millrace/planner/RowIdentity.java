@@ -2,7 +2,6 @@ package io.millrace.planner;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.plan.Calc;
-import io.millrace.plan.LookupJoin;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Sink;
@@ -102,14 +101,6 @@ record RowIdentity(Kind kind, List<Integer> key, boolean hasTemporalFilters) {
         for (PlanNode node : sound.plan().nodes()) {
             if (node.inputs().isEmpty() || sound.input(node, 0).isInsertOnly()) {
                 continue;
-            }
-            if (node instanceof LookupJoin join && !join.requireUpsertMaterialize()) {
-                throw SqlError.in(
-                        statement,
-                        statement.identifier("SYSTEM_TIME").orElse(name),
-                        "Rows that change are looked up again, and may find other values, so table '" + name.value()
-                                + "' could not remove their old versions",
-                        "Use a regular join, without FOR SYSTEM_TIME AS OF, or select the key of the rows that change.");
             }
             Optional<String> function = node instanceof Calc calc
                     ? calc.projection().stream()

@@ -13,8 +13,9 @@ final class StatementText {
 
     private StatementText() {}
 
-    /** @param statement a query, an insert, or what defines a view or table by a query */
-    static String of(TableEnvironmentInternal environment, SqlStatement statement) {
+    /** @param given a query, an insert, or what defines a view or table by a query */
+    static String of(TableEnvironmentInternal environment, SqlStatement given) {
+        SqlStatement statement = OffsetsWithoutLimit.limited(given, environment.getConfig());
         SqlStatement nullable = GrandTotalArguments.nullable(statement);
         // An error has to be reported for the text that the user wrote.
         return rewritten(

@@ -15,6 +15,8 @@ import io.millrace.plan.json.PlanReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.flink.table.api.EnvironmentSettings;
+import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.types.RowKind;
 import org.junit.jupiter.api.Test;
 
@@ -123,14 +125,19 @@ class SoundPlanTest {
 
     @Test
     void theAnswerOfASubqueryForNullMeetsWhoAskedForIt() {
-        // With OR or IS NULL, the planner would see that the condition can hold for NULL.
-        Plan plan = planned("SELECT s.room, (SELECT COUNT(*) FROM guests g"
-                + " WHERE CAST(g.room AS STRING) > CONCAT_WS('', CAST(s.room AS STRING))) FROM stays s");
+        String query = "SELECT s.room, (SELECT COUNT(*) FROM guests g"
+                + " WHERE CAST(g.room AS STRING) > CONCAT_WS('', CAST(s.room AS STRING))) FROM stays s";
+        // Earlier releases stored Flink's own plan.
+        TableEnvironment flink = TableEnvironment.create(EnvironmentSettings.inStreamingMode());
+        Script.of("inn.sql", TABLES).statements().forEach(statement -> flink.executeSql(statement.text()));
+        Plan plan = PlanReader.read(
+                flink.compilePlanSql("INSERT INTO printed " + query).asJsonString());
         Plan byHand = planned(
                 "SELECT s.room, CAST(1 AS BIGINT) FROM stays s JOIN (SELECT DISTINCT room FROM stays) r ON r.room = s.room");
 
         assertThat(last(plan).join().filterNulls()).containsExactly(true);
         assertThat(last(sound(plan).plan()).join().filterNulls()).containsExactly(false);
+        assertThat(last(planned(query)).join().filterNulls()).containsExactly(false);
         assertThat(last(sound(byHand).plan()).join().filterNulls()).containsExactly(true);
     }
 

@@ -83,12 +83,12 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheConformanceTestsUseTheClassesOfFlinksPlanner() {
+    void onlyTheRewritesAndTheConformanceTestsUseTheClassesOfFlinksPlanner() {
         assertThat(MavenModule.ALL)
                 .filteredOn(module -> Stream.concat(module.dependencies().stream(), module.testDependencies().stream())
                         .anyMatch("flink-table-planner_2.12"::equals))
                 .extracting(MavenModule::folder)
-                .containsExactly("dev/conformance");
+                .containsExactly("core/rewrite", "dev/conformance");
     }
 
     @Test

@@ -48,7 +48,7 @@ record MavenModule(String folder, String artifactId, List<String> dependencies, 
         return ROOT.resolve(folder);
     }
 
-    private static List<String> select(Path pom, String xpath) {
+    static List<String> select(Path pom, String xpath) {
         try {
             NodeList nodes = (NodeList) XPathFactory.newDefaultInstance()
                     .newXPath()

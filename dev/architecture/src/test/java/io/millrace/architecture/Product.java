@@ -24,7 +24,10 @@ final class Product {
     private Product() {}
 
     static Path classFolder(MavenModule module) {
-        return module.path().resolve("target/classes/io/millrace");
+        Path ownBuild = Path.of(System.getProperty("build.directory", "target")).toAbsolutePath();
+        return module.path()
+                .resolve(Path.of("").toAbsolutePath().relativize(ownBuild))
+                .resolve("classes/io/millrace");
     }
 
     /** The names, without extension, of the main source files in these layers whose code contains a match. */

@@ -62,6 +62,7 @@ class SharedMechanismsTest {
                         "LibraryFetch", // a Maven repository can be a file: URL, which HttpClient does not read
                         "ServiceClient", // an HttpClient takes longer to create than `millrace status` to run
                         "ServiceCache", // reads the service lists of jars
+                        "PlannerBuild", // reads the directories of jars
                         "NeededClasses"); // reads class files from jars
     }
 
@@ -107,6 +108,10 @@ class SharedMechanismsTest {
                 .containsOnly(
                         "BrokerLog", // reads the log
                         "PartitionAppender", // writes it
+                        "LogCompactor", // compacts it
+                        // These sync it.
+                        "SegmentSync",
+                        "TransactionSync",
                         // These configure, start and stop the broker.
                         "BrokerSettings",
                         "DeletedLogs",

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +21,6 @@ public final class RequiredProgram {
 
     /** Folders to look into first, such as {@code /opt/postgresql-17:/opt/redis}; their {@code bin} will do as well. */
     private static final String FOLDER = "MILLRACE_TEST_PROGRAMS";
-
-    private static final Duration INSTALLATION_LIMIT = Duration.ofMinutes(20);
 
     private RequiredProgram() {}
 
@@ -84,7 +81,6 @@ public final class RequiredProgram {
 
     private static Path find(String[] names, String install, Predicate<Path> fits) {
         skipIfHidden(names[0]);
-        awaitInstallation();
         Optional<Path> program = folders().stream()
                 .flatMap(folder -> List.of(names).stream().map(folder::resolve))
                 .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file) && fits.test(file))
@@ -98,22 +94,6 @@ public final class RequiredProgram {
             throw new AssertionError(missing);
         }
         return skip(missing);
-    }
-
-    /** CI installs programs while the build starts, and keeps the file {@code FOLDER.installing} until it is done. */
-    private static void awaitInstallation() {
-        String folder = System.getenv(FOLDER);
-        if (folder == null) {
-            return;
-        }
-        try {
-            Await.until(
-                    "the programs are installed",
-                    INSTALLATION_LIMIT,
-                    () -> !Files.exists(Path.of(folder + ".installing")));
-        } catch (Exception e) {
-            throw new AssertionError(e);
-        }
     }
 
     /** Those of the user come first, then where Debian puts servers, which need not be on the path. */

@@ -63,18 +63,20 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
     private final BrokerServer broker;
     private final Path folder;
     private final RequestGate gate;
+    private final SegmentSync segments;
     private final Set<OpenPartition> listening = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
-    private BrokerLog(BrokerServer broker, Path folder, RequestGate gate) {
+    private BrokerLog(BrokerServer broker, Path folder, RequestGate gate, SegmentSync segments) {
+        this.segments = segments;
         this.broker = broker;
         this.folder = folder;
         this.gate = gate;
     }
 
     /** Makes the log of a running broker available until it is closed. */
-    static BrokerLog share(BrokerServer broker, int port, Path folder, RequestGate gate) {
-        BrokerLog log = new BrokerLog(broker, folder, gate);
+    static BrokerLog share(BrokerServer broker, int port, Path folder, RequestGate gate, SegmentSync segments) {
+        BrokerLog log = new BrokerLog(broker, folder, gate, segments);
         log.register(port);
         return log;
     }
@@ -160,6 +162,15 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
     @Override
     public boolean syncsEveryWrite() {
         return broker.config().getLong(BrokerSettings.FLUSH_INTERVAL_EVENTS) == 1;
+    }
+
+    @Override
+    protected void syncStored(TopicPartition name, long end) throws IOException {
+        kafka.cluster.Partition replica = replica(name);
+        UnifiedLog log = replica == null ? null : logOf(replica);
+        if (log != null) {
+            segments.sync(log, end);
+        }
     }
 
     @Override

@@ -32,6 +32,8 @@ final class BrokerSettings {
             "controller.quorum.voters",
             "log.dirs",
             "log.dir",
+            "log.cleaner.enable",
+            "log.cleaner.threads",
             "metadata.log.dir");
 
     private BrokerSettings() {}
@@ -98,6 +100,7 @@ final class BrokerSettings {
         settings.put("num.io.threads", "4");
         settings.put("background.threads", "2");
         settings.put("num.recovery.threads.per.data.dir", "2");
+
         // The cleaner takes its whole buffer at the start, and copies a log once for each buffer of keys: 32 MB hold a
         // million.
         long dedupeBytes =

@@ -65,6 +65,7 @@ public final class EmbeddedBroker implements AutoCloseable {
     private final DataDirectory directory;
     private final Listeners listeners;
     private final Faults faults;
+    private final SegmentSync segments = new SegmentSync();
 
     /** Null until started that far; a broker that fails on the way is closed as far as it came. */
     private @Nullable SharedServer shared;
@@ -73,6 +74,7 @@ public final class EmbeddedBroker implements AutoCloseable {
     private @Nullable BrokerServer broker;
     private @Nullable RequestGate gate;
     private @Nullable BrokerLog sharedLog;
+    private volatile @Nullable LogCompactor compactor;
     private List<String> losses = List.of();
     private boolean closed;
 
@@ -90,6 +92,11 @@ public final class EmbeddedBroker implements AutoCloseable {
      *     that was opened is closed again
      */
     public static EmbeddedBroker start(BrokerOptions options) {
+        return start(options, CompactionHolds.NONE);
+    }
+
+    /** The same with limits for the compaction of its topics. */
+    public static EmbeddedBroker start(BrokerOptions options, CompactionHolds holds) {
         DataDirectory directory = DataDirectory.open(options.dataDirectory());
         Listeners listeners;
         try {
@@ -101,7 +108,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         EmbeddedBroker broker = new EmbeddedBroker(options, directory, listeners);
         try {
             directory.addBallast();
-            broker.startServers();
+            broker.startServers(holds);
             return broker;
         } catch (BrokerException e) {
             broker.close();
@@ -113,7 +120,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
     }
 
-    private void startServers() throws Exception {
+    private void startServers(CompactionHolds holds) throws Exception {
         Map<String, String> settings = BrokerSettings.of(options, listeners, directory.kafkaFolder());
         KafkaConfig config = new KafkaConfig(settings, false);
         format(config);
@@ -122,20 +129,36 @@ public final class EmbeddedBroker implements AutoCloseable {
         LogEnds ends = LogEnds.beforeStart(directory.kafkaFolder());
         gate = RequestGate.open(directory.kafkaFolder());
         faults.watch();
-        SharedServer sharedServer = new SharedServer(
-                config,
-                stored._1(),
-                Time.SYSTEM,
-                new Metrics(),
-                CompletableFuture.completedFuture(
-                        QuorumConfig.parseVoterConnections(List.of(settings.get(QuorumConfig.QUORUM_VOTERS_CONFIG)))),
-                List.of(),
-                faults,
-                listeners);
+        KafkaConfig ofBroker = new LogCompactor.WithoutCleanerThreads(settings);
+        SharedServer sharedServer =
+                new SharedServer(
+                        config,
+                        stored._1(),
+                        Time.SYSTEM,
+                        new Metrics(),
+                        CompletableFuture.completedFuture(QuorumConfig.parseVoterConnections(
+                                List.of(settings.get(QuorumConfig.QUORUM_VOTERS_CONFIG)))),
+                        List.of(),
+                        faults,
+                        listeners) {
+                    @Override
+                    public KafkaConfig brokerConfig() {
+                        return ofBroker;
+                    }
+
+                    /** Under the name of this class, Kafka's progress messages would be shown to users. */
+                    @Override
+                    public String loggerName() {
+                        return SharedServer.class.getName();
+                    }
+                };
         synchronized (this) {
             shared = sharedServer;
             controller = new ControllerServer(sharedServer, KafkaRaftServer.configSchema(), stored._2());
             broker = new BrokerServer(sharedServer);
+        }
+        if (!directory.isTemporary()) {
+            gate.syncTransactions(new TransactionSync(broker, segments));
         }
         // The controller first: it holds the endpoints that the broker registers with.
         controller.startup();
@@ -144,6 +167,9 @@ public final class EmbeddedBroker implements AutoCloseable {
         }
         broker.startup();
         LogFlusher.start(broker, gate);
+        LogCompactor started = new LogCompactor(broker, holds);
+        compactor = started;
+        started.start();
         losses = ends.reportLosses();
     }
 
@@ -231,7 +257,7 @@ public final class EmbeddedBroker implements AutoCloseable {
         if (broker == null || gate == null || closed) {
             throw new IllegalStateException("The broker does not run.");
         } else if (sharedLog == null) {
-            sharedLog = BrokerLog.share(broker, port(), directory.kafkaFolder(), gate);
+            sharedLog = BrokerLog.share(broker, port(), directory.kafkaFolder(), gate, segments);
         }
         return sharedLog;
     }
@@ -334,6 +360,10 @@ public final class EmbeddedBroker implements AutoCloseable {
         synchronized (this) {
             brokerServer = broker;
             controllerServer = controller;
+        }
+        LogCompactor compacting = compactor;
+        if (compacting != null) {
+            compacting.close();
         }
         RequestGate requests = gate;
         if (brokerServer != null && requests != null) {

@@ -41,6 +41,7 @@ final class RequestGate implements AutoCloseable {
     private final DiskGuard disk;
     private volatile @Nullable LogOverlay overlay;
     private volatile @Nullable WritePause pause;
+    private volatile @Nullable TransactionSync transactions;
     private volatile boolean refusesTransactionEnds;
 
     private RequestGate(Path kafkaFolder, boolean needsOverlay) {
@@ -88,6 +89,10 @@ final class RequestGate implements AutoCloseable {
         }
     }
 
+    void syncTransactions(TransactionSync sync) {
+        transactions = sync;
+    }
+
     void attach(LogOverlay newOverlay) {
         overlay = newOverlay;
     }
@@ -109,6 +114,10 @@ final class RequestGate implements AutoCloseable {
         }
         if (api == ApiKeys.PRODUCE) {
             disk.check(actions);
+        }
+        TransactionSync sync = transactions;
+        if (sync != null) {
+            sync.before(api);
         }
         for (Action action : allowed) {
             ResourceType type = action.resourcePattern().resourceType();

@@ -18,6 +18,9 @@ class LogFlusherTest {
     /** Protects the topic {@code own} from its first record on, and {@code taken} from its second. */
     private static final class Overlay implements LogOverlay {
         @Override
+        public void sync() {}
+
+        @Override
         public long firstOwnOffset(TopicPartition name) {
             return Map.of("own", 0L, "taken", 1L).getOrDefault(name.topic(), Long.MAX_VALUE);
         }

@@ -62,4 +62,9 @@ public final class InternalTopics {
     public static boolean isHidden(String topic) {
         return topic.startsWith(VERSION_PREFIX) || topic.equals(VERSIONS);
     }
+
+    /** Whether a topic has the default name of a served table or a feed. The embedded broker compacts these only behind their readers. */
+    public static boolean holdsRows(String topic) {
+        return topic.startsWith(SERVED_PREFIX) || topic.startsWith(FEED_PREFIX);
+    }
 }

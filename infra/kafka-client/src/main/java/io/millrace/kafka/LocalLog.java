@@ -1,6 +1,7 @@
 package io.millrace.kafka;
 
 import io.millrace.base.DiskSpace;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -126,6 +127,23 @@ public abstract class LocalLog {
 
     /** Whether the broker acknowledges a record only when the disk has it. */
     public abstract boolean syncsEveryWrite();
+
+    /** Returns when no power failure takes the records of a partition before an offset. It may be interrupted. */
+    public final void sync(TopicPartition partition, long end) throws IOException {
+        LogOverlay attached = overlay;
+        if (attached != null && attached.firstOwnOffset(partition) < end) {
+            attached.sync();
+        }
+        syncOutsideOverlay(partition, end);
+    }
+
+    /** The same for those records that the overlay does not restore. */
+    public final void syncOutsideOverlay(TopicPartition partition, long end) throws IOException {
+        LogOverlay attached = overlay;
+        syncStored(partition, attached == null ? end : Math.min(end, attached.firstOwnOffset(partition)));
+    }
+
+    protected abstract void syncStored(TopicPartition partition, long end) throws IOException;
 
     /** Waits while a backup has paused all writes, which is two seconds at most. */
     public abstract void awaitWritable();

@@ -1,5 +1,6 @@
 package io.millrace.kafka;
 
+import java.io.IOException;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -15,6 +16,9 @@ public interface LogOverlay {
      * if it does not. It must not block.
      */
     long firstOwnOffset(TopicPartition name);
+
+    /** Returns when no power failure takes the records that it has published. */
+    void sync() throws IOException;
 
     /** A client asks for offsets of a topic, or deletes its records up to an offset. */
     void beforeOffsets(String topic);

@@ -30,6 +30,7 @@ public final class ServedFormat {
 
     private static final int SHORT_ID_LENGTH = 8;
     private static final Duration APPEND_ONLY_RETENTION = Duration.ofDays(7);
+    private static final Duration COMPACTION_LAG = Duration.ofHours(1);
     private static final String SEGMENT_BYTES = Integer.toString(64 << 20);
 
     /** Kafka's default of 1 MB would refuse rows that the engine can process. */
@@ -93,6 +94,17 @@ public final class ServedFormat {
             config.put(TopicConfig.RETENTION_MS_CONFIG, millis(retention.orElse(APPEND_ONLY_RETENTION)));
         }
         return new NewTopic(name, partitions, Optional.empty()).configs(config);
+    }
+
+    /** Where compaction cannot wait for the readers of a {@linkplain #newTopic topic}, it is delayed, so that they can replay after a crash. */
+    public static NewTopic withCompactionLag(NewTopic topic, String bootstrapServers) {
+        Map<String, String> config = new HashMap<>(topic.configs());
+        boolean waits = InternalTopics.holdsRows(topic.name())
+                && LocalLog.at(bootstrapServers).isPresent();
+        if (!waits && config.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains("compact")) {
+            config.put(TopicConfig.MIN_COMPACTION_LAG_MS_CONFIG, millis(COMPACTION_LAG));
+        }
+        return topic.configs(config);
     }
 
     /** The settings for the topic of a table without a key that keeps all its rows. */

@@ -62,6 +62,10 @@ public final class SqlEndpoint implements AutoCloseable {
         return server.port();
     }
 
+    public MomentQueries momentQueries() {
+        return new MomentQueries(database);
+    }
+
     /** For {@code POST /api/sql}. */
     public SqlQueries queries() {
         return queries;

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** A project whose served tables are all editable, and take their commits in memory. */
 final class MemoryProject implements ProjectEdits, AutoCloseable {
+    final AtomicInteger syncs = new AtomicInteger();
 
     final ServedTables tables = Shop.tables();
     final AtomicInteger commits = new AtomicInteger();
@@ -67,6 +68,11 @@ final class MemoryProject implements ProjectEdits, AutoCloseable {
     @Override
     public Defined define(String text, DdlClient client) {
         throw new SqlFailure(SqlState.UNKNOWN_TABLE, "no view");
+    }
+
+    @Override
+    public void sync() {
+        syncs.incrementAndGet();
     }
 
     @Override

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Queries that would take gigabytes. They run in a process of their own, which the operating system does not let grow that far. */
 @Tag("slow")
+@Tag("isolated")
 @EnabledOnOs(OS.LINUX)
 class QueryMemoryTest {
     private static final long CAP_KB = 1_500_000;

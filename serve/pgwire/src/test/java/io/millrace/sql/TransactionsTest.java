@@ -207,4 +207,18 @@ class TransactionsTest {
             threads.shutdown();
         }
     }
+
+    @Test
+    void aCommitWaitsForTheDiskUnlessTheSessionOptsOut() throws SQLException {
+        int syncs = project.syncs.get();
+        rows(one, "SET LOCAL synchronous_commit = off");
+        rows(one, "INSERT INTO moves VALUES (1)");
+        one.commit();
+        assertThat(project.syncs).hasValue(syncs);
+
+        rows(one, "INSERT INTO moves VALUES (2)");
+        one.commit();
+        rows(two, "INSERT INTO moves VALUES (3)");
+        assertThat(project.syncs).hasValue(syncs + 2);
+    }
 }

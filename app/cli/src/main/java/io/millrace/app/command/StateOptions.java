@@ -68,7 +68,8 @@ final class StateOptions {
             refuseFor("all input of this one is bounded: it is read from the beginning each time");
         }
         PipelineStates states = new PipelineStates(folder, new Addresses(log.address(), log.registry()), isSynced);
-        boolean hasRun = !isAnew && states.has(name, script); // then the native engine has all of it
+        boolean hasRun = !isAnew
+                && states.has(name, states.withAnyStoredPlan(name, script)); // then the native engine has all of it
         Optional<NodeCoverage> foreign = engine == EngineChoice.FLINK || hasRun
                 ? Optional.empty()
                 : runtime.coverage(script).stream()
@@ -85,7 +86,7 @@ final class StateOptions {
         }
         if (isAnew) {
             states.delete(name);
-        } else if (states.hasOther(name, script)) {
+        } else if (!hasRun && states.hasOther(name, script)) {
             throw new MillraceException(
                     ErrorCode.USAGE,
                     folder + " has the state of another version of " + name + ": what it computes has changed since",

@@ -239,14 +239,14 @@ final class UpCommand implements Callable<Integer> {
                 Stage stage = stage(project(claim, kafka, schemas), ready, service, address, terminal);
                 StateStore store = backup.openStateStore(folder, kafka, stage.states(), said::say);
                 Backups backups = new Backups(layout(kafka.dataDirectory()), backupSettings(), said::say);
-                Verifications verifications = new Verifications(
-                        service::checks,
-                        verify.settings(),
-                        FolderClaim.marks(folder).resolve("verified.json"),
-                        text -> said.say(null, text));
                 ProjectFeeds feeds = ProjectFeeds.open(
                         kafka.bootstrapServers(), layout(kafka.dataDirectory())::id, service::areAllPipelinesRunning);
-                SqlService sql = sqlPort.open(address, stage.serving(), service.edits(allowsDdl), terminal)) {
+                SqlService sql = sqlPort.open(address, stage.serving(), service.edits(allowsDdl), terminal);
+                Verifications verifications = new Verifications(
+                        () -> service.checks(sql.momentQueries()),
+                        verify.settings(),
+                        FolderClaim.marks(folder).resolve("verified.json"),
+                        text -> said.say(null, text))) {
             said.journal = journal;
             Serving serving = stage.serving();
             serving.answerBackups(backups);

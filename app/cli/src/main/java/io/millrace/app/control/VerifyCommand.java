@@ -162,6 +162,12 @@ public final class VerifyCommand implements Callable<Integer> {
                     default -> "was not verified: " + reason;
                 };
         List<String> lines = new ArrayList<>(List.of(result.path("table").asText() + " " + verdict + "."));
+        if (result.hasNonNull("method")) {
+            lines.add(
+                    result.path("method").asText().equals("duckdb")
+                            ? "  DuckDB ran the query over the stored rows of its inputs."
+                            : "  The query was planned afresh, and computed from scratch.");
+        }
         if (outcome.equals("unverifiable") && rows.isObject()) {
             lines.add("  Compared with " + reference + ": " + counts(rows) + ".");
         }

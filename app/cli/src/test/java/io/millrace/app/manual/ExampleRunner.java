@@ -1,34 +1,25 @@
 package io.millrace.app.manual;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.millrace.testkit.Await;
-import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
-/** Follows the tutorial in the working directory, then the examples of all other pages, then each {@link Scenario}. Exits with 1 if one fails. */
+/**
+ * Takes {@linkplain Step steps} through the manual in the working directory, on the one server that the tutorial starts, and writes the
+ * result of each into the folder {@code manual.results}. It ends as if it were killed.
+ */
 public final class ExampleRunner {
-    private static final String TUTORIAL = "docs/tutorial/README.md";
-
-    /** The tutorial's reader continues with it, still in PostgreSQL's dialect. */
-    private static final String CHANGES = "docs/guides/changes.md";
-
-    /** Gives the project the dialect of the remaining pages. */
-    private static final String SWITCH = "docs/tutorial/flink-dialect.md";
     /** The test has done this by choosing the working directory. */
     private static final String ENTER_FOLDER = "mkdir shop && cd shop";
 
@@ -38,102 +29,80 @@ public final class ExampleRunner {
     private static final Pattern READ = Pattern.compile("(?s)millrace (status|read|sql .*\"SELECT).*|psql .*\"SELECT.*"
             + "|curl -s \\S+|curl -s \\S+/api/(sql|features) .*");
 
-    private final PrintStream report = new PrintStream(System.out, true, UTF_8);
     private final Session session = new Session();
     private final ExampleProject project = new ExampleProject(session);
-    private final Map<String, Integer> counts = new TreeMap<>();
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private String place = "";
 
     private ExampleRunner() {}
 
+    /** @param arguments the names of the steps */
     public static void main(String[] arguments) {
-        ExampleRunner runner = new ExampleRunner();
-        boolean hasPassed = false;
+        int exitCode = 1;
         try {
-            hasPassed = runner.runAll();
+            new ExampleRunner().takeAll(List.of(arguments));
+            exitCode = 0;
         } catch (Exception | AssertionError e) {
-            runner.report.println("FAILED " + runner.place + ": " + e);
+            System.err.println(stackTrace(e));
         } finally {
-            Runtime.getRuntime().halt(hasPassed ? 0 : 1); // the server's data is not needed again
+            Runtime.getRuntime().halt(exitCode);
         }
     }
 
-    private boolean runAll() throws Exception {
-        run(Page.read(TUTORIAL));
-        Path sample = Path.of("examples/retail/countries.csv"); // README's commands run in a checkout
-        Files.createDirectories(sample.getParent());
-        Files.copy(Page.ROOT.resolve(sample), sample);
-        project.keep();
-        if (isSelected(CHANGES)) {
-            run(Page.read(CHANGES));
-            project.restore();
-        }
-        run(Page.read(SWITCH));
-        project.keep();
-        boolean hasPassed = true;
-        for (Page page : Page.withExamples()) {
-            if (!Set.of(TUTORIAL, CHANGES, SWITCH).contains(page.name()) && isSelected(page.name())) {
-                try {
-                    run(page);
-                } catch (RuntimeException | AssertionError e) {
-                    report.println("FAILED " + place + ": " + e);
-                    hasPassed = false;
+    private void takeAll(List<String> names) throws Exception {
+        Path results = Path.of(System.getProperty("manual.results"));
+        for (Step step : Step.all()) {
+            if (names.contains(step.name())) {
+                Step.Result result = attempt(step);
+                result.write(results, step);
+                if (result.outcome() != Step.Outcome.PASSED && step.isPrerequisite()) {
+                    break;
                 }
-                project.restore();
-            }
-        }
-        hasPassed &= runScenarios();
-        counts.forEach((kind, count) -> report.println(count + " " + kind));
-        report.println(cpuTime().toSeconds() + " CPU seconds");
-        return hasPassed;
-    }
-
-    private boolean runScenarios() throws Exception {
-        boolean hasPassed = true;
-        Deque<AutoCloseable> resources = new ArrayDeque<>();
-        for (Scenario scenario : Scenario.ALL) {
-            if (isSelected(scenario.page())) {
-                hasPassed &= passes(scenario, resources);
             }
         }
         for (AutoCloseable resource : resources) {
             resource.close();
         }
-        return hasPassed;
     }
 
-    private static boolean isSelected(String page) {
-        return page.matches(".*(" + System.getProperty("manual.pages", "") + ").*");
-    }
-
-    private static Duration cpuTime() {
-        return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
-    }
-
-    private boolean passes(Scenario scenario, Deque<AutoCloseable> resources) {
-        long startNanos = System.nanoTime();
-        Duration cpuBefore = cpuTime();
-        Page page = Page.read(scenario.page());
+    private Step.Result attempt(Step step) {
+        place = step.name();
         try {
-            new ScenarioRun(page, session, project, resources).execute(scenario.body());
-            counts.merge("blocks run in scenarios", page.blocksWithNeeds().size(), Integer::sum);
-            report.printf(
-                    "The scenario of %s took %d ms, and %d ms of CPU%n",
-                    page.name(),
-                    (System.nanoTime() - startNanos) / 1_000_000,
-                    cpuTime().minus(cpuBefore).toMillis());
+            take(step);
+            return new Step.Result(Step.Outcome.PASSED, "");
         } catch (TestAbortedException e) {
-            report.println("SKIPPED: the scenario of " + page.name() + ": " + e.getMessage());
+            return new Step.Result(Step.Outcome.SKIPPED, String.valueOf(e.getMessage()));
         } catch (Exception | AssertionError e) {
-            report.print("FAILED the scenario of " + page.name() + ": ");
-            e.printStackTrace(report);
-            return false;
+            return new Step.Result(Step.Outcome.FAILED, place + ": " + stackTrace(e));
         }
-        return true;
+    }
+
+    private static String stackTrace(Throwable failure) {
+        StringWriter text = new StringWriter();
+        failure.printStackTrace(new PrintWriter(text));
+        return text.toString();
+    }
+
+    private void take(Step step) throws Exception {
+        Scenario scenario = step.scenario();
+        if (scenario != null) {
+            new ScenarioRun(step.page(), session, project, resources).execute(scenario.body());
+        } else if (step.isPrerequisite()) {
+            run(step.page());
+            Path sample = Path.of("examples/retail/countries.csv"); // README's commands run in a checkout
+            Files.createDirectories(sample.getParent());
+            Files.copy(Page.ROOT.resolve(sample), sample, StandardCopyOption.REPLACE_EXISTING);
+            project.keep();
+        } else {
+            try {
+                run(step.page());
+            } finally {
+                project.restore();
+            }
+        }
     }
 
     private void run(Page page) throws Exception {
-        long startNanos = System.nanoTime();
         for (Page.Block block : page.blocks()) {
             place = block.place();
             switch (block.language()) {
@@ -145,11 +114,7 @@ public final class ExampleRunner {
         }
         project.save();
         place = page.name();
-        counts.merge("expressions evaluated", new ExpressionTables(session).check(page), Integer::sum);
-        long millis = (System.nanoTime() - startNanos) / 1_000_000;
-        if (millis >= 1000) {
-            report.println(page.name() + " took " + millis + " ms");
-        }
+        new ExpressionTables(session).check(page);
     }
 
     private void sql(Page.Block block) throws Exception {
@@ -157,7 +122,6 @@ public final class ExampleRunner {
             return; // see ManualCoverageTest
         }
         Session.requireLocal(block.text());
-        count("SQL blocks run");
         if (write(block)) {
             return;
         }
@@ -186,11 +150,9 @@ public final class ExampleRunner {
             Path folder = Files.createTempDirectory("settings");
             Files.writeString(folder.resolve("millrace.yaml"), block.text());
             session.millrace("config", folder.toString()).requireSuccess();
-            count("settings files read");
         } else if (block.firstLine().startsWith("# dashboards/") && write(block)) {
             project.save();
             project.queryDashboard(block.firstLine().replaceAll(".*/|\\.yaml", ""));
-            count("dashboards queried");
         }
     }
 
@@ -198,9 +160,8 @@ public final class ExampleRunner {
         if (block.needsMore()) {
             session.bash(block.text(), "-n").requireSuccess();
             for (ShellCommand command : ShellCommand.of(block)) {
-                Optional<List<String>> arguments = command.millraceArguments();
-                arguments.ifPresent(words -> CommandReference.root().parseArgs(words.toArray(String[]::new)));
-                count(arguments.isPresent() ? "millrace commands parsed" : "other commands parsed by bash");
+                command.millraceArguments()
+                        .ifPresent(words -> CommandReference.root().parseArgs(words.toArray(String[]::new)));
             }
             return;
         }
@@ -211,7 +172,6 @@ public final class ExampleRunner {
                 if (command.text().equals("millrace up")) {
                     project.awaitPipelines(Session.START_LIMIT);
                 }
-                count(command.expected() == null ? "commands run" : "commands run, with their output compared");
             }
         }
     }
@@ -248,9 +208,5 @@ public final class ExampleRunner {
                 .collect(Collectors.joining("\n"))
                 .stripTrailing();
         return printed.matches("(?s)" + regex) && result.exitCode() == (expected.contains("FAILED") ? 1 : 0);
-    }
-
-    private void count(String kind) {
-        counts.merge(kind, 1, Integer::sum);
     }
 }

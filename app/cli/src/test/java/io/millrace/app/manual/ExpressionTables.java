@@ -14,6 +14,8 @@ import java.util.stream.IntStream;
 
 /** Evaluates the examples in the tables of the function and type references, many in one query. */
 final class ExpressionTables {
+    private static final String FUNCTIONS = "docs/reference/functions.md";
+    private static final String TYPES = "docs/reference/types.md";
     private static final Pattern FUNCTION = Pattern.compile("(?m)^\\| `(.+?)` \\| (`.*?`|varies) \\| .* \\|$");
     private static final Pattern TYPE = Pattern.compile("(?m)^\\| `(.+?)` \\| `(.+?)` \\| .* \\|$");
     private static final String AGGREGATED = " FROM (VALUES (1, 'a'), (2, 'b'), (6, 'b')) AS t (x, s)";
@@ -24,16 +26,20 @@ final class ExpressionTables {
         this.session = session;
     }
 
-    /** Returns the number of examples, which is 0 for other pages. */
-    int check(Page page) throws IOException {
-        return switch (page.name()) {
-            case "docs/reference/functions.md" -> functions(page);
-            case "docs/reference/types.md" -> types(page);
-            default -> 0;
-        };
+    static boolean areOn(Page page) {
+        return page.name().equals(FUNCTIONS) || page.name().equals(TYPES);
     }
 
-    private int functions(Page page) throws IOException {
+    /** Does nothing for other pages. */
+    void check(Page page) throws IOException {
+        if (page.name().equals(FUNCTIONS)) {
+            functions(page);
+        } else if (page.name().equals(TYPES)) {
+            types(page);
+        }
+    }
+
+    private void functions(Page page) throws IOException {
         int aggregates = page.text().indexOf("## Aggregate functions");
         List<MatchResult> rows = FUNCTION.matcher(page.text()).results().toList();
         List<String> examples =
@@ -58,10 +64,9 @@ final class ExpressionTables {
         } else if (!wrong.isEmpty()) {
             throw new AssertionError(String.join("\n", wrong));
         }
-        return rows.size();
     }
 
-    private int types(Page page) throws IOException {
+    private void types(Page page) throws IOException {
         List<MatchResult> rows = TYPE.matcher(page.text()).results().toList();
         List<String> types = evaluate(
                 rows.stream().map(row -> "TYPEOF(" + row.group(2) + ")").toList(), "");
@@ -71,7 +76,6 @@ final class ExpressionTables {
                 throw new AssertionError(rows.get(i).group(2) + " has the type " + type);
             }
         }
-        return rows.size();
     }
 
     private List<String> evaluate(List<String> expressions, String from) throws IOException {

@@ -1,47 +1,36 @@
 package io.millrace.app.manual;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.millrace.app.CommandProcess;
 import io.millrace.testkit.RequiredProgram;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@link ExampleRunner} in a JVM of its own, because the examples depend on the working directory. */
+/** One test for each page and each scenario. {@code -Dmanual.pages=REGEX} selects pages. */
 @Tag("slow")
 @Tag(RequiredProgram.TAG)
 class ManualExamplesTest {
-    @Test
-    void everyExampleWorks(@TempDir Path temp) throws Exception {
+    @TempDir
+    private Path temp;
+
+    @TestFactory
+    Stream<DynamicTest> everyExampleWorks() throws Exception {
         Path psql = RequiredProgram.find("postgresql-client", "psql");
         Path curl = RequiredProgram.find("curl", "curl");
-        // Servers keep their files below it, and may run as another user.
-        Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
-        Path shop = Files.createDirectory(temp.resolve("shop"));
-        List<String> options = new ArrayList<>(List.of(
-                "-Duser.timezone=UTC",
-                "-Djava.io.tmpdir=" + Files.createDirectory(temp.resolve("tmp")),
-                "-Dmanual.root=" + Page.ROOT,
-                "-Dmanual.path=" + psql.getParent() + ":" + curl.getParent() + ":/usr/bin:/bin"));
-        for (String name : List.of("manual.update", "manual.pages", "manual.seconds")) {
-            if (System.getProperty(name) != null) {
-                options.add("-D" + name + "=" + System.getProperty(name));
-            }
-        }
-        try (CommandProcess runner = CommandProcess.start(shop, ExampleRunner.class, options, Scenario.ENVIRONMENT)) {
-            boolean hasEnded = runner.process().waitFor(24, TimeUnit.MINUTES);
-            String report = Files.readString(shop.resolve("stdout.txt"));
-            System.out.println(report);
-            assertThat(hasEnded ? runner.process().exitValue() : -1)
-                    .as("%s%nThe server's log:%n%s", report, runner.err())
-                    .isZero();
-        }
+        Pattern selected = Pattern.compile(System.getProperty("manual.pages", ""));
+        List<Step> steps = Step.all().stream()
+                .filter(step -> step.isPrerequisite()
+                        || selected.matcher(step.page().name()).find())
+                .toList();
+        ExampleProcess examples = new ExampleProcess(
+                temp, steps, "-Dmanual.path=" + psql.getParent() + ":" + curl.getParent() + ":/usr/bin:/bin");
+        return Stream.concat(
+                        steps.stream().map(step -> DynamicTest.dynamicTest(step.name(), () -> examples.await(step))),
+                        Stream.of(DynamicTest.dynamicTest("the servers stop", examples::awaitEnd)))
+                .onClose(examples::close);
     }
 }

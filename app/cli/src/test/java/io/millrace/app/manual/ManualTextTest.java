@@ -43,7 +43,9 @@ class ManualTextTest {
     /** Keys that Millrace writes into its own plans. */
     private static final Set<String> INTERNAL_OPTIONS = Set.of(
             "millrace.drop-offsets",
+            "millrace.internal.corrections",
             "millrace.internal.decorrelated-by-flink",
+            "millrace.internal.retain-results",
             "millrace.internal.structured-keys",
             "millrace.internal.totals-at-once");
 

@@ -8,8 +8,10 @@ import io.millrace.connect.kafka.DefaultBroker;
 import io.millrace.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +44,12 @@ final class Session {
             Pattern.compile("\\w+://|localhost|127\\.0\\.0\\.1|--(broker|registry|url)\\b"
                     + "|'connector' = '(?!(kafka|upsert-kafka|served|filesystem|faker)')"
                     + "|bootstrap\\.servers' = '(?!\\$\\{BROKER}')|CREATE (CATALOG|MODEL)");
+
+    /** The first tier of the tests has only a JDK, which can stand in for the tutorial's one use of curl. */
+    private static final boolean IS_WITHOUT_CURL = Boolean.getBoolean("manual.withoutCurl");
+
+    private static final Pattern GET = Pattern.compile("curl -s '([^']+)'");
+
     static final String API = "http://localhost:8080";
     private static final String REGISTRY = "http://localhost:8081";
     static final String SQL = "postgresql://127.0.0.1:5432/millrace";
@@ -135,6 +144,12 @@ final class Session {
             boolean isClient = text.matches("(?s).*\\b(curl|psql)\\b.*");
             if (!PROGRAMS.containsAll(command.programs()) || (isClient && rest.equals(text))) {
                 throw new AssertionError("Mark the example with 'Needs', or allow its programs: " + text);
+            }
+            Matcher get = GET.matcher(isClient ? withActualAddresses(text) : text);
+            if (IS_WITHOUT_CURL && get.matches()) {
+                try (InputStream body = URI.create(get.group(1)).toURL().openStream()) {
+                    return new Result(0, new String(body.readAllBytes(), UTF_8));
+                }
             }
             return bash(isClient ? withActualAddresses(text) : text);
         }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kills a server with a small heap while its state and tables grow far beyond it. Needs about 15 GB of disk. */
 @Tag("slow")
 @Tag("extended")
+@Tag("isolated")
 class LargerThanMemoryTest {
     private static final long HEAP_BYTES = 512L << 20;
     private static final List<String> JVM_OPTIONS = List.of(
@@ -48,7 +49,11 @@ class LargerThanMemoryTest {
     @AfterEach
     void stop() throws Exception {
         if (server != null) {
-            server.close();
+            try {
+                server.assertAlive();
+            } finally {
+                server.close();
+            }
         }
     }
 
@@ -133,6 +138,7 @@ class LargerThanMemoryTest {
 
             awaitResults(1, 7);
             server.close();
+            server = null;
         }
     }
 

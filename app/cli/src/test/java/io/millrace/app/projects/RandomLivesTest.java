@@ -51,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
  * append-only one gets every row once. The process is killed during some steps.
  */
 @Tag("slow")
+@Tag("smoke")
 class RandomLivesTest {
     private static final long FIRST_SEED = Long.getLong("oracle.from", 0);
     private static final int SEEDS = Integer.getInteger("oracle.seeds", 4);

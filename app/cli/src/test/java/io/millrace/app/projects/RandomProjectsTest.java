@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Pipelines are restarted at random, and the process is killed with events in flight.
  */
 @Tag("slow")
+@Tag("smoke")
 class RandomProjectsTest {
     private static final long FIRST_SEED = Long.getLong("oracle.from", 0);
     private static final int SEEDS = Integer.getInteger("oracle.seeds", 4);

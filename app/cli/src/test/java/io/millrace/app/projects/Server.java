@@ -19,6 +19,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -50,6 +51,7 @@ final class Server implements AutoCloseable {
     private static final boolean HAS_EXTERNAL_BROKER = Boolean.getBoolean("oracle.external");
 
     private final @Nullable EmbeddedBroker externalBroker;
+    private final Path folder;
     private final HttpClient http = HttpClient.newHttpClient();
     private final CommandProcess process;
     private final FolderClaim.Place place;
@@ -64,6 +66,11 @@ final class Server implements AutoCloseable {
     }
 
     Server(Path folder, int brokerPort, List<String> givenOptions) throws Exception {
+        this(folder, brokerPort, givenOptions, Map.of());
+    }
+
+    Server(Path folder, int brokerPort, List<String> givenOptions, Map<String, String> environment) throws Exception {
+        this.folder = folder;
         List<String> jvmOptions = new ArrayList<>(givenOptions);
         if (TRIMS_LOG) {
             jvmOptions.add("-Dmillrace.commit-file-bytes=0");
@@ -85,8 +92,8 @@ final class Server implements AutoCloseable {
             "--workers=1"
         };
         process = LAUNCHER.isEmpty()
-                ? CommandProcess.start(folder, Main.class, jvmOptions, arguments)
-                : CommandProcess.launch(Path.of(LAUNCHER), folder, jvmOptions, arguments);
+                ? CommandProcess.start(folder, Main.class, jvmOptions, environment, arguments)
+                : CommandProcess.launch(Path.of(LAUNCHER), folder, jvmOptions, environment, arguments);
         try {
             Await.until(
                     "the server listens",
@@ -132,8 +139,24 @@ final class Server implements AutoCloseable {
         return process.err();
     }
 
+    /** Fails if the process has ended by itself, with its exit code, its log, and the JVM's report of a crash if there is one. */
+    void assertAlive() throws IOException {
+        Process server = process.process();
+        if (!server.isAlive()) {
+            Path crash = folder.resolve("hs_err_pid" + server.pid() + ".log");
+            throw new AssertionError("The server has ended with exit code " + server.exitValue()
+                    + " (137 is SIGKILL, as from the kernel's OOM killer). It printed:\n" + process.out() + log()
+                    + (Files.exists(crash) ? Files.readString(crash) : ""));
+        }
+    }
+
     JsonNode get(String path) throws Exception {
         return send(request(path));
+    }
+
+    int statusOf(String path) throws Exception {
+        return http.send(request(path).build(), HttpResponse.BodyHandlers.discarding())
+                .statusCode();
     }
 
     void post(String path) throws Exception {

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables with a primary key. */
 @Tag("slow")
+@Tag("smoke")
 class UpsertTest {
     private static final String COLUMNS = "id INT NOT NULL, v STRING";
 

@@ -12,6 +12,7 @@ import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SplitOutput;
 import io.millrace.dataflow.TransactionLog;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -212,6 +213,11 @@ final class FedSource implements DecodingSource {
     @Override
     public @Nullable String logId(String split) {
         return topic.logId(split);
+    }
+
+    @Override
+    public void sync(String split, long position) throws IOException {
+        topic.sync(split, position);
     }
 
     @Override

@@ -12,6 +12,8 @@ import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.kafka.ConsumerProfile;
+import io.millrace.kafka.LocalLog;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -220,6 +222,15 @@ final class KafkaSource implements DecodingSource {
                 ? null
                 : topicIds.get(known.partition().topic());
         return id == null ? null : logIds.computeIfAbsent(id, Uuid::toString);
+    }
+
+    @Override
+    public void sync(String split, long position) throws IOException {
+        PartitionSplit known = splitsByName.get(split);
+        LocalLog log = LocalLog.at(scan.properties().bootstrapServers()).orElse(null);
+        if (known != null && log != null) {
+            log.sync(known.partition(), position);
+        }
     }
 
     @Override

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the reading of the embedded broker's log in the process with Kafka's consumer. */
 @Tag("slow")
+@Tag("smoke")
 class LogFetcherTest {
     private static final long FIRST_SEED = Long.getLong("oracle.from", 0);
     private static final int SEEDS = Integer.getInteger("oracle.seeds", 2);

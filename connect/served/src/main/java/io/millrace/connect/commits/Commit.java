@@ -8,6 +8,7 @@ final class Commit {
     private final EpochHeader header;
     private final List<LogWriter.Marker> markers;
     private final List<Chunk> chunks;
+    private final CommitInputs inputs;
 
     private volatile boolean isApplied;
 
@@ -16,7 +17,8 @@ final class Commit {
     private boolean isCoalesced;
 
     /** @param header in the long form */
-    Commit(EpochHeader header, List<LogWriter.Marker> markers, List<Chunk> chunks) {
+    Commit(EpochHeader header, List<LogWriter.Marker> markers, List<Chunk> chunks, CommitInputs inputs) {
+        this.inputs = inputs;
         this.header = header;
         this.markers = markers;
         this.chunks = List.copyOf(chunks);
@@ -33,6 +35,10 @@ final class Commit {
     /** In the order of their offsets within each partition. */
     List<Chunk> chunks() {
         return chunks;
+    }
+
+    CommitInputs inputs() {
+        return inputs;
     }
 
     long rows() {

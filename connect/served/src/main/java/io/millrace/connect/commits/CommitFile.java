@@ -1,10 +1,8 @@
 package io.millrace.connect.commits;
 
 import io.millrace.base.AtomicFile;
+import io.millrace.base.FrameFormat;
 import io.millrace.kafka.LocalLog;
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -15,19 +13,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.apache.flink.core.memory.DataOutputSerializer;
 
 /**
- * One file of the commit log: the format's version (int), then frames. A frame is the length of its body (int), the CRC32C of the body (int)
- * and the body; {@link CommitFormat} defines the bodies.
+ * One file of the commit log: the format's version (int), then {@linkplain FrameFormat#PLAIN frames}, whose bodies {@link CommitFormat}
+ * defines.
  *
  * <p>It uses no file channel, since pipelines are stopped by interrupts, and those close a channel for all its users. One thread at a time
  * may append; all else is thread-safe.
  */
 final class CommitFile {
-    private static final int VERSION = 1;
-    private static final int FRAME_HEADER_BYTES = 2 * Integer.BYTES;
+    static final int VERSION = 2;
 
     private final Path path;
     private final long number;
@@ -39,12 +35,6 @@ final class CommitFile {
 
     /** Guarded by this. The log holds one until it deletes the file. */
     private int references = 1;
-
-    /** Takes the body of a frame, which starts at a position of the file. */
-    @FunctionalInterface
-    interface FrameVisitor {
-        void visit(byte[] body, long position) throws IOException;
-    }
 
     private CommitFile(Path path, long number) throws IOException {
         this.path = path;
@@ -113,15 +103,8 @@ final class CommitFile {
 
     static void endFrame(DataOutputSerializer out, int bodyStart) {
         int length = out.length() - bodyStart;
-        ByteBuffer.wrap(out.getSharedBuffer(), bodyStart - FRAME_HEADER_BYTES, FRAME_HEADER_BYTES)
-                .putInt(length)
-                .putInt(checksum(out.getSharedBuffer(), bodyStart, length));
-    }
-
-    private static int checksum(byte[] bytes, int start, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, start, length);
-        return (int) crc.getValue();
+        byte[] header = FrameFormat.PLAIN.header(out.getSharedBuffer(), bodyStart, length);
+        System.arraycopy(header, 0, out.getSharedBuffer(), bodyStart - header.length, header.length);
     }
 
     void append(byte[] frames, int length) throws IOException {
@@ -147,6 +130,9 @@ final class CommitFile {
     /** Returns when the disk has all that was appended before the call. Callers that wait together share one flush. */
     void sync() throws IOException {
         long wanted = size;
+        if (syncedSize >= wanted) {
+            return;
+        }
         synchronized (syncing) {
             if (syncedSize < wanted) {
                 long covered = size;
@@ -159,44 +145,16 @@ final class CommitFile {
     /** Reads the body of a frame. */
     byte[] read(long position, int length) throws IOException {
         byte[] frame = new byte[length];
-        byte[] header = new byte[FRAME_HEADER_BYTES];
+        byte[] header = new byte[FrameFormat.HEADER_BYTES];
         synchronized (reading) {
-            reading.seek(position - FRAME_HEADER_BYTES);
+            reading.seek(position - header.length);
             reading.readFully(header);
             reading.readFully(frame);
         }
-        if (ByteBuffer.wrap(header).getInt(Integer.BYTES) != checksum(frame, 0, length)) {
+        if (ByteBuffer.wrap(header).getInt(Integer.BYTES) != FrameFormat.checksum(frame, 0, length)) {
             throw new IOException(path + " is damaged at byte " + position);
         }
         return frame;
-    }
-
-    /** Visits the frames up to the first that is incomplete or damaged; returns how many bytes of the file are left from there. */
-    long scan(FrameVisitor visitor) throws IOException {
-        try (DataInputStream in = new DataInputStream(new BufferedInputStream(new FileInputStream(path.toFile())))) {
-            // A power failure can leave zeros in place of what was written.
-            int version = size < Integer.BYTES ? 0 : in.readInt();
-            if (version == 0) {
-                return size;
-            } else if (version != VERSION) {
-                throw new IOException(path + " has version " + version + ", and this release reads version " + VERSION);
-            }
-            long position = Integer.BYTES;
-            while (size - position > FRAME_HEADER_BYTES) {
-                int length = in.readInt();
-                int expected = in.readInt();
-                if (length <= 0 || length > size - position - FRAME_HEADER_BYTES) {
-                    break;
-                }
-                byte[] body = in.readNBytes(length);
-                if (checksum(body, 0, body.length) != expected) {
-                    break;
-                }
-                visitor.visit(body, position + FRAME_HEADER_BYTES);
-                position += FRAME_HEADER_BYTES + (long) length;
-            }
-            return size - position;
-        }
     }
 
     /** Keeps the file readable until {@link #release}, even if it is deleted; false if it is closed already. */

@@ -22,6 +22,9 @@ final class CommitFiles {
     private DataOutputSerializer buffer = new DataOutputSerializer(1 << 16);
     private CommitFile file;
 
+    /** The synced size of the file, as its last frame about that has it. */
+    private long notedSize;
+
     /** Set if the rest of a failed commit could not be removed: a recovery would not read beyond it. */
     private @Nullable IOException damage;
 
@@ -41,6 +44,7 @@ final class CommitFiles {
         file = CommitFile.create(folder, former.number() + 1);
         numbers.clear();
         damage = null;
+        notedSize = 0;
         return former;
     }
 
@@ -65,6 +69,10 @@ final class CommitFiles {
         long sizeBefore = file.size();
         boolean isWritten = false;
         try {
+            if (file.syncedSize() > notedSize) {
+                notedSize = file.syncedSize();
+                CommitFormat.writeSynced(notedSize, buffer);
+            }
             List<Chunk> chunks = new ArrayList<>();
             for (LogWriter.Part part : parts) {
                 long[] next = ends.computeIfAbsent(part.table().topic(), ReservedTopic::reservedEnds);

@@ -1,15 +1,18 @@
 package io.millrace.connect.commits;
 
+import io.millrace.base.FileAppend;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.core.memory.DataInputDeserializer;
 import org.apache.flink.core.memory.DataOutputSerializer;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +24,20 @@ import org.jspecify.annotations.Nullable;
  * TABLE   1, number (int), topic (UTF), topic id (two longs), {@link TableLayout#write}; before the table's first rows in each file
  * ROWS    2, table number (int), partitions (int), for each: first offset, end offset (longs) and leader epoch (int);
  *         {@link TableLayout#writeRows}; if there are several partitions, that of each row (int)
- * COMMIT  3, the long form of the epoch header (bytes), markers (int), for each: key and value (bytes)
+ * COMMIT  3, the long form of the epoch header (bytes), markers (int), for each: key and value (bytes);
+ *         since version 2: input positions (int), for each: topic (UTF), partition (int), topic id (two longs), end offset (long);
+ *         epoch records (byte: 0 none, 1 plain, 2 with all bits inverted): their file (UTF), their offset in it (long), the records (bytes)
+ * SYNCED  4, the size of the file that the disk had when this was written (long); since version 2
  * </pre>
  */
 final class CommitFormat {
     private static final byte TABLE = 1;
     private static final byte ROWS = 2;
     private static final byte COMMIT = 3;
+    static final byte SYNCED = 4;
+    static final int SYNCED_BYTES = 1 + Long.BYTES;
+    private static final byte NO_RECORDS = 0;
+    private static final byte INVERTED_RECORDS = 2;
     private static final int BYTES_PER_PARTITION = 2 * Long.BYTES + Integer.BYTES;
 
     private CommitFormat() {}
@@ -96,7 +106,61 @@ final class CommitFormat {
             writeBytes(marker.key(), out);
             writeBytes(marker.value(), out);
         }
+        writeInputs(commit.inputs(), out);
         CommitFile.endFrame(out, body);
+    }
+
+    static void writeSynced(long size, DataOutputSerializer out) throws IOException {
+        int body = CommitFile.beginFrame(out);
+        out.writeByte(SYNCED);
+        out.writeLong(size);
+        CommitFile.endFrame(out, body);
+    }
+
+    private static void writeInputs(CommitInputs inputs, DataOutput out) throws IOException {
+        out.writeInt(inputs.positions().size());
+        for (CommitInputs.Position position : inputs.positions()) {
+            out.writeUTF(position.partition().topic());
+            out.writeInt(position.partition().partition());
+            out.writeLong(position.topicId().getMostSignificantBits());
+            out.writeLong(position.topicId().getLeastSignificantBits());
+            out.writeLong(position.end());
+        }
+        FileAppend records = inputs.records();
+        out.writeByte(records == null ? NO_RECORDS : INVERTED_RECORDS);
+        if (records != null) {
+            out.writeUTF(records.file().toString());
+            out.writeLong(records.offset());
+            writeBytes(inverted(records.bytes()), out);
+        }
+    }
+
+    private static CommitInputs readInputs(DataInput in) throws IOException {
+        List<CommitInputs.Position> positions = new ArrayList<>();
+        for (int count = in.readInt(); count > 0; count--) {
+            positions.add(new CommitInputs.Position(
+                    new TopicPartition(in.readUTF(), in.readInt()),
+                    new Uuid(in.readLong(), in.readLong()),
+                    in.readLong()));
+        }
+        byte form = in.readByte();
+        if (form == NO_RECORDS) {
+            return new CommitInputs(positions, null);
+        }
+        Path file = Path.of(in.readUTF());
+        long offset = in.readLong();
+        byte[] bytes = readBytes(in);
+        return new CommitInputs(
+                positions, new FileAppend(file, offset, form == INVERTED_RECORDS ? inverted(bytes) : bytes));
+    }
+
+    /** Epoch records are frames themselves. Within a torn commit they would pass for intact frames behind it, which means damage. */
+    private static byte[] inverted(byte[] bytes) {
+        byte[] inverted = new byte[bytes.length];
+        for (int i = 0; i < bytes.length; i++) {
+            inverted[i] = (byte) ~bytes[i];
+        }
+        return inverted;
     }
 
     private static void writeBytes(byte[] bytes, DataOutput out) throws IOException {
@@ -113,12 +177,12 @@ final class CommitFormat {
     /**
      * Adds the complete commits of a file to a list, without their rows for topics that were deleted.
      *
-     * @return how many bytes at the end of the file are no frames
+     * @throws DamagedFileException if no crash explains what the file has
      */
-    static long readCommits(CommitFile file, Topics topics, List<Commit> commits) throws IOException {
+    static CommitScanner.End readCommits(CommitFile file, Topics topics, List<Commit> commits) throws IOException {
         Map<Integer, LoggedTable> tables = new HashMap<>();
         List<Chunk> chunks = new ArrayList<>();
-        return file.scan((body, position) -> {
+        return new CommitScanner(file.path()).scan((body, position) -> {
             DataInputDeserializer in = new DataInputDeserializer(body);
             switch (in.readByte()) {
                 case TABLE -> {
@@ -131,13 +195,14 @@ final class CommitFormat {
                 case ROWS -> {
                     LoggedTable table = tables.get(in.readInt());
                     if (table != null) {
-                        chunks.add(new Chunk(table, new Chunk.Place(file, position, body.length), readOffsets(in)));
+                        chunks.add(new Chunk(table, new Chunk.Place(file, position, body.limit()), readOffsets(in)));
                     }
                 }
                 case COMMIT -> {
                     commits.add(readCommit(in, chunks));
                     chunks.clear();
                 }
+                case SYNCED -> {}
                 default -> throw new IOException(file.path() + " has an unknown frame at byte " + position);
             }
         });
@@ -154,7 +219,7 @@ final class CommitFormat {
         return offsets;
     }
 
-    private static Commit readCommit(DataInput in, List<Chunk> chunks) throws IOException {
+    private static Commit readCommit(DataInputDeserializer in, List<Chunk> chunks) throws IOException {
         EpochHeader header = EpochHeader.decode(readBytes(in));
         if (header == null) {
             throw new IOException("a commit has a malformed header");
@@ -163,6 +228,6 @@ final class CommitFormat {
         for (int count = in.readInt(); count > 0; count--) {
             markers.add(new LogWriter.Marker(readBytes(in), readBytes(in)));
         }
-        return new Commit(header, markers, chunks);
+        return new Commit(header, markers, chunks, in.available() > 0 ? readInputs(in) : CommitInputs.NONE);
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.connect.commits;
 
+import io.millrace.base.Causes;
+import io.millrace.base.DamagedFileException;
 import io.millrace.base.Threads;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -71,6 +73,16 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
                             () -> recover(log), task -> Threads.startDaemon("millrace-export", task))
                     .join();
         } catch (CompletionException e) {
+            if (Causes.root(e) instanceof DamagedFileException damage) {
+                throw new MillraceException(
+                        ErrorCode.DATA,
+                        "The commit log " + log.folder().resolve(damage.file()) + " is damaged: " + damage.reason(),
+                        "The file is unchanged. Restore the project from a backup. Or move the files "
+                                + LocalLog.OVERLAY_FILE_PREFIX
+                                + "* out of that folder, which can lose recent writes to editable tables;"
+                                + " then start again, run 'millrace verify', and reset the views that differ.",
+                        e);
+            }
             throw new MillraceException(
                     ErrorCode.IO,
                     "The commit log in " + log.folder() + " cannot be opened: " + e.getCause(),
@@ -101,7 +113,17 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
 
     /** A writer for one start of a pipeline. */
     public LogWriter newWriter() {
-        return new LogWriter(this);
+        return new LogWriter(this, log.syncsEveryWrite());
+    }
+
+    /** A writer for editable tables. Its commits have no inputs, and never wait for the disk; {@link #syncEdits} does. */
+    public LogWriter newEditWriter() {
+        return new LogWriter(this, false);
+    }
+
+    /** Returns when no power failure takes the commits to editable tables so far. Callers that wait together share one flush. */
+    public void syncEdits() throws IOException {
+        queue.syncFile();
     }
 
     /**
@@ -144,6 +166,11 @@ public final class CommitLog implements LogOverlay, AutoCloseable {
     public long firstOwnOffset(TopicPartition name) {
         ReservedTopic topic = isClosed ? null : reserved(name.topic());
         return topic == null || topic.isDeleted() ? Long.MAX_VALUE : topic.firstOffset(name.partition());
+    }
+
+    @Override
+    public void sync() throws IOException {
+        queue.sync(log);
     }
 
     @Override

@@ -1,12 +1,16 @@
 package io.millrace.connect.commits;
 
+import io.millrace.kafka.LocalLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /** The commits that are in the log's files and wait for their export. Its monitor is the log's lock. */
@@ -28,6 +32,10 @@ final class CommitQueue {
     private final ExportSchedule<LogWriter, Commit> schedule = new ExportSchedule<>();
     private final long createdNanos = System.nanoTime();
     private final List<LogWriter> released = new ArrayList<>();
+
+    /** How far the commits have read each partition, until that is synced. */
+    private final ConcurrentMap<TopicPartition, Long> unsyncedInputs = new ConcurrentHashMap<>();
+
     private CompletableFuture<Void> nextRound = new CompletableFuture<>();
     private boolean isRoundWanted;
     private boolean isAllWanted;
@@ -39,13 +47,11 @@ final class CommitQueue {
     /**
      * One pass of the exporter.
      *
-     * @param newest the file that has the last of the commits
      * @param retired files that are deleted once the disk has their rows in the topics
      * @param released writers that give up their topics then
      */
     record Round(
             ExportSchedule.Due<LogWriter, Commit> due,
-            CommitFile newest,
             List<CommitFile> retired,
             List<LogWriter> released,
             CompletableFuture<Void> done) {}
@@ -75,6 +81,9 @@ final class CommitQueue {
             boolean unused = files.newest().retain();
         }
         ends.forEach((topic, end) -> topic.add(commit, end));
+        for (CommitInputs.Position input : commit.inputs().positions()) {
+            unsyncedInputs.merge(input.partition(), input.end(), Math::max);
+        }
         long before = dueNanos();
         schedule.add(writer, commit, writer.exportIntervalNanos(), nowNanos());
         waitingRows += commit.rows();
@@ -87,6 +96,23 @@ final class CommitQueue {
 
     synchronized CommitFile newestFile() {
         return files.newest();
+    }
+
+    /** Returns when the disk has all commits so far and the events that they were computed from, so that a recovery keeps them. */
+    void sync(LocalLog log) throws IOException {
+        for (Map.Entry<TopicPartition, Long> input : unsyncedInputs.entrySet()) {
+            log.syncOutsideOverlay(input.getKey(), input.getValue());
+            unsyncedInputs.remove(input.getKey(), input.getValue());
+        }
+        syncFile();
+    }
+
+    /** The same without those events. */
+    void syncFile() throws IOException {
+        CommitFile newest = newestFile();
+        if (newest.hasFrames()) {
+            newest.sync();
+        }
     }
 
     long pendingBytes() {
@@ -170,7 +196,7 @@ final class CommitQueue {
             retired = tryRoll();
         }
         due.commits().values().forEach(commits -> commits.forEach(commit -> waitingRows -= commit.rows()));
-        Round round = new Round(due, newest, retired, List.copyOf(released), nextRound);
+        Round round = new Round(due, retired, List.copyOf(released), nextRound);
         released.clear();
         nextRound = new CompletableFuture<>();
         isRoundWanted = false;

@@ -1,11 +1,15 @@
 package io.millrace.connect.commits;
 
+import io.millrace.base.AtomicFile;
+import io.millrace.base.FileAppend;
 import io.millrace.connect.format.ByteSink;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LogAppender;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,6 +36,9 @@ final class Export {
     private final LocalLog log;
     private final Map<ByteBuffer, LogWriter.Marker> markers = new LinkedHashMap<>();
     private final Set<ReservedTopic> unsynced = new HashSet<>();
+
+    /** The epoch logs whose records only the commit log protects. */
+    private final Set<Path> epochLogs = new HashSet<>();
 
     Export(LocalLog log) {
         this.log = log;
@@ -75,6 +82,12 @@ final class Export {
         }
         commits.forEach(
                 commit -> commit.markers().forEach(marker -> markers.put(ByteBuffer.wrap(marker.key()), marker)));
+        for (Commit commit : commits) {
+            FileAppend records = commit.inputs().records();
+            if (records != null) {
+                epochLogs.add(records.file());
+            }
+        }
         return correctionNanos;
     }
 
@@ -146,6 +159,14 @@ final class Export {
             }
             unsynced.remove(topic);
         }
+        for (Path file : epochLogs) {
+            try {
+                AtomicFile.sync(CommitInputs.resolve(log, file));
+            } catch (NoSuchFileException e) {
+                // A snapshot has replaced it.
+            }
+        }
+        epochLogs.clear();
         if (log.partitionCount(InternalTopics.EPOCHS) > 0) {
             epochs().sync();
         }

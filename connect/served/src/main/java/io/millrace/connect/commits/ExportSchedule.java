@@ -45,7 +45,7 @@ final class ExportSchedule<W, C> {
     /**
      * What is to be exported now.
      *
-     * @param syncs whether the log is synced first, and the markers of all exported commits are written afterwards
+     * @param syncs whether the markers of all exported commits are written afterwards
      */
     record Due<W, C>(Map<W, List<C>> commits, boolean syncs, boolean isTick) {}
 

@@ -112,9 +112,7 @@ final class Exporter {
         if (!writers.isEmpty() && space.isCritical() && queue.pendingBytes() * JSON_FACTOR > space.freeBytes()) {
             throw new IOException(space.problem()); // Kafka does not survive a full disk
         }
-        if (present.retired().isEmpty() && (present.due().syncs() || log.syncsEveryWrite())) {
-            present.newest().sync();
-        }
+        queue.sync(log); // a row in a topic cannot be taken back
         long correctionNanos = 0;
         for (; !writers.isEmpty(); writers.remove()) {
             LogWriter writer = writers.element().getKey();

@@ -2,6 +2,7 @@ package io.millrace.connect.commits;
 
 import io.millrace.base.Threads;
 import io.millrace.data.Batch;
+import io.millrace.dataflow.EpochInputs;
 import io.millrace.dataflow.Steps;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.kafka.ServedFormat.EpochHeader;
@@ -46,6 +47,7 @@ public final class LogWriter implements AutoCloseable {
     private static final Executor LATE = Threads.onDemand("millrace-late-commits", 2);
 
     private final CommitLog log;
+    private final boolean syncsEveryCommit;
     private final String id = EpochHeader.LOG_WRITER_PREFIX
             + ServedFormat.shortId(UUID.randomUUID().toString());
     private final List<ReservedTopic> topics = new CopyOnWriteArrayList<>();
@@ -70,8 +72,9 @@ public final class LogWriter implements AutoCloseable {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Marker(byte[] key, byte[] value) {}
 
-    LogWriter(CommitLog log) {
+    LogWriter(CommitLog log, boolean syncsEveryCommit) {
         this.log = log;
+        this.syncsEveryCommit = syncsEveryCommit;
     }
 
     /** Identifies this writer in markers and headers. */
@@ -149,9 +152,11 @@ public final class LogWriter implements AutoCloseable {
     /**
      * Commits an epoch of all tables, whole or not at all. It waits while the disk is full, or the export is far behind.
      *
+     * @param inputs what the rows were computed from, beyond the inputs of the earlier commits
      * @return completes when the tables of this process have the rows; null if nothing was committed because the writer is released
      */
-    public @Nullable CompletableFuture<Void> commit(long epoch, List<Part> parts, List<Marker> markers)
+    public @Nullable CompletableFuture<Void> commit(
+            long epoch, List<Part> parts, List<Marker> markers, EpochInputs.Unsynced inputs)
             throws IOException, InterruptedException {
         if (!parts.isEmpty()) {
             awaitRoom();
@@ -166,13 +171,14 @@ public final class LogWriter implements AutoCloseable {
         }
         Map<ReservedTopic, long[]> ends = new HashMap<>();
         List<Chunk.Content> contents = parts.stream().allMatch(Part::fitsInMemory) ? new ArrayList<>() : null;
+        CommitInputs stored = CommitInputs.of(inputs, log.localLog());
         Commit commit = log.queue()
                 .append(
                         this,
                         parts,
                         ends,
                         epoch,
-                        chunks -> new Commit(header(epoch, chunks), markers, chunks),
+                        chunks -> new Commit(header(epoch, chunks), markers, chunks, stored),
                         contents);
         if (commit == null) {
             return null;
@@ -230,7 +236,7 @@ public final class LogWriter implements AutoCloseable {
     }
 
     private void publish(CommitFile file, Map<ReservedTopic, long[]> ends) throws IOException {
-        if (log.localLog().syncsEveryWrite()) {
+        if (syncsEveryCommit) {
             file.sync();
         }
         Steps.done("commit appended");

@@ -1,20 +1,28 @@
 package io.millrace.connect.commits;
 
+import io.millrace.base.FileAppend;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.LocalLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Completes the export of an earlier process: each partition gets the committed rows beyond its end. It can be repeated after a crash. */
+/**
+ * Completes the export of an earlier process: each partition gets the committed rows beyond its end, and each epoch log the records that it
+ * has lost. A commit whose input a power failure has taken is dropped, with all that builds on it. It can be repeated after a crash.
+ */
 final class Recovery {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
 
@@ -46,17 +54,14 @@ final class Recovery {
     }
 
     private void export(List<CommitFile> files) throws IOException {
-        List<Commit> commits = new ArrayList<>();
-        for (CommitFile file : files) {
-            file.sync();
-            long unreadable = CommitFormat.readCommits(file, this::find, commits);
-            if (unreadable > 0) {
-                // Only a prefix of the log is consistent.
-                LOG.warn(
-                        "The last {} bytes of {} are incomplete or damaged. Pipelines deliver the epochs from there on again.",
-                        unreadable,
-                        file.path());
-                break;
+        List<Commit> commits = withIntactInput(read(files));
+        for (Commit commit : commits) {
+            for (CommitInputs.Position input : commit.inputs().positions()) {
+                log.sync(input.partition(), input.end());
+            }
+            FileAppend records = commit.inputs().records();
+            if (records != null) {
+                new FileAppend(CommitInputs.resolve(log, records.file()), records.offset(), records.bytes()).redo();
             }
         }
         find(InternalTopics.EPOCHS, log.topicId(InternalTopics.EPOCHS));
@@ -64,6 +69,76 @@ final class Recovery {
         export.write(commits, topic -> true);
         export.writeMarkers();
         export.sync();
+    }
+
+    private List<Commit> read(List<CommitFile> files) throws IOException {
+        List<Commit> commits = new ArrayList<>();
+        for (CommitFile file : files) {
+            file.sync();
+            CommitScanner.End end = CommitFormat.readCommits(file, this::find, commits);
+            // A file is synced before the next one begins, and since version 2 before its rows are exported.
+            boolean isLast = file.equals(files.get(files.size() - 1));
+            if (end.isTorn() && (!isLast || (end.version() > 1 && isAnyTopicAhead(commits)))) {
+                throw CommitScanner.lostAfterSync(file.path(), end.position());
+            }
+        }
+        return commits;
+    }
+
+    private static boolean isAnyTopicAhead(List<Commit> commits) {
+        Map<ReservedTopic, Chunk> last = new HashMap<>();
+        commits.forEach(commit -> commit.chunks().forEach(chunk -> last.put(chunk.topic(), chunk)));
+        return last.values().stream().anyMatch(chunk -> IntStream.range(0, chunk.partitionCount())
+                .anyMatch(number -> chunk.topic().committedEnds()[number] > chunk.end(number)));
+    }
+
+    /** Each writer's commits before the first one that has read lost events, or rows of a dropped commit. */
+    private List<Commit> withIntactInput(List<Commit> commits) throws IOException {
+        // The input of these was synced. If damage has taken it since, their pipelines report that.
+        int exported = commits.size();
+        while (exported > 0 && commits.get(exported - 1).chunks().stream().noneMatch(Recovery::isExported)) {
+            exported--;
+        }
+        List<Commit> kept = new ArrayList<>();
+        Set<String> cutWriters = new HashSet<>();
+        Map<TopicPartition, Long> keptEnds = new HashMap<>();
+        for (Commit commit : commits) {
+            String writer = commit.header().writer();
+            if (kept.size() >= exported && (cutWriters.contains(writer) || !hasInput(commit, keptEnds))) {
+                cutWriters.add(writer);
+                continue;
+            }
+            kept.add(commit);
+            for (Chunk chunk : commit.chunks()) {
+                for (int number = 0; number < chunk.partitionCount(); number++) {
+                    keptEnds.put(new TopicPartition(chunk.topic().name(), number), chunk.end(number));
+                }
+            }
+        }
+        if (kept.size() < commits.size()) {
+            LOG.info(
+                    "{} commits to served tables are dropped, because a power failure has taken their input.",
+                    commits.size() - kept.size());
+        }
+        return kept;
+    }
+
+    private static boolean isExported(Chunk chunk) {
+        return IntStream.range(0, chunk.partitionCount())
+                .anyMatch(number -> chunk.topic().committedEnds()[number] > chunk.start(number));
+    }
+
+    /** A topic that was deleted is no loss of this kind. */
+    private boolean hasInput(Commit commit, Map<TopicPartition, Long> keptEnds) throws IOException {
+        for (CommitInputs.Position input : commit.inputs().positions()) {
+            ReservedTopic topic = find(input.partition().topic(), input.topicId());
+            if (topic != null
+                    && input.end() > topic.firstOffset(input.partition().partition())
+                    && input.end() > keptEnds.getOrDefault(input.partition(), 0L)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private @Nullable ReservedTopic find(String name, Uuid id) throws IOException {

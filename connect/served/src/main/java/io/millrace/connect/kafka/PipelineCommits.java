@@ -3,6 +3,7 @@ package io.millrace.connect.kafka;
 import io.millrace.connect.commits.LogWriter;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.EpochInputs;
 import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.StagedOutput;
 import java.io.IOException;
@@ -33,6 +34,7 @@ final class PipelineCommits {
 
     private volatile @Nullable LogWriter writer;
     private volatile boolean usesTransactions;
+    private volatile @Nullable EpochInputs inputs;
 
     // Of the epoch that is being handed over.
     private final Map<TableSink, List<StagedOutput>> parts = new LinkedHashMap<>();
@@ -78,6 +80,12 @@ final class PipelineCommits {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** See {@link io.millrace.dataflow.Sink#protect}. */
+    boolean protect(TableSink table, EpochInputs ofPipeline) {
+        inputs = ofPipeline;
+        return logged.contains(table);
     }
 
     /** Takes what a table has of an epoch; null if it has to deliver that itself. */
@@ -129,11 +137,17 @@ final class PipelineCommits {
         }
     }
 
-    private static @Nullable CompletableFuture<Void> append(
+    private @Nullable CompletableFuture<Void> append(
             LogWriter own, long number, List<LogWriter.Part> rows, List<LogWriter.Marker> markers)
             throws InterruptedException {
         try {
-            return own.commit(number, rows, markers);
+            EpochInputs known = inputs;
+            CompletableFuture<Void> applied =
+                    own.commit(number, rows, markers, known == null ? EpochInputs.Unsynced.NONE : known.take());
+            if (applied == null && known != null) {
+                known.sync(); // a transaction delivers the rows instead
+            }
+            return applied;
         } catch (IOException | UncheckedIOException e) {
             throw new MillraceException(
                     ErrorCode.IO,

@@ -181,7 +181,8 @@ public final class ServedConnector implements KafkaBackedConnector {
                 options.find(ServedOptions.PARTITIONS),
                 options.find(ServedOptions.RETENTION));
         options.checkAllRead();
-        return topic;
+        return ServedFormat.withCompactionLag(
+                topic, ServedOptions.bootstrapServers(table.options()).orElse(""));
     }
 
     private static TableDefinition asKafkaTable(TableDefinition table, String topic) {

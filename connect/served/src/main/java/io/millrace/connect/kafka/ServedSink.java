@@ -2,12 +2,14 @@ package io.millrace.connect.kafka;
 
 import io.millrace.data.Batch;
 import io.millrace.dataflow.DeadLetter;
+import io.millrace.dataflow.EpochInputs;
 import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.dataflow.VersionedSink;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -257,6 +259,16 @@ final class ServedSink implements VersionedSink, KafkaSink.Neighbor {
     @Override
     public @Nullable String waitingFor() {
         return table.waitingFor();
+    }
+
+    @Override
+    public boolean protect(EpochInputs inputs) {
+        return table.protect(inputs);
+    }
+
+    @Override
+    public void sync() throws IOException {
+        table.sync();
     }
 
     @Override

@@ -9,12 +9,14 @@ import io.millrace.connect.commits.TableLayout;
 import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
+import io.millrace.dataflow.EpochInputs;
 import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.kafka.ServedFormat.EpochHeader;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -408,6 +410,18 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     public @Nullable String waitingFor() {
         String inLog = commits.waitingFor();
         return inLog == null ? kafka.waitingFor() : inLog;
+    }
+
+    @Override
+    public boolean protect(EpochInputs inputs) {
+        return commits.protect(this, inputs);
+    }
+
+    @Override
+    public void sync() throws IOException {
+        if (route != null) {
+            route.log().sync();
+        }
     }
 
     @Override

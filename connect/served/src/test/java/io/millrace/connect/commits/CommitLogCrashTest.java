@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.connect.commits.MemoryLog.Row;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchBuilder;
+import io.millrace.dataflow.EpochInputs;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.LocalLog;
 import java.io.IOException;
@@ -48,6 +49,7 @@ class CommitLogCrashTest {
     private static final int PIPELINES = 2;
     private static final int STEPS = 30;
     private static final int KEYS = 500;
+    private static final int BLOCK_BYTES = 512;
 
     @TempDir
     Path temporary;
@@ -128,7 +130,8 @@ class CommitLogCrashTest {
             appended.add(end);
             LogWriter.Marker marker = new LogWriter.Marker(
                     name.getBytes(UTF_8), Integer.toString(epoch).getBytes(UTF_8));
-            Objects.requireNonNull(writer.commit(epoch, parts, List.of(marker))).get();
+            Objects.requireNonNull(writer.commit(epoch, parts, List.of(marker), EpochInputs.Unsynced.NONE))
+                    .get();
             acknowledged = epoch;
         }
 
@@ -168,17 +171,17 @@ class CommitLogCrashTest {
             topics.put("p" + i + "-appended", 1 + random.nextInt(3));
         }
         MemoryLog memory = new MemoryLog(Files.createDirectory(temporary.resolve("live")), topics);
-        // An export on request does not wait for the disk, so a power failure can leave rows of epochs that are lost.
+
         boolean exportsOnRequest = random.nextBoolean();
         Random crashes = new Random(random.nextLong());
         try (CommitLog log = CommitLog.open(memory)) {
             memory.beforeChange = () -> {
                 if (crashes.nextInt(12) == 0) {
-                    takeImage(memory, log, exportsOnRequest || crashes.nextBoolean() ? null : crashes);
+                    takeImage(memory, log, crashes.nextBoolean() ? null : crashes);
                 }
             };
             memory.beforeSync = () -> {
-                if (!exportsOnRequest && crashes.nextInt(4) == 0) {
+                if (crashes.nextInt(4) == 0) {
                     takeImage(memory, log, crashes);
                 }
             };
@@ -240,12 +243,24 @@ class CommitLogCrashTest {
             int synced = known == null ? 0 : (int) known.syncedSize();
             byte[] bytes = Files.readAllBytes(file);
             if (power != null && known != null) {
-                int kept = synced + power.nextInt(bytes.length - synced + 1);
-                bytes = Arrays.copyOf(Arrays.copyOf(bytes, kept), power.nextBoolean() ? kept : bytes.length);
+                bytes = afterPowerFailure(bytes, synced, power);
             }
             Files.write(folder.resolve(file.getFileName()), bytes);
         }
         images.add(new Image(memory.crashed(folder, power), acknowledged, power != null));
+    }
+
+    /** Behind its synced part, the file ends at any byte, or has blocks that were never written. A disk does not write half a block. */
+    private static byte[] afterPowerFailure(byte[] written, int synced, Random power) {
+        int position = synced + power.nextInt(written.length - synced + 1);
+        if (power.nextBoolean()) {
+            return Arrays.copyOf(written, position);
+        }
+        int block = position - position % BLOCK_BYTES;
+        int end = power.nextBoolean() ? written.length : Math.min(written.length, block + BLOCK_BYTES);
+        byte[] left = written.clone();
+        Arrays.fill(left, Math.max(synced, block), end, (byte) 0);
+        return left;
     }
 
     /** For a log that was closed, and so has deleted its files. */

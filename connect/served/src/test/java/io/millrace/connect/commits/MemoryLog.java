@@ -247,6 +247,14 @@ final class MemoryLog extends LocalLog {
     }
 
     @Override
+    protected void syncStored(TopicPartition partition, long end) {
+        MemoryPartition stored = topics.get(partition.topic()).get(partition.partition());
+        if (end > 0) {
+            stored.synced = stored.batches.size();
+        }
+    }
+
+    @Override
     public boolean syncsEveryWrite() {
         return false;
     }

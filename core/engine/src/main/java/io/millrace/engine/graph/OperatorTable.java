@@ -33,6 +33,7 @@ import io.millrace.operators.lateral.CorrelateOperator;
 import io.millrace.operators.lateral.LookupJoinOperator;
 import io.millrace.operators.lateral.LookupSource;
 import io.millrace.operators.lateral.MaterializedLookupJoinOperator;
+import io.millrace.operators.lateral.RetainedResultsOperator;
 import io.millrace.operators.match.MatchOperator;
 import io.millrace.operators.over.OverAggregateOperator;
 import io.millrace.operators.process.FromChangelogOperator;
@@ -96,6 +97,7 @@ import io.millrace.plan.WindowJoin;
 import io.millrace.plan.WindowRank;
 import io.millrace.plan.WindowTableFunction;
 import io.millrace.plan.changelog.KeyedChangelogs;
+import io.millrace.plan.changelog.RetainedResults;
 import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.changelog.StructuredKeys;
 import io.millrace.plan.changelog.WideAverages;
@@ -187,6 +189,10 @@ final class OperatorTable {
                     .toList();
         }
         OperatorFactory factory = keepingLateRows(node, factory(node));
+        if (sound.retainsResults(node)) {
+            factory = RetainedResultsOperator.factory(
+                    factory, input(node, 0), RetainedResults.stateKey(plan, node), node.outputType(), stateTtlMillis());
+        }
         List<Integer> folded = versionFeeds.foldedKey(node);
         if (folded != null) {
             factory = EachChangeOperator.factory(factory, Columns.toArray(folded));
@@ -218,12 +224,19 @@ final class OperatorTable {
     /** How a node wants its rows where the plan has no exchange before it, or another one. */
     private @Nullable Routing routing(PlanNode node) {
         if (node instanceof RowOrdinals ordinals) {
-            int[] key = RowOrdinalsOperator.shardKey(ordinals, input(ordinals, 0));
-            return key.length == 0 ? new Routing.Single() : new Routing.ByKey(key);
+            return byKey(RowOrdinalsOperator.shardKey(ordinals, input(ordinals, 0)));
+        } else if (sound.retainsResults(node)) {
+            return RetainedResults.shardKey(plan, node)
+                    .map(key -> byKey(Columns.toArray(key)))
+                    .orElse(null);
         }
         return node instanceof LookupJoin join && join.requireUpsertMaterialize()
                 ? new Routing.ByKey(MaterializedLookupJoinOperator.upsertKey(join, input(join, 0)))
                 : null;
+    }
+
+    private static Routing byKey(int[] key) {
+        return key.length == 0 ? new Routing.Single() : new Routing.ByKey(key);
     }
 
     private OperatorFactory factory(PlanNode node) {

@@ -28,7 +28,7 @@ public final class OptionMeaning {
 
     private static final Pattern SETTING_WITH_MEANING =
             Pattern.compile("table\\.local-time-zone|pipeline\\.global-job-parameters|millrace\\.on-overflow"
-                    + "|millrace\\.recursion\\.max-iterations|millrace\\.internal\\.(structured-keys|decorrelated-by-flink)"
+                    + "|millrace\\.recursion\\.max-iterations|millrace\\.internal\\.(structured-keys|decorrelated-by-flink|retain-results)"
                     + "|table\\.exec\\.(?!async|mini-batch|resource|source\\.idle-timeout|uid).*");
 
     private OptionMeaning() {}

@@ -1,9 +1,9 @@
 package io.millrace.engine.journal;
 
+import io.millrace.base.DamagedFileException;
+import io.millrace.base.FrameFormat;
+import io.millrace.base.FrameReader;
 import io.millrace.base.Json;
-import io.millrace.engine.recovery.DamagedFileException;
-import io.millrace.engine.recovery.FrameFormat;
-import io.millrace.engine.recovery.FrameReader;
 import io.millrace.engine.recovery.StateFiles;
 import java.io.Closeable;
 import java.io.IOException;
@@ -138,6 +138,12 @@ final class JournalFile {
                 hasEnded = !readFrame() || (isSorted && !frame.hasRemaining());
             }
             return hasEnded ? null : JournalEntry.read(frame);
+        }
+
+        /** Skips to the next frame of a log, and returns its offset; -1 at the end. */
+        long nextFrame() throws IOException {
+            long offset = file.position();
+            return !hasEnded && readFrame() ? offset : -1;
         }
 
         /** Returns false at the end of a log. */

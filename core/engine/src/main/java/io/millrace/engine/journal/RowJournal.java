@@ -1,10 +1,12 @@
 package io.millrace.engine.journal;
 
+import io.millrace.base.DamagedFileException;
 import io.millrace.data.Batch;
 import io.millrace.engine.recovery.StateFiles;
 import io.millrace.engine.recovery.StateFolder;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -152,6 +155,49 @@ public final class RowJournal implements Closeable {
             codec.encode(batch, frame);
             append(epoch, frame);
         }
+    }
+
+    /** Whether a later epoch has written rows. The parameters are those of {@link #discardAfter}. */
+    public boolean hasRowsAfter(long epoch, long firstReplayed) throws IOException {
+        return !logsAfter(epoch, firstReplayed).isEmpty();
+    }
+
+    /**
+     * Removes what later epochs wrote. Call it before the first append.
+     *
+     * @param firstReplayed the first epoch after the snapshot; the logs from before that are not read
+     */
+    public void discardAfter(long epoch, long firstReplayed) throws IOException {
+        for (Map.Entry<String, Long> cut : logsAfter(epoch, firstReplayed).entrySet()) {
+            String name = cut.getKey();
+            try (InputStream in = files.read(name);
+                    StateFiles.Growing kept = files.create(name + StateFolder.NEW)) {
+                kept.write(in.readNBytes(Math.toIntExact(cut.getValue())));
+                kept.sync();
+            }
+            files.rename(name + StateFolder.NEW, name);
+        }
+    }
+
+    /** By name of a log that has later epochs, the offset at which they start. */
+    private Map<String, Long> logsAfter(long epoch, long firstReplayed) throws IOException {
+        Map<String, Long> offsets = new TreeMap<>();
+        List<Long> logs = numbers(LOG);
+        long oldest = ALL;
+        for (int i = logs.size() - 1; i >= 0 && oldest >= firstReplayed; i--) {
+            String name = prefix + LOG + logs.get(i);
+            try (JournalFile.Reader reader = new JournalFile.Reader(files, name, false)) {
+                for (long offset = reader.nextFrame(); offset >= 0; offset = reader.nextFrame()) {
+                    oldest = Math.min(oldest, reader.epoch());
+                    if (reader.epoch() > epoch) {
+                        offsets.putIfAbsent(name, offset);
+                    }
+                }
+            } catch (DamagedFileException e) {
+                // The pipeline can run without these rows. Whatever needs them reports the damage.
+            }
+        }
+        return offsets;
     }
 
     /** Notes that these keys are about to be written by another version. */

@@ -1,9 +1,12 @@
 package io.millrace.engine.recovery;
 
+import io.millrace.base.FileAppend;
+import io.millrace.base.FrameFormat;
 import io.millrace.dataflow.InputDigest;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
 import io.millrace.state.StateOutput;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -13,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the record of every epoch before anything of it leaves the engine, and which epochs have arrived everywhere. What is
- * written here outlives the process, not a power failure.
+ * written here outlives the process; for a power failure, see {@link #sync} and {@link #takeUnsynced}.
  *
  * <p>A file begins with {@link #MAGIC}; then come entries, each in a {@linkplain FrameFormat#PLAIN frame}. Splits are
  * named once a file and have numbers from then on. Used by one thread, but for {@link #newFileFrom} and {@link #close}.
@@ -35,6 +38,9 @@ final class EpochLog implements AutoCloseable {
     /** In place of the number of events, for a range without a digest. */
     static final int NO_DIGEST = -1;
 
+    /** More than this is synced, not copied. */
+    private static final int MAX_UNSYNCED_BYTES = 1 << 20;
+
     private final StateFolder folder;
     private final List<String> nodes;
     private final Map<SplitName, Integer> splits = new HashMap<>();
@@ -43,6 +49,9 @@ final class EpochLog implements AutoCloseable {
     private int named;
 
     private StateFiles.@Nullable Growing file;
+
+    /** The end of the file since it was last synced or taken. Null if the file has to be synced: it is new, or that end is too long. */
+    private @Nullable ByteArrayOutputStream unsynced;
 
     private boolean isClosed;
     private long firstOfFile;
@@ -163,7 +172,21 @@ final class EpochLog implements AutoCloseable {
     synchronized void sync() throws IOException {
         if (file != null) {
             file.sync();
+            unsynced = new ByteArrayOutputStream();
         }
+    }
+
+    /** What was written since the last call, for a write-ahead log; null if the disk has it. */
+    synchronized @Nullable FileAppend takeUnsynced() throws IOException {
+        if (file == null || unsynced == null) {
+            sync();
+            return null;
+        }
+        byte[] bytes = unsynced.toByteArray();
+        unsynced.reset();
+        return bytes.length == 0
+                ? null
+                : new FileAppend(folder.path(StateFolder.epochs(firstOfFile)), file.size() - bytes.length, bytes);
     }
 
     /** All epochs up to this one have arrived at all destinations. */
@@ -211,6 +234,11 @@ final class EpochLog implements AutoCloseable {
         bytes.put(start, FrameFormat.PLAIN.header(bytes.array(), body, length));
         to.write(bytes.array());
         named = splits.size();
+        if (unsynced != null && bytes.capacity() <= MAX_UNSYNCED_BYTES - unsynced.size()) {
+            unsynced.writeBytes(bytes.array());
+        } else {
+            unsynced = null;
+        }
     }
 
     private void openFile(long firstEpoch) throws IOException {
@@ -220,6 +248,7 @@ final class EpochLog implements AutoCloseable {
         closeFile();
         splits.clear();
         named = 0;
+        unsynced = null;
         file = folder.files().create(StateFolder.epochs(firstEpoch));
         firstOfFile = firstEpoch;
         if (arrived > 0) {

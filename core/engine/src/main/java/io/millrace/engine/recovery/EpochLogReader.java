@@ -1,5 +1,8 @@
 package io.millrace.engine.recovery;
 
+import io.millrace.base.DamagedFileException;
+import io.millrace.base.FrameFormat;
+import io.millrace.base.FrameReader;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.InputDigest;

@@ -293,7 +293,7 @@ public record SavedState(
     }
 
     /** The last epoch that the state will have when all have been run again. */
-    private long lastEpoch() {
+    public long lastEpoch() {
         return epochs.isEmpty() ? firstEpoch - 1 : epochs.get(epochs.size() - 1).epoch();
     }
 
@@ -307,13 +307,23 @@ public record SavedState(
         if (!hasLost && newest < nextEpoch) {
             return this;
         }
+        if (hasLost && isBehind(remembered)) {
+            LostInput.mark(folder);
+        }
         LOG.warn(
-                "Some data from just before the restart is lost, as after a power failure: results of events"
-                        + " that no longer exist may stay, and others may be delivered again ({}).",
+                "Some data from just before the restart is lost, as after a power failure: {} ({}).",
+                isBehind(remembered)
+                        ? "results of events that no longer exist may stay, and others may be delivered again"
+                        : "only sinks without transactions can have results of it",
                 folder.path());
         long next = newest + 2;
         EpochLog.goOn(folder, lastEpoch(), next);
         return new SavedState(folder, firstEpoch, stateBytes, sources, epochs, next, arrived, true);
+    }
+
+    /** Whether one of these epochs, which destinations have, is not among those that are left. */
+    public boolean isBehind(Collection<Long> remembered) {
+        return remembered.stream().anyMatch(epoch -> epoch > lastEpoch());
     }
 
     /** The last epoch that anybody knows of. */

@@ -1,5 +1,8 @@
 package io.millrace.engine.recovery;
 
+import io.millrace.base.DamagedFileException;
+import io.millrace.base.FrameFormat;
+import io.millrace.base.FrameReader;
 import io.millrace.state.StateInput;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.millrace.engine.recovery;
 
+import io.millrace.base.FrameFormat;
 import io.millrace.state.StateOutput;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.millrace.engine.recovery;
 
+import io.millrace.base.ReadableFiles;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -12,28 +12,17 @@ import java.util.List;
  * <p>What was written is there when the process has died. A power failure leaves what was synced; the rest may end anywhere,
  * and any of its blocks may read as zeros.
  */
-public interface StateFiles {
+public interface StateFiles extends ReadableFiles {
     /** The files of a folder that exists. */
     static StateFiles of(Path folder) {
         return new FilesOnDisk(folder);
     }
 
-    /** The smallest unit that a power failure loses; file systems use multiples of it. */
-    default int blockBytes() {
-        return 512;
-    }
-
     /** In alphabetical order. */
     List<String> names() throws IOException;
 
-    /** Bytes of a file. */
-    long size(String name) throws IOException;
-
     /** When a file was last written. */
     long modifiedMillis(String name) throws IOException;
-
-    /** A file from its first byte on. To skip bytes costs nothing. */
-    InputStream read(String name) throws IOException;
 
     /** A new file without bytes; takes the place of one of that name. */
     Growing create(String name) throws IOException;

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
  * cold-*           spilled state; spilled-N lists what a snapshot needs of it
  * rows-*           journals of keyed sinks, and the rows of served tables that another version has replaced
  * transition.json  how the state was derived from that of another version
+ * lost-input       see {@link LostInput}
  * lock             held by the process that uses the folder
  * </pre>
  *

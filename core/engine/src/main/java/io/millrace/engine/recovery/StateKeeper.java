@@ -1,5 +1,6 @@
 package io.millrace.engine.recovery;
 
+import io.millrace.base.FileAppend;
 import io.millrace.base.Job;
 import io.millrace.base.Scheduler;
 import io.millrace.dataflow.Steps;
@@ -117,6 +118,11 @@ public final class StateKeeper implements AutoCloseable {
         log.sync();
     }
 
+    /** The records since the last call, for a write-ahead log; null if the disk has them. */
+    public @Nullable FileAppend takeUnsyncedRecords() throws IOException {
+        return isSynced ? null : log.takeUnsynced();
+    }
+
     /** Snapshots are written in the background from now on. */
     public void start() {
         Job started = Scheduler.SNAPSHOTS.add(folder.lineage().pipeline() + "-state", this::write);
@@ -210,6 +216,11 @@ public final class StateKeeper implements AutoCloseable {
     /** What is waited for; null while nothing is. */
     public @Nullable String waitingFor() {
         return waitingFor;
+    }
+
+    /** Null unless sinks have results of lost events. */
+    public @Nullable LostInput lostInput() {
+        return LostInput.in(folder);
     }
 
     /** The newest snapshot; null if there is none yet. */

@@ -2,6 +2,7 @@ package io.millrace.engine.recovery;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.AtomicFile;
+import io.millrace.base.DamagedFileException;
 import io.millrace.base.Json;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.InputDigest;
@@ -96,6 +97,35 @@ public final class StoredProgress {
         try (StateFolder folder = StateFolder.open(path, pipeline)) {
             return read(folder, folder.newestSnapshot());
         }
+    }
+
+    /**
+     * By split, the first position that a recovery may read again: that of the oldest valid snapshot. The pipeline may be running.
+     *
+     * @param idleSinceMillis a state whose last epoch is in a snapshot from before this time replays nothing
+     */
+    public static Map<String, Long> replayPositions(Path path, long idleSinceMillis) throws IOException {
+        Map<String, Long> positions = new HashMap<>();
+        if (!StateFolder.hasSnapshot(path)) {
+            return positions;
+        }
+        StateFolder folder = new StateFolder(path, "");
+        List<Long> snapshots = folder.snapshots();
+        long newest = snapshots.get(0);
+        long oldest = snapshots.get(snapshots.size() - 1);
+        List<String> nodes = new AnyNodes();
+        EpochLogReader.Contents log = EpochLogReader.read(folder, nodes, oldest);
+        if (log.next() <= newest && folder.files().modifiedMillis(StateFolder.snapshot(newest)) < idleSinceMillis) {
+            return positions;
+        }
+        for (Frontier source : SavedState.readHead(folder, oldest, nodes, (kind, part) -> false)
+                .values()) {
+            source.positions().forEach((split, position) -> positions.merge(split, position, Math::min));
+        }
+        for (EpochRecord epoch : log.epochs()) {
+            epoch.opened().forEach(opened -> positions.merge(opened.split().split(), opened.position(), Math::min));
+        }
+        return positions;
     }
 
     /** Needs no snapshot, and reads only the newest file of the epoch log. Null if the folder has no state. */

@@ -323,7 +323,7 @@ final class Committer {
 
     private boolean handle(Message next) throws Exception {
         if (next instanceof Delivery delivery) {
-            if (lasting != null && !lasting.record(delivery.epoch(), delivery.staged())) {
+            if (lasting != null && !lasting.record(delivery.epoch(), delivery.staged(), this::waitingEpochs)) {
                 return false;
             }
             commit(delivery.epoch(), delivery);
@@ -347,6 +347,13 @@ final class Committer {
             hasEnded = true;
         }
         return true;
+    }
+
+    private List<EpochRecord> waitingEpochs() {
+        return queue.stream()
+                .filter(Delivery.class::isInstance)
+                .map(message -> ((Delivery) message).epoch())
+                .toList();
     }
 
     private void commit(EpochRecord epoch, Delivery delivery) throws Exception {

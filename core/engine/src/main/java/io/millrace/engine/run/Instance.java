@@ -544,6 +544,11 @@ final class Instance implements OperatorContext, Output {
     }
 
     @Override
+    public boolean fitsInMemory(long stateBytes) {
+        return share.canPin(stateBytes);
+    }
+
+    @Override
     public ColdState coldState() {
         return share.cold();
     }

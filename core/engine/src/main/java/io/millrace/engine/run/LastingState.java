@@ -2,12 +2,15 @@ package io.millrace.engine.run;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.EpochInputs;
 import io.millrace.dataflow.Lineage;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.journal.RowJournal;
 import io.millrace.engine.recovery.Frontier;
+import io.millrace.engine.recovery.LostInput;
 import io.millrace.engine.recovery.SavedState;
 import io.millrace.engine.recovery.SnapshotExtent;
 import io.millrace.engine.recovery.StateKeeper;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +58,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
     private final Graph graph;
     private final Dataflow dataflow;
     private final StateKeeper keeper;
+    private final UnsyncedInputs inputs;
     private final ReplayCheck replayCheck;
     private final SinkHolds holds;
     private final SinkJournals journals;
@@ -107,6 +112,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
                 saved == null ? 0 : saved.arrived(),
                 holds.forRecovery(remembered),
                 settings.isSynced());
+        this.inputs = new UnsyncedInputs(graph, keeper);
         keeper.listen(this);
         dataflow.keepRowsOf(journals.tables());
         dataflow.follow(holds.transition());
@@ -173,7 +179,10 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
             throws InterruptedException {
         SavedState saved = SavedState.find(
                 settings.folder(), graph.keys(), holds.forRecovery(remembered), new SourceInputs(graph));
-        if (saved != null && saved.hasLost()) {
+        if (saved != null
+                && saved.hasLost()
+                && (remembered.size() < graph.sinks().size()
+                        || saved.isBehind(holds.forRecovery(remembered).values()))) {
             ReplayCheck.rebuildIfPossible(graph, "the end of its input or of its epoch log was lost");
         }
         dataflow.keepAnswers();
@@ -202,7 +211,27 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         StateCalls.run(settings.folder(), () -> {
             holds.hidden().restoreJournals(journals, settings.folder(), from.arrived());
             journals.dropOthers();
+            discardLostEpochs(from);
         });
+    }
+
+    /** A journal can outlast the records of its last epochs. Their rows stay in it only if the sink may have them. */
+    private void discardLostEpochs(SavedState from) throws IOException {
+        long last = from.lastEpoch();
+        for (String table : journals.tables()) {
+            RowJournal journal = journals.journal(table);
+            boolean mayHaveThem = graph.sinksOf(table).stream()
+                    .map(GraphNode.SinkNode::index)
+                    .anyMatch(sink ->
+                            !holds.isHeld(sink, last + 1) && remembered.getOrDefault(sink, Long.MAX_VALUE) > last);
+            if (!mayHaveThem) {
+                journal.discardAfter(last, from.firstEpoch());
+            } else if (from.hasLost()
+                    && !from.isBehind(remembered.values())
+                    && journal.hasRowsAfter(last, from.firstEpoch())) {
+                LostInput.mark(settings.folder());
+            }
+        }
     }
 
     /** Two INSERTs into one table must not take each other for the same one that was started again. */
@@ -348,15 +377,54 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         return positions.of(split);
     }
 
-    /** Writes what has to be on disk before an epoch leaves; if that is not possible, the epoch has to wait. On the commit thread. */
-    boolean record(EpochRecord epoch, List<Dataflow.Staged> staged) {
-        return (isRecorded(epoch.epoch()) || keeper.record(epoch))
-                && (journals.tables().isEmpty() || keeper.tryWriting(() -> journals.append(epoch.epoch(), staged)));
+    /**
+     * Writes what has to be on disk before an epoch leaves; if that is not possible, the epoch has to wait. On the commit thread.
+     *
+     * @param waiting the epochs that have run and not left, in order. They share a sync
+     */
+    boolean record(EpochRecord epoch, List<Dataflow.Staged> staged, Supplier<List<EpochRecord>> waiting) {
+        if (!record(epoch)) {
+            return false;
+        }
+        boolean needsSync = false;
+        for (Dataflow.Staged rows : staged) {
+            needsSync |= needsSyncedInputs(rows.sink(), epoch.epoch());
+        }
+        if (needsSync
+                && !inputs.isSynced(epoch.epoch())
+                && !(waiting.get().stream().allMatch(this::record) && keeper.tryWriting(inputs::sync))) {
+            return false;
+        }
+        return journals.tables().isEmpty() || keeper.tryWriting(() -> journals.append(epoch.epoch(), staged));
+    }
+
+    private boolean record(EpochRecord epoch) {
+        if (!inputs.has(epoch.epoch()) && (isRecorded(epoch.epoch()) || keeper.record(epoch))) {
+            inputs.add(epoch);
+        }
+        return inputs.has(epoch.epoch());
+    }
+
+    /** A transactional sink would get the rows of a lost epoch twice, and a keyed one would keep rows that nothing retracts. */
+    private boolean needsSyncedInputs(GraphNode.SinkNode node, long epoch) {
+        return !hasArrived(node.index(), epoch)
+                && (remembers(node.index())
+                        ? !node.sink().protect(inputs)
+                        : journals.tables().contains(node.table()));
+    }
+
+    /** Of the epochs that were handed to the sinks. */
+    EpochInputs inputs() {
+        return inputs;
     }
 
     @Override
     public void beforeSnapshotCounts() throws IOException {
         journals.sync();
+        inputs.syncEvents();
+        for (GraphNode.SinkNode node : graph.sinks()) {
+            node.sink().sync();
+        }
     }
 
     @Override

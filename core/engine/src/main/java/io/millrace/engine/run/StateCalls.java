@@ -1,8 +1,8 @@
 package io.millrace.engine.run;
 
+import io.millrace.base.DamagedFileException;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.engine.recovery.DamagedFileException;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.recovery.StateKeeper;
 import java.io.IOException;

@@ -39,6 +39,9 @@ final class StateMemory implements AutoCloseable {
     /** The rows that wait within an epoch may take this fraction of the budget, in addition to it. */
     private static final int WAITING_ROWS_DIVISOR = 8;
 
+    /** An instance may always hold this much, so a small one never fails because of a large one. */
+    private static final long MIN_PINNED_BYTES = 16L << 20;
+
     private final String pipeline;
     private final SpillFolder folder = new SpillFolder();
     private final Map<Integer, Node> nodes = new TreeMap<>();
@@ -202,6 +205,18 @@ final class StateMemory implements AutoCloseable {
 
         ColdState cold() {
             return cold;
+        }
+
+        /** Half of what others leave of the budget, since growing arrays and snapshots copy the state. */
+        boolean canPin(long wantedBytes) {
+            if (wantedBytes <= MIN_PINNED_BYTES) {
+                return true;
+            }
+            long ofOthers = budget.usage().stream()
+                    .filter(usage -> !usage.owner().equals(node.owner))
+                    .mapToLong(MemoryBudget.Usage::pinnedBytes)
+                    .sum();
+            return wantedBytes <= (budget.limitBytes() - ofOthers) / 2;
         }
 
         /** Its instance is removed. Between epochs. */

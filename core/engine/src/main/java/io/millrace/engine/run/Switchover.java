@@ -1,12 +1,12 @@
 package io.millrace.engine.run;
 
+import io.millrace.dataflow.EpochInputs;
 import io.millrace.dataflow.Steps;
 import io.millrace.engine.delivery.DeliveryRecord;
 import io.millrace.engine.delivery.Destination;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.recovery.Frontier;
 import io.millrace.engine.recovery.InputProgress;
-import io.millrace.engine.recovery.StateKeeper;
 import io.millrace.engine.recovery.Transition;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ final class Switchover implements AutoCloseable {
     private final SinkHolds holds;
     private final SinkJournals journals;
     private final TableReplacement replacement;
-    private final StateKeeper keeper;
+    private final EpochInputs inputs;
     private final BoundedCuts bounded;
     private final boolean hadBounds;
     private final @Nullable Outputs outputs;
@@ -66,7 +66,7 @@ final class Switchover implements AutoCloseable {
         this.holds = state.holds();
         this.journals = state.journals();
         this.replacement = replacement;
-        this.keeper = state.keeper();
+        this.inputs = state.inputs();
         this.bounded = bounded;
         this.outputs = outputs;
         this.warmUp = outputs == null ? null : outputs.warmUp();
@@ -184,7 +184,7 @@ final class Switchover implements AutoCloseable {
     }
 
     private void release(Set<String> tables, long epoch) throws IOException {
-        keeper.syncRecords();
+        inputs.sync();
         Steps.done("switchover reached");
         holds.release(tables, epoch);
         Steps.done("switchover released");

@@ -128,7 +128,7 @@ final class TableReplacement implements AutoCloseable {
         discard();
         // The journals have to outlast any failure that the commit does not.
         state.journals().sync();
-        state.keeper().syncRecords();
+        state.inputs().sync();
         state.holds().releaseHidden(epoch);
         Steps.done("version written");
         stage = Stage.COMMITTING;

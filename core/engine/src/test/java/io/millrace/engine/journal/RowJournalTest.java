@@ -244,4 +244,21 @@ class RowJournalTest {
         Files.write(base, Arrays.copyOf(bytes, bytes.length - 1));
         assertThatThrownBy(() -> text(open(codec).read(3, 3), codec)).hasMessageContaining("is damaged");
     }
+
+    @Test
+    void lostEpochsAreDiscardedAndTheirNumbersUsedAgain() throws IOException {
+        try (RowJournal journal = open(codec)) {
+            for (int epoch = 1; epoch <= 6; epoch++) {
+                journal.append(epoch, List.of(batch(Map.of(epoch, epoch == 1 ? "kept" : "lost".repeat(300)))), codec);
+            }
+        }
+        try (RowJournal journal = open(codec)) {
+            assertThat(journal.hasRowsAfter(1, 1)).isTrue();
+            journal.discardAfter(1, 1);
+            journal.append(2, List.of(batch(Map.of(9, "new"))), codec);
+
+            assertThat(text(journal.read(RowJournal.ALL, RowJournal.ALL), codec))
+                    .containsExactly("R[1, kept]", "R[9, new]");
+        }
+    }
 }

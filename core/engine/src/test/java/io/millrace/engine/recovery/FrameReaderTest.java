@@ -3,6 +3,9 @@ package io.millrace.engine.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.base.DamagedFileException;
+import io.millrace.base.FrameFormat;
+import io.millrace.base.FrameReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,11 +9,14 @@ import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
 import io.millrace.state.StateOutput;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a pipeline finds after crashes and power failures. The simulation has found these situations first. */
@@ -191,5 +194,34 @@ class SavedStateTest {
         keeper.close();
         assertThat(keeper.record(epoch(1))).isFalse();
         assertThat(disk.names()).doesNotContain("epochs-1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false", "4, true"})
+    void aSinkWithResultsOfLostEventsIsMarked(long delivered, boolean isMarked) throws Exception {
+        StateKeeper keeper = new StateKeeper(open(), NODES, 1, 1, 0, Map.of(), false);
+        save(keeper, 1);
+        for (long epoch = 1; epoch <= 5; epoch++) {
+            keeper.record(epoch(epoch));
+        }
+
+        assertThat(find(open(), delivered, 35).lastEpoch()).isEqualTo(3);
+        assertThat(open().files().names().contains("lost-input")).isEqualTo(isMarked);
+    }
+
+    @Test
+    void aReplayStartsAtTheOldestSnapshotUnlessTheStateIsIdle(@TempDir Path path) throws Exception {
+        try (StateKeeper keeper = new StateKeeper(StateFolder.open(path, "p"), NODES, 1, 1, 0, Map.of(), false)) {
+            keeper.record(epoch(1));
+            save(keeper, 2);
+            keeper.record(epoch(2));
+            save(keeper, 3);
+            assertThat(StoredProgress.replayPositions(path, 0).values()).containsExactly(10L);
+            assertThat(StoredProgress.replayPositions(path, Long.MAX_VALUE)).isEmpty();
+
+            keeper.record(epoch(3));
+            assertThat(StoredProgress.replayPositions(path, Long.MAX_VALUE).values())
+                    .containsExactly(10L);
+        }
     }
 }

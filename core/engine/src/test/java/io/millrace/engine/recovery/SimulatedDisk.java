@@ -1,5 +1,6 @@
 package io.millrace.engine.recovery;
 
+import io.millrace.base.FrameFormat;
 import io.millrace.spill.SpillFile;
 import java.io.ByteArrayInputStream;
 import java.io.FileNotFoundException;

@@ -18,7 +18,7 @@ class CaptureTest {
 
     private Dataflow dataflow() {
         Graph graph = SimulatedProgram.NUMBERS.graph(
-                List.of(new SimulatedLog(chance).source(1)),
+                List.of(new SimulatedLog(chance).source(1, false)),
                 List.of(new SimulatedTopic(chance, true, false, false).sink(caughtUp -> {})),
                 () -> 0);
         return new Dataflow("test", graph, 1);

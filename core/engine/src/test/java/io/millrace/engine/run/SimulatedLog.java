@@ -84,8 +84,9 @@ final class SimulatedLog {
         sync();
     }
 
-    Source source(int readers) {
-        return new LogSource(readers);
+    /** @param syncs whether the engine can have events synced, as in the embedded broker */
+    Source source(int readers, boolean syncs) {
+        return new LogSource(readers, syncs);
     }
 
     private static String name(int split) {
@@ -98,10 +99,21 @@ final class SimulatedLog {
 
     private final class LogSource implements Source {
         private final int readerCount;
+        private final boolean syncs;
         private final List<Reader> readers = new ArrayList<>();
 
-        LogSource(int readerCount) {
+        LogSource(int readerCount, boolean syncs) {
             this.readerCount = readerCount;
+            this.syncs = syncs;
+        }
+
+        @Override
+        public void sync(String name, long position) {
+            for (int split = 0; syncs && split < splits.size(); split++) {
+                if (name(split).equals(name)) {
+                    safe.set(split, Math.max(safe.get(split), (int) position));
+                }
+            }
         }
 
         @Override

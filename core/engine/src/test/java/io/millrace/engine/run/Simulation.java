@@ -46,6 +46,8 @@ final class Simulation {
     /** A power failure loses nothing. */
     private final boolean isSynced;
 
+    private final boolean syncsInput;
+
     /** After every epoch, in the programs that spill. */
     private final boolean evictsEverything;
 
@@ -90,6 +92,7 @@ final class Simulation {
         hasPowerFailures = chance.oneIn(2);
         isRough = chance.oneIn(3);
         isSynced = chance.oneIn(4);
+        syncsInput = !chance.oneIn(3);
         int sources = program == SimulatedProgram.PAIRS ? 2 : 1 + chance.below(2);
         for (int i = 0; i < sources; i++) {
             SimulatedLog log = new SimulatedLog(chance);
@@ -156,7 +159,7 @@ final class Simulation {
         EpochLoop loop = null;
         try {
             List<Source> sources = new ArrayList<>();
-            logs.forEach(log -> sources.add(log.source(1 + chance.below(2))));
+            logs.forEach(log -> sources.add(log.source(1 + chance.below(2), syncsInput)));
             List<Sink> sinks = new ArrayList<>();
             Set<Long> there = ids();
             topics.forEach(topic -> sinks.add(topic.sink(caughtUp -> checkHasCaughtUp(caughtUp, there))));
@@ -336,7 +339,7 @@ final class Simulation {
         if (isSynced) {
             assertThat(disk.isLossSaid()).as("something is lost").isFalse();
         }
-        if (topic.remembers() ? disk.isLossSaid() : hasHadPowerFailure && !isSynced) {
+        if (topic.remembers() ? disk.isLossSaid() && !syncsInput : hasHadPowerFailure && !isSynced) {
             program.checkWhatIsLeft(events, topic.rows(), topic.remembers());
         } else {
             program.checkExactlyOnce(events, resultsByEpoch(topic));

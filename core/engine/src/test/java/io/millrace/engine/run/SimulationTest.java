@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Pipelines that crash at any moment, by seed. A seed that fails is the same run again. */
 @Tag("slow")
+@Tag("smoke")
 class SimulationTest {
     private static final long FROM = Long.getLong("simulation.from", 1);
 

@@ -70,7 +70,7 @@ class SnapshotScheduleTest {
                 new PipelineSettings(1, 100, letters -> {}, () -> Instant.ofEpochMilli(nowMillis), state);
         return new EpochLoop(
                 "numbers",
-                SimulatedProgram.NUMBERS.graph(List.of(log.source(1)), List.of(topic.sink(all -> {})), () -> 0),
+                SimulatedProgram.NUMBERS.graph(List.of(log.source(1, false)), List.of(topic.sink(all -> {})), () -> 0),
                 settings);
     }
 

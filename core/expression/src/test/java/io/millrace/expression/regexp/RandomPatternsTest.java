@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * -Dregexp.seed=N -Dregexp.patterns=M}.
  */
 @Tag("slow")
+@Tag("smoke")
 class RandomPatternsTest {
     private static final int TEXTS = 24;
     private static final int LONGEST_TEXT = 12;

@@ -143,6 +143,11 @@ public final class AsyncCalcOperator implements StatelessOperator {
     }
 
     @Override
+    public int inputRow(int row) {
+        return computed.inputRow(row);
+    }
+
+    @Override
     public void close() {
         computed.close();
         for (AsyncColumn column : columns) {

@@ -36,7 +36,7 @@ public final class AsyncCorrelateOperator implements StatelessOperator {
     private final ExternalCalls.Settings<Collection<?>> settings;
     private final ExternalCalls.Form<List<FoundRows>> answers;
     private final LateralRows rows;
-    private final boolean isLeftJoin;
+    private final JoinedRows joined;
     private final PendingRows pending = new PendingRows();
     private EvaluationContext evaluation = EvaluationContext.of(0, EvaluationContext.NO_WATERMARK);
     private ExternalCalls externalCalls = ExternalCalls.WAITING;
@@ -54,7 +54,7 @@ public final class AsyncCorrelateOperator implements StatelessOperator {
         this.settings = settings;
         this.answers = KeptAnswers.found(foundType);
         this.rows = new LateralRows(foundType);
-        this.isLeftJoin = isLeftJoin;
+        this.joined = new JoinedRows(isLeftJoin);
     }
 
     public static OperatorFactory factory(AsyncCorrelate node, RowType inputType, ExpressionCompiler compiler) {
@@ -91,10 +91,7 @@ public final class AsyncCorrelateOperator implements StatelessOperator {
         }
         List<FoundRows> found = externalCalls.keep(answers, this::ask);
         for (int i = 0; i < pending.batchCount(); i++) {
-            Batch joined = found.get(i).join(pending.batch(i), isLeftJoin);
-            if (joined != null) {
-                output.emit(joined);
-            }
+            joined.emit(pending.batch(i), found.get(i), output);
         }
         pending.clear();
     }
@@ -111,6 +108,11 @@ public final class AsyncCorrelateOperator implements StatelessOperator {
             batches.add(rows.take());
         }
         return batches;
+    }
+
+    @Override
+    public int inputRow(int row) {
+        return joined.inputRow(row);
     }
 
     @Override

@@ -137,18 +137,19 @@ record FoundRows(Batch rows, int[] leftRows) {
     @Nullable
     Batch join(Batch left, boolean isLeftJoin) {
         if (isLeftJoin) {
-            return outer(left);
+            return padded(left.size()).joined(left, false);
         }
         return size() == 0 ? null : joined(left, false);
     }
 
-    private Batch outer(Batch left) {
-        int[] joinedLeft = new int[left.size() + size()];
-        int[] joinedRight = new int[left.size() + size()];
+    /** With a row of nulls for each left row that has none. */
+    FoundRows padded(int leftSize) {
+        int[] joinedLeft = new int[leftSize + size()];
+        int[] joinedRight = new int[leftSize + size()];
         int joined = 0;
         int next = 0;
         boolean isAnyMissing = false;
-        for (int row = 0; row < left.size(); row++) {
+        for (int row = 0; row < leftSize; row++) {
             int before = joined;
             while (next < size() && leftRows[next] == row) {
                 joinedLeft[joined] = row;
@@ -164,7 +165,7 @@ record FoundRows(Batch rows, int[] leftRows) {
         for (int i = 0; i < columns.length; i++) {
             columns[i] = isAnyMissing ? rows.column(i).gatherOrNull(joinedRight, joined) : rows.column(i);
         }
-        return sideBySide(left.gather(joinedLeft, joined), columns);
+        return new FoundRows(Batch.of(joined, columns), joinedLeft);
     }
 
     private static Batch sideBySide(Batch left, Column[] right) {

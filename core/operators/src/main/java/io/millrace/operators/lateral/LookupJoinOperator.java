@@ -24,12 +24,12 @@ import org.apache.flink.table.types.logical.RowType;
  */
 public final class LookupJoinOperator implements StatelessOperator {
     private final LookupStage stage;
-    private final boolean isLeftJoin;
+    private final JoinedRows joined;
     private final List<Batch> batches = new ArrayList<>();
 
     private LookupJoinOperator(LookupStage stage, boolean isLeftJoin) {
         this.stage = stage;
-        this.isLeftJoin = isLeftJoin;
+        this.joined = new JoinedRows(isLeftJoin);
     }
 
     /**
@@ -65,12 +65,14 @@ public final class LookupJoinOperator implements StatelessOperator {
         List<FoundRows> found =
                 stage.find(batches, batches.stream().map(stage::passing).toList());
         for (int i = 0; i < found.size(); i++) {
-            Batch joined = found.get(i).join(batches.get(i), isLeftJoin);
-            if (joined != null) {
-                output.emit(joined);
-            }
+            joined.emit(batches.get(i), found.get(i), output);
         }
         batches.clear();
+    }
+
+    @Override
+    public int inputRow(int row) {
+        return joined.inputRow(row);
     }
 
     @Override

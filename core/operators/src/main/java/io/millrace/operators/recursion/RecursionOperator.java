@@ -59,6 +59,8 @@ public final class RecursionOperator implements Operator {
     /** By iteration: the slots whose copies in it may be wrong. */
     private final TreeMap<Integer, IntStream.Builder> unsettled = new TreeMap<>();
 
+    private long unsettledCount;
+
     /** By slot: how many copies this epoch has added to the result. */
     private long[] added = {};
 
@@ -104,6 +106,7 @@ public final class RecursionOperator implements Operator {
 
     /** Takes rows that the loop derives. Their last column is the iteration that they derive from. */
     private void count(Batch batch) {
+        long bytesBefore = stateBytes();
         slots = SlotArrays.scratch(slots, batch.size());
         rows.findOrInsert(batch, columns, slots);
         derivations.ensureCapacity(rows.slotLimit());
@@ -120,11 +123,35 @@ public final class RecursionOperator implements Operator {
                 touched[touchedCount++] = slot;
             }
         }
+        if (stateBytes() > bytesBefore || unsettledCount > rows.slotLimit()) {
+            checkMemory();
+        }
+    }
+
+    private void checkMemory() {
+        long bytes = stateBytes() + unsettledCount * Integer.BYTES;
+        if (!Objects.requireNonNull(context, "the operator was not opened").fitsInMemory(bytes)) {
+            throw tooLarge(
+                    "WITH RECURSIVE exceeds its share of the memory budget with " + (bytes >> 20) + " MB for "
+                            + rows.size() + " distinct rows",
+                    "add memory with MILLRACE_JAVA_OPTIONS=-Xmx");
+        }
+    }
+
+    /** The epoch is not recorded, so the pipeline's next attempt takes later corrections together with the rows that have failed. */
+    private static MillraceException tooLarge(String message, String remedy) {
+        return new MillraceException(
+                ErrorCode.EXHAUSTED,
+                message,
+                "Look for a cycle in the data; a view resumes when its input is corrected. Or write UNION instead of UNION ALL, or "
+                        + remedy + ".",
+                null);
     }
 
     private void unsettle(int slot, int iteration) {
         if (iteration != Derivations.NONE) {
             unsettled.computeIfAbsent(iteration, any -> IntStream.builder()).add(slot);
+            unsettledCount++;
         }
     }
 
@@ -156,6 +183,7 @@ public final class RecursionOperator implements Operator {
 
     /** All earlier iterations are settled. */
     private void settle(int iteration, int[] candidates) {
+        unsettledCount -= candidates.length;
         Output working = batch -> loop.send(LoopPlan.WORKING_TABLE, withIteration(batch, iteration));
         Copies deletions = new Copies(Batch.DELETE, working);
         Copies insertions = new Copies(Batch.INSERT, working);
@@ -216,12 +244,9 @@ public final class RecursionOperator implements Operator {
     /** Over cycles with branches, the rows multiply long before the last iteration. */
     private void checkSize() {
         if (total > settings.maxRows()) {
-            throw new MillraceException(
-                    ErrorCode.DATA,
+            throw tooLarge(
                     "WITH RECURSIVE has more than " + settings.maxRows() + " rows",
-                    "Write UNION instead of UNION ALL if the data has cycles, or raise '" + Recursion.MAX_ROWS.key()
-                            + "'.",
-                    null);
+                    "raise '" + Recursion.MAX_ROWS.key() + "'");
         }
     }
 

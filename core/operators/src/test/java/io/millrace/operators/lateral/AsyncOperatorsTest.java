@@ -4,11 +4,16 @@ import static io.millrace.testkit.TestRow.delete;
 import static io.millrace.testkit.TestRow.insert;
 import static io.millrace.testkit.TestRow.row;
 import static io.millrace.testkit.TestRow.updateAfter;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.Operator;
+import io.millrace.dataflow.OperatorFactory;
+import io.millrace.dataflow.Output;
 import io.millrace.expression.ExpressionCompiler;
 import io.millrace.expression.user.FunctionClasses;
+import io.millrace.operators.FixedContext;
 import io.millrace.operators.Nodes;
 import io.millrace.plan.AsyncCalc;
 import io.millrace.plan.AsyncCorrelate;
@@ -18,9 +23,16 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.JoinType;
+import io.millrace.state.ColdState;
+import io.millrace.testkit.ManualClock;
 import io.millrace.testkit.OperatorHarness;
+import io.millrace.testkit.TestRow;
 import io.millrace.testkit.TestRows;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +40,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.functions.AsyncScalarFunction;
 import org.apache.flink.table.functions.AsyncTableFunction;
@@ -47,10 +60,16 @@ class AsyncOperatorsTest {
             new FunctionClasses(
                     AsyncOperatorsTest.class.getClassLoader(),
                     Map.of(
-                            "twice", Twice.class.getName(),
-                            "second_time", SecondTime.class.getName(),
-                            "never", Never.class.getName(),
-                            "letters", Letters.class.getName())));
+                            "twice",
+                            Twice.class.getName(),
+                            "second_time",
+                            SecondTime.class.getName(),
+                            "stamp",
+                            Stamp.class.getName(),
+                            "never",
+                            Never.class.getName(),
+                            "letters",
+                            Letters.class.getName())));
 
     /** Doubles a number, on another thread. */
     public static final class Twice extends AsyncScalarFunction {
@@ -69,6 +88,15 @@ class AsyncOperatorsTest {
             } else {
                 result.complete(text + "!");
             }
+        }
+    }
+
+    /** Another number at each call. */
+    public static final class Stamp extends AsyncScalarFunction {
+        private static final AtomicInteger NEXT = new AtomicInteger();
+
+        public void eval(CompletableFuture<Integer> result, Integer number) {
+            result.complete(NEXT.incrementAndGet());
         }
     }
 
@@ -165,6 +193,70 @@ class AsyncOperatorsTest {
         correlate(JoinType.LEFT)
                 .rows(row(1, "a"), row(2, null))
                 .emits(insert(1, "a", "a"), insert(2, null, null))
+                .verify();
+    }
+
+    private static final RowType STAMPED = TestRows.rowType("id INT, stamp INT");
+
+    private static OperatorFactory retainedStamps() {
+        AsyncCalc node =
+                new AsyncCalc(header(STAMPED), List.of(column(0), call("stamp", column(0), STAMPED.getTypeAt(1))));
+        return RetainedResultsOperator.factory(
+                AsyncCalcOperator.factory(node, INPUT, COMPILER), INPUT, List.of(0, 1), STAMPED, 0);
+    }
+
+    private static List<TestRow> epoch(Operator operator, TestRow... rows) {
+        List<TestRow> emitted = new ArrayList<>();
+        Output output = batch -> emitted.addAll(TestRows.rows(STAMPED, batch));
+        operator.process(0, TestRows.batch(INPUT, List.of(rows)), output);
+        operator.advanceTime(Long.MIN_VALUE, output);
+        return emitted;
+    }
+
+    @Test
+    void aRetractionHasTheResultThatItsRowWasAddedWith() throws IOException {
+        Stamp.NEXT.set(0);
+        try (Operator operator = retainedStamps().create()) {
+            operator.open(new FixedContext(ColdState.NONE, new ManualClock(0)));
+
+            assertThat(epoch(operator, row(1, "a"), row(2, null), row(1, "a"), delete(1, "a")))
+                    .containsExactly(insert(1, 1), insert(2, 2), insert(1, 3), delete(1, 1));
+            assertThat(epoch(operator, delete(2, null), delete(1, "a"))).containsExactly(delete(2, 2), delete(1, 3));
+            assertThat(operator.stateRows()).isZero();
+        }
+    }
+
+    /** The sample is the state after the first epoch of the test above. */
+    @Test
+    void retainedResultsOfTheFirstFormatOpen() throws IOException {
+        byte[] sample = Base64.getMimeDecoder().decode("""
+                AQEAAAACAAAAAAAAAAIAAAAAAQAAAAIAAAACAQABAAAAAQAAAABhAAAAQAAAAAAAAAACAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA
+                AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAEAAAAAAAAA
+                AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA
+                AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABv
+                UgSYK2bgwQAAAAcBBQQCAgIGAAAABwEFBAIEAgQ=""");
+        try (Operator operator = retainedStamps().create()) {
+            operator.open(new FixedContext(ColdState.NONE, new ManualClock(0)));
+            operator.restore(new DataInputStream(new ByteArrayInputStream(sample)));
+
+            assertThat(epoch(operator, delete(2, null), delete(1, "a"))).containsExactly(delete(2, 2), delete(1, 3));
+        }
+    }
+
+    @Test
+    void retainedResultsSurviveAnyCutAndAreComputedAgainWhenExpired() {
+        RowType output = TestRows.rowType("id INT, text STRING, letter STRING");
+        AsyncCorrelate node = new AsyncCorrelate(
+                header(output), JoinType.LEFT, call("LETTERS", column(1), TestRows.rowType("EXPR$0 STRING")));
+        OperatorFactory retained = RetainedResultsOperator.factory(
+                AsyncCorrelateOperator.factory(node, INPUT, COMPILER), INPUT, List.of(0), output, 1000);
+
+        OperatorHarness.of(retained, output, INPUT)
+                .startAt(0)
+                .rows(row(1, "ab"), row(2, null), row(3, "c"), delete(1, "other"))
+                .processingTime(5000)
+                .rows(delete(3, "c"))
+                .table(row(2, null, null))
                 .verify();
     }
 }

@@ -6,9 +6,11 @@ import io.millrace.plan.Join;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.changelog.Lineage.Place;
+import io.millrace.plan.spec.Input;
 import io.millrace.plan.spec.JoinSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Correlated subqueries, asked for null. The planner has one computed for each distinct value of the rows that ask, and then
@@ -28,6 +30,27 @@ final class AnswersForNull {
                 .map(node -> node instanceof Join join ? answers.kept(join) : node)
                 .toList();
         return nodes.equals(plan.nodes()) ? plan : new Plan(plan.flinkVersion(), nodes);
+    }
+
+    static boolean matchesNulls(Plan plan) {
+        AnswersForNull answers = new AnswersForNull(plan);
+        return plan.nodes().stream()
+                .anyMatch(node -> node instanceof Join join
+                        && IntStream.range(0, join.join().leftKeys().size())
+                                .anyMatch(key -> join.join().filterNulls().get(key)
+                                        && isNullable(
+                                                plan,
+                                                join.inputs().get(0),
+                                                join.join().leftKeys().get(key))
+                                        && isNullable(
+                                                plan,
+                                                join.inputs().get(1),
+                                                join.join().rightKeys().get(key))
+                                        && answers.isAnswer(join, key)));
+    }
+
+    private static boolean isNullable(Plan plan, Input input, int column) {
+        return plan.node(input.sourceId()).outputType().getTypeAt(column).isNullable();
     }
 
     private PlanNode kept(Join join) {

@@ -7,6 +7,7 @@ import io.millrace.plan.GroupAggregate;
 import io.millrace.plan.GroupWindowAggregate;
 import io.millrace.plan.LocalGroupAggregate;
 import io.millrace.plan.LocalWindowAggregate;
+import io.millrace.plan.LookupJoin;
 import io.millrace.plan.OverAggregate;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
@@ -163,6 +164,9 @@ public final class FlinkLimits {
     private static boolean isCorrected(PlanNode planned, PlanNode sound) {
         if (planned.id() != sound.id()) {
             return false;
+        } else if (planned instanceof LookupJoin join) {
+            return !join.requireUpsertMaterialize()
+                    && !join.inputChangelogMode().containsOnly(RowKind.INSERT);
         } else if (planned instanceof Rank rank && sound instanceof Rank other) {
             return rank.generateUpdateBefore() != other.generateUpdateBefore()
                     || !rank.strategy().equals(other.strategy());

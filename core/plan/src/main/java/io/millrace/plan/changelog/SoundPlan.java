@@ -3,6 +3,7 @@ package io.millrace.plan.changelog;
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.GlobalGroupAggregate;
 import io.millrace.plan.GroupAggregate;
+import io.millrace.plan.LookupJoin;
 import io.millrace.plan.MultiJoin;
 import io.millrace.plan.OverAggregate;
 import io.millrace.plan.Plan;
@@ -15,6 +16,7 @@ import io.millrace.plan.SinkMarker;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.TemporalJoin;
+import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RankRange;
 import io.millrace.plan.spec.RankStrategy;
@@ -40,8 +42,8 @@ import org.apache.flink.types.RowKind;
  */
 public final class SoundPlan {
     /**
-     * Whether Flink's decorrelation may have made joins of the plan, which {@link AnswersForNull} corrects. A join that a user wrote can have
-     * the same shape, so the planner sets this to false where it knows better. Earlier plans lack the setting.
+     * Whether Flink's decorrelation may have made joins of the plan that {@link AnswersForNull} corrects. Only stored plans of earlier releases need
+     * that. A join that a user wrote can have the same shape, so the planner sets this to false wherever it makes a difference.
      */
     public static final ConfigOption<Boolean> DECORRELATED_BY_FLINK = ConfigOptions.key(
                     "millrace.internal.decorrelated-by-flink")
@@ -91,6 +93,16 @@ public final class SoundPlan {
         return !AnswersForNull.kept(expanded).equals(expanded);
     }
 
+    /** Whether it makes a difference for keys that can be NULL on both sides. */
+    public static boolean wouldMatchNulls(Plan plan) {
+        return AnswersForNull.matchesNulls(expanded(plan));
+    }
+
+    /** The conditions that were pushed below a grand total, as constants. The total of no rows is lost where they hold. */
+    public static List<Expression> filtersBelowGrandTotals(Plan plan) {
+        return GrandTotals.filtersBelow(plan);
+    }
+
     private static Plan expanded(Plan plan) {
         return RanksOfAll.writtenOut(VersionedViews.leaveOut(TemporalFilters.inserted(plan)));
     }
@@ -116,8 +128,18 @@ public final class SoundPlan {
         return plan.changes().of(node.id());
     }
 
+    /** See {@link RetainedResults}. */
+    public boolean retainsResults(PlanNode node) {
+        return RetainedResults.isExternalCall(node)
+                && plan.isOn(node, RetainedResults.OPTION.key())
+                && RetainedResults.areNeeded(plan(), node, input(node, 0));
+    }
+
     private PlanNode sound(PlanNode node) {
-        if (node instanceof Rank rank) {
+        if (retainsResults(node)) {
+            plan.requireUpdateBefore(node, 0);
+            return node instanceof LookupJoin join ? join.withoutUpsertMaterialize() : node;
+        } else if (node instanceof Rank rank) {
             return sound(rank);
         } else if (node instanceof GroupAggregate aggregate) {
             return sound(aggregate);

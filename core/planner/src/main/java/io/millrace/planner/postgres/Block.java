@@ -10,8 +10,9 @@ import java.util.stream.Stream;
  * @param with its WITH clause and a space; empty if it has none
  * @param rest the clauses after the select list, each after a space
  * @param order an ORDER BY without a limit, which Flink is not told: a stream cannot be sorted
+ * @param inherited the order that its rows have from its input
  */
-record Block(String with, List<Column> columns, String rest, List<Order> order) {
+record Block(String with, List<Column> columns, String rest, List<Order> order, LostOrder inherited) {
     /** @param column the position of the value among the columns; -1 if it is not selected */
     record Order(Value value, int column, boolean isDescending, boolean isNullFirst) {
         String sql() {
@@ -30,8 +31,21 @@ record Block(String with, List<Column> columns, String rest, List<Order> order) 
         this("", columns, rest, List.of());
     }
 
+    Block(String with, List<Column> columns, String rest, List<Order> order) {
+        this(with, columns, rest, order, LostOrder.NONE);
+    }
+
+    Block inheriting(LostOrder lost) {
+        return new Block(with, columns, rest, order, lost);
+    }
+
+    /** What a query that reads this one cannot rely on. */
+    LostOrder lostOrder() {
+        return order.isEmpty() ? inherited : LostOrder.SORTED;
+    }
+
     Block withColumns(List<Column> others) {
-        return new Block(with, others, rest, order);
+        return new Block(with, others, rest, order, inherited);
     }
 
     Block withValues(List<Value> values) {
@@ -72,7 +86,7 @@ record Block(String with, List<Column> columns, String rest, List<Order> order) 
 
     /** A query that selects all columns of this one. */
     Block nested(String alias) {
-        return nested(sql(), alias);
+        return nested(sql(), alias).inheriting(lostOrder());
     }
 
     /** The same for another query with these columns. */

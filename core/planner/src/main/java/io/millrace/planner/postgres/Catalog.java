@@ -1,5 +1,6 @@
 package io.millrace.planner.postgres;
 
+import io.millrace.plan.PlanCorrection;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
@@ -32,4 +33,15 @@ public interface Catalog {
 
     /** The session's time zone. */
     ZoneId zone();
+
+    /** The order that a view has been {@linkplain #noteLostOrder defined with}. */
+    default LostOrder lostOrder(List<String> path) {
+        return LostOrder.NONE;
+    }
+
+    /** Called for the definition of each table and view. */
+    default void noteLostOrder(List<String> path, LostOrder order) {}
+
+    /** Called if a statement is translated into other rows than an earlier release gave. */
+    default void noteCorrection(PlanCorrection correction) {}
 }

@@ -24,6 +24,9 @@ final class ExpressionTranslator {
     interface SelectList {
         Map<String, Expr.Window> windows();
 
+        /** The order of the rows for a window that has none; empty if any will do. */
+        List<Block.Order> inputOrder();
+
         /** The element of an array that the query unnests. */
         Value unnest(Value array);
     }
@@ -403,7 +406,7 @@ final class ExpressionTranslator {
             throw new Invalid("A window function is not allowed in " + clause, "Compute it in a subquery.");
         }
         ExpressionTranslator operands = new ExpressionTranslator(translation, scope, WINDOW, null);
-        Windows windows = new Windows(casts, operands, window, selectList.windows());
+        Windows windows = new Windows(casts, operands, window, selectList);
         Expr.Modifiers modifiers = call.modifiers();
         if (Aggregates.has(call.name())
                 || translation.catalog.javaFunction(call.name()).isPresent()) {

@@ -1,5 +1,6 @@
 package io.millrace.planner.postgres;
 
+import io.millrace.plan.PlanCorrection;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Source;
 import io.millrace.planner.postgres.syntax.Span;
@@ -31,16 +32,19 @@ final class FromTranslator {
 
     private final List<Value> filters = new ArrayList<>();
 
+    private final boolean needsElementOrder;
+    private final List<Value> elementOrder = new ArrayList<>();
+
     /**
      * Translated items.
      *
-     * @param isOrdered whether it has a subquery whose ORDER BY is dropped
+     * @param lostOrder that of its subqueries
      */
-    record From(String sql, List<Scope.Table> tables, List<Column> columns, boolean isOrdered) {
-        static final From NONE = new From("", List.of(), List.of(), false);
+    record From(String sql, List<Scope.Table> tables, List<Column> columns, LostOrder lostOrder) {
+        static final From NONE = new From("", List.of(), List.of(), LostOrder.NONE);
 
-        static From of(String sql, String name, List<Column> columns, List<Value> key, boolean isOrdered) {
-            return new From(sql, List.of(new Scope.Table(name, columns, key, false)), columns, isOrdered);
+        static From of(String sql, String name, List<Column> columns, List<Value> key, LostOrder lostOrder) {
+            return new From(sql, List.of(new Scope.Table(name, columns, key, false)), columns, lostOrder);
         }
 
         From and(From right, String newSql) {
@@ -55,11 +59,13 @@ final class FromTranslator {
                     newSql,
                     Stream.concat(tables.stream(), right.tables.stream()).toList(),
                     Stream.concat(columns.stream(), right.columns.stream()).toList(),
-                    isOrdered || right.isOrdered);
+                    lostOrder.and(right.lostOrder));
         }
     }
 
-    FromTranslator(Translation translation, Scope outer) {
+    /** @param needsElementOrder whether the query uses {@link #elementOrder} */
+    FromTranslator(Translation translation, Scope outer, boolean needsElementOrder) {
+        this.needsElementOrder = needsElementOrder;
         this.translation = translation;
         this.outer = outer;
     }
@@ -90,6 +96,11 @@ final class FromTranslator {
     /** The conditions of joins that belong in WHERE: Flink takes none on a function that reads the rows before it. */
     List<Value> filters() {
         return filters;
+    }
+
+    /** For each function that returns rows, a value that ascends with them. */
+    List<Value> elementOrder() {
+        return elementOrder;
     }
 
     private static boolean keepsRight(Source source) {
@@ -129,7 +140,7 @@ final class FromTranslator {
                 item.tables.get(0).name(),
                 block.columnsOf(alias),
                 List.of(),
-                false);
+                item.lostOrder);
     }
 
     private ExpressionTranslator expressions(From visible, String clause) {
@@ -156,7 +167,7 @@ final class FromTranslator {
                 name,
                 columns,
                 key,
-                !relation.block.order().isEmpty());
+                relation.block.lostOrder());
     }
 
     /** A table, a view or a query of a WITH clause; only the columns and the order of its block count. */
@@ -180,7 +191,7 @@ final class FromTranslator {
         }
         return new Relation(
                 FlinkText.path(Translation.flinkPath(path)),
-                new Block(columns, ""),
+                new Block(columns, "").inheriting(translation.catalog.lostOrder(Translation.flinkPath(path))),
                 table.key().stream().map(table.type()::getFieldIndex).toList());
     }
 
@@ -203,7 +214,7 @@ final class FromTranslator {
                 name,
                 Column.renamed(block.columnsOf(alias), given.columns(), at),
                 List.of(),
-                !block.order().isEmpty());
+                block.lostOrder());
     }
 
     private From function(Source.Function source, From before) {
@@ -225,7 +236,7 @@ final class FromTranslator {
                     own,
                     Column.renamed(windows.columnsOf(alias), source.alias().columns(), source.at()),
                     List.of(),
-                    false);
+                    LostOrder.NONE);
         } else if (!SetFunctions.has(call.name())) {
             Block single =
                     new Block(List.of(new Column(name, translation.casts.resolved(expressions.translate(call)))), "");
@@ -238,7 +249,14 @@ final class FromTranslator {
                 translation.casts,
                 call.name(),
                 translation.operands(call.name(), expressions.translate(call.arguments())));
-        Unnest rows = Unnest.of(translation, array, source.hasOrdinality());
+        boolean isNumbered = needsElementOrder && !SetFunctions.ascends(call);
+        Unnest rows = Unnest.of(translation, array, source.hasOrdinality() || isNumbered);
+        if (isNumbered) {
+            translation.catalog.noteCorrection(PlanCorrection.ELEMENT_ORDER);
+        }
+        if (needsElementOrder) {
+            elementOrder.add((isNumbered ? rows.ordinality() : rows.columns().get(0)).value());
+        }
         List<Column> columns = new ArrayList<>(
                 array.type().element().kind() == Kind.STRUCT
                         ? rows.columns()
@@ -248,7 +266,8 @@ final class FromTranslator {
             columns.add(rows.ordinality());
         }
         List<Column> named = Column.renamed(columns, source.alias().columns(), source.at());
-        return new From(rows.sql(), List.of(new Scope.Table(name, named, List.of(), named.size() == 1)), named, false);
+        return new From(
+                rows.sql(), List.of(new Scope.Table(name, named, List.of(), named.size() == 1)), named, LostOrder.NONE);
     }
 
     private From join(Source.Join join, From before) {
@@ -291,7 +310,7 @@ final class FromTranslator {
                                         .connected("and", conditions)
                                         .sql());
         String rightSql = join.right() instanceof Source.Join ? "(" + right.sql + ")" : right.sql;
-        return new From(left.sql + " " + join.type() + " JOIN " + rightSql + on, both.tables, columns, both.isOrdered);
+        return new From(left.sql + " " + join.type() + " JOIN " + rightSql + on, both.tables, columns, both.lostOrder);
     }
 
     private static Value only(From side, String name) {

@@ -85,10 +85,6 @@ final class Grouping {
         return key;
     }
 
-    boolean isUsedBy(String sql) {
-        return sql.contains(alias + ".");
-    }
-
     /** {@code GROUPING(…)}. */
     Value mask(List<Value> values) {
         if (values.isEmpty() || values.stream().anyMatch(value -> key(value) == null)) {
@@ -117,9 +113,8 @@ final class Grouping {
     /**
      * @param rest the FROM and WHERE clauses of the rows before the grouping
      * @param input the columns of all tables there
-     * @param isCorrelated whether the rows depend on an outer query
      */
-    String from(String rest, List<Column> input, boolean isCorrelated) {
+    String from(String rest, List<Column> input) {
         if (selected.isEmpty()) {
             var unused = count();
         }
@@ -128,9 +123,7 @@ final class Grouping {
                         + FlinkText.list(sets.stream().map(set -> "(" + String.join(", ", set) + ")")) + ")"
                 : keys.isEmpty() ? "" : " GROUP BY " + String.join(", ", sets.get(0));
         Block groups = new Block(List.copyOf(selected.values()), "");
-        // Flink's decorrelation loses the total of no rows. The planner uses its own for a subquery with a limit.
-        String limit = isCorrelated && keys.isEmpty() ? " FETCH FIRST 1 ROWS ONLY" : "";
         InnerSubqueries inner = new InnerSubqueries(translation, groups.sql(), rest, input);
-        return " FROM (" + inner.reading(groups.sql()) + inner.rest() + inner.reading(clause) + limit + ") AS " + alias;
+        return " FROM (" + inner.reading(groups.sql()) + inner.rest() + inner.reading(clause) + ") AS " + alias;
     }
 }

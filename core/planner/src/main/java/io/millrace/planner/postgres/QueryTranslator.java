@@ -36,7 +36,7 @@ final class QueryTranslator {
     Block translate(Query query) {
         return Invalid.at(query.at(), () -> {
             if (query instanceof Query.Select select) {
-                return new SelectTranslator(translation, scope, select, List.of()).translate();
+                return new SelectTranslator(translation, scope, select, List.of(), false).translate();
             } else if (query instanceof Query.Sorted sorted) {
                 return sorted(sorted);
             } else if (query instanceof Query.SetOperation operation) {
@@ -49,14 +49,11 @@ final class QueryTranslator {
     private Block sorted(Query.Sorted sorted) {
         Long limit = count(sorted.limit());
         Long offset = count(sorted.offset());
+        boolean hasOffset = offset != null && offset > 0;
+        boolean isLimited = limit != null || hasOffset;
         Block block;
         if (sorted.query() instanceof Query.Select select) {
-            SelectTranslator translator = new SelectTranslator(translation, scope, select, sorted.order());
-            if (limit != null && sorted.order().isEmpty() && translator.readsOrderedRows()) {
-                throw Invalid.unsupported(
-                        "Relying on the order of a subquery", "Write the ORDER BY before this LIMIT.");
-            }
-            block = translator.translate();
+            block = new SelectTranslator(translation, scope, select, sorted.order(), isLimited).translate();
         } else {
             Block rows = resolved(sorted.query()).nested(translation.alias("rows"));
             List<String> names = rows.columns().stream().map(Column::name).toList();
@@ -73,11 +70,12 @@ final class QueryTranslator {
                         rows.columns(),
                         found.isEmpty() ? expressions.translate(key.value()) : unambiguous(found, key.value())));
             }
-            block = new Block("", rows.columns(), rows.rest(), order);
+            block = new Block("", rows.columns(), rows.rest(), order, rows.lostOrder());
         }
-        boolean hasOffset = offset != null && offset > 0;
-        if (limit == null && !hasOffset) {
+        if (!isLimited) {
             return block;
+        } else if (block.order().isEmpty()) {
+            translation.requireKept(block.lostOrder(), "before this LIMIT");
         }
         String clause = (hasOffset ? " OFFSET " + offset + " ROWS" : "")
                 + (limit == null ? "" : " FETCH FIRST " + limit + " ROWS ONLY");
@@ -170,7 +168,9 @@ final class QueryTranslator {
                         ? left.values().get(i)
                         : Value.of("", left.values().get(i).type()))
                 .toList();
-        return left.withValues(both).nested(query, translation.alias("set"));
+        return left.withValues(both)
+                .nested(query, translation.alias("set"))
+                .inheriting(compares ? LostOrder.NONE : left.lostOrder().and(right.lostOrder()));
     }
 
     /** Rows whose values have the common type of their column. */
@@ -241,7 +241,8 @@ final class QueryTranslator {
                 (recurses ? "WITH RECURSIVE " : "WITH ") + String.join(", ", definitions) + " ",
                 body.columns(),
                 body.rest(),
-                body.order());
+                body.order(),
+                body.inherited());
     }
 
     /** The first query, followed by the union with the one that reads the table; null if the table does not read itself. */

@@ -57,19 +57,6 @@ record Scope(
         return commonTables.containsKey(name) || outer == null ? commonTables.get(name) : outer.commonTable(name);
     }
 
-    /** Whether a translated text reads a column of a query around this one. */
-    boolean usesOuter(String sql) {
-        return outer != null && (outer.isUsedBy(sql) || outer.usesOuter(sql));
-    }
-
-    private boolean isUsedBy(String sql) {
-        return grouping != null
-                ? grouping.isUsedBy(sql)
-                : tables.stream()
-                        .flatMap(table -> table.columns.stream())
-                        .anyMatch(column -> sql.contains(column.value().sql()));
-    }
-
     boolean hasColumn(String name) {
         return columns.stream().anyMatch(column -> column.name().equals(name));
     }

@@ -2,6 +2,7 @@ package io.millrace.planner.postgres;
 
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.planner.postgres.syntax.Source;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,14 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
     private final Query.Select select;
     private final List<Expr.SortKey> sortKeys;
     private final FromTranslator.From from;
+    private final boolean isGrouped;
+
+    /** Whether a limit takes the first rows of functions such as {@code unnest}. */
+    private final boolean limitsElements;
+
+    /** The order of the rows of such functions; empty unless the query uses it. */
+    private final List<Block.Order> elementOrder;
+
     private final Scope rows;
     private final List<Value> conditions;
     private final List<Item> items = new ArrayList<>();
@@ -32,13 +41,22 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
     /** @param column the column if it comes from a star */
     private record Item(String name, Expr expr, @Nullable Column column) {}
 
-    SelectTranslator(Translation translation, Scope outer, Query.Select select, List<Expr.SortKey> sortKeys) {
+    /** @param isLimited whether LIMIT or OFFSET follows */
+    SelectTranslator(
+            Translation translation, Scope outer, Query.Select select, List<Expr.SortKey> sortKeys, boolean isLimited) {
         this.translation = translation;
         this.casts = translation.casts;
         this.select = select;
         this.sortKeys = sortKeys;
-        FromTranslator sources = new FromTranslator(translation, outer);
+        this.isGrouped = !select.groupingSets().isEmpty()
+                || select.having() != null
+                || hasCall(expressions(outer, "")::isAggregate);
+        this.limitsElements = isLimited && sortKeys.isEmpty() && keepsOrder() && readsOnlyFunctions();
+        FromTranslator sources = new FromTranslator(translation, outer, limitsElements || picksByOrder());
         this.from = sources.translate(select.from());
+        this.elementOrder = sources.elementOrder().stream()
+                .map(value -> new Block.Order(value, -1, false, false))
+                .toList();
         this.conditions = new ArrayList<>(sources.filters());
         this.rows = outer.inner(from.tables(), from.columns());
         EarlierAliases aliases = new EarlierAliases(rows);
@@ -56,21 +74,7 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
         this.sets = new SelectedSets(translation, items.stream().map(Item::expr).toList());
     }
 
-    /** Whether it reads a subquery whose order is lost. */
-    boolean readsOrderedRows() {
-        return from.isOrdered();
-    }
-
-    /** For a subquery that is one aggregate, used as a value. Flink knows what that is over no rows. */
-    Block translateAsValue() {
-        return translate(true);
-    }
-
     Block translate() {
-        return translate(false);
-    }
-
-    private Block translate(boolean isValue) {
         Expr where = select.where();
         String source =
                 from.sql().isEmpty() ? " FROM (VALUES (0)) AS " + translation.alias("one") : " FROM " + from.sql();
@@ -80,16 +84,19 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
         String filter = conditions.isEmpty()
                 ? ""
                 : " WHERE " + translation.operators.connected("and", conditions).sql();
-        Grouping grouping = isGrouped() ? grouping() : null;
+        Grouping grouping = isGrouped ? grouping() : null;
         Scope scope = rows.grouped(grouping);
         requireNoUseOfOrder();
         List<Column> columns = items.stream()
                 .map(item -> new Column(item.name, selected(item, scope)))
                 .toList();
-        List<Block.Order> order = sortKeys.stream()
-                .map(key -> QueryTranslator.orderBy(casts, key, columns, resultValue(key.value(), columns, scope)))
-                .filter(key -> !key.value().isConstant())
-                .toList();
+        List<Block.Order> order = limitsElements && sets.isEmpty()
+                ? elementOrder
+                : sortKeys.stream()
+                        .map(key ->
+                                QueryTranslator.orderBy(casts, key, columns, resultValue(key.value(), columns, scope)))
+                        .filter(key -> !key.value().isConstant())
+                        .toList();
         List<Value> distinctOn = select.distinctOn().stream()
                 .map(expr -> Invalid.at(expr.at(), () -> casts.groupable(resultValue(expr, columns, scope))))
                 .toList();
@@ -98,8 +105,8 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
             String condition = having == null
                     ? ""
                     : " WHERE " + expressions(scope, "HAVING").condition(having).sql();
-            boolean isCorrelated = rows.usesOuter(source + filter);
-            source = grouping.from(source + filter, inputColumns(), isCorrelated && !isValue);
+
+            source = grouping.from(source + filter, inputColumns());
             filter = condition;
         }
         if (!sets.isEmpty() && hasCall(call -> call.modifiers().over() != null)) {
@@ -114,10 +121,11 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
         Block block = new Block(
                 "", columns, needsBarrier ? translation.belowWindows(source) : source + sets.joins() + filter, order);
         return Invalid.at(
-                select.at(),
-                () -> grouping == null && hasCall(SelectTranslator::isWindowOverSubquery)
-                        ? withSubqueriesFirst(block, distinctOn)
-                        : deduplicated(block, distinctOn));
+                        select.at(),
+                        () -> grouping == null && hasCall(SelectTranslator::isWindowOverSubquery)
+                                ? withSubqueriesFirst(block, distinctOn)
+                                : deduplicated(block, distinctOn))
+                .inheriting(inheritedOrder());
     }
 
     private Block deduplicated(Block block, List<Value> distinctOn) {
@@ -154,7 +162,10 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
     }
 
     private List<Column> inputColumns() {
-        return from.tables().stream().flatMap(table -> table.columns().stream()).toList();
+        return Stream.concat(
+                        from.tables().stream().flatMap(table -> table.columns().stream()),
+                        elementOrder.stream().map(key -> new Column("ordinality", key.value())))
+                .toList();
     }
 
     private ExpressionTranslator expressions(Scope scope, String clause) {
@@ -163,7 +174,7 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
 
     private boolean hasCall(Predicate<Expr.Call> test) {
         return Stream.of(
-                        items.stream().map(Item::expr),
+                        select.items().stream().map(Query.Item::value),
                         sortKeys.stream().map(Expr.SortKey::value),
                         select.distinctOn().stream(),
                         Stream.ofNullable(select.having()),
@@ -173,32 +184,48 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
                         ExpressionTranslator.contains(expr, part -> part instanceof Expr.Call call && test.test(call)));
     }
 
-    private boolean isGrouped() {
-        return !select.groupingSets().isEmpty()
-                || select.having() != null
-                || hasCall(expressions(rows, "")::isAggregate);
+    private boolean keepsOrder() {
+        return !isGrouped && !select.isDistinct() && select.distinctOn().isEmpty();
     }
 
-    /** PostgreSQL does not promise to keep the order of a subquery, but it does, and queries rely on that. */
-    private void requireNoUseOfOrder() {
-        boolean usesOrder = from.isOrdered()
+    private boolean readsOnlyFunctions() {
+        return select.from().stream().allMatch(Source.Function.class::isInstance);
+    }
+
+    /** Whether a window or DISTINCT ON takes the input rows in the order in which they come. */
+    private boolean picksByOrder() {
+        return !isGrouped
                 && ((!select.distinctOn().isEmpty() && sortKeys.isEmpty())
-                        || hasCall(call -> {
-                            Expr.Window window = call.modifiers().over();
-                            return window == null
-                                    ? Aggregates.collects(call.name())
-                                            && call.modifiers().order().isEmpty()
-                                            && !call.modifiers().isDistinct()
-                                    : Windows.FUNCTIONS.contains(call.name())
-                                            && window.order().isEmpty()
-                                            && window.base() == null;
-                        }));
-        if (usesOrder) {
-            throw select.at()
-                    .unsupported(
-                            "Relying on the order of a subquery",
-                            "Write the ORDER BY in this query: within the aggregate, the window, or after DISTINCT ON.");
+                        || hasCall(call -> Windows.usesInputOrder(call, select.windows())));
+    }
+
+    private void requireNoUseOfOrder() {
+        boolean collects = hasCall(call -> Aggregates.collects(call.name())
+                && call.modifiers().over() == null
+                && call.modifiers().order().isEmpty()
+                && !call.modifiers().isDistinct());
+        if (picksByOrder() || (collects && from.lostOrder() == LostOrder.SORTED)) {
+            translation.requireKept(
+                    from.lostOrder(), "in this query: within the aggregate, the window, or after DISTINCT ON");
         }
+    }
+
+    private LostOrder inheritedOrder() {
+        if (!keepsOrder()) {
+            return LostOrder.NONE;
+        } else if (!readsOnlyFunctions()) {
+            // The order of a join is arbitrary if one of its sides has none, unless PostgreSQL starts from a sorted
+            // one.
+            return from.tables().size() > 1 && from.lostOrder() == LostOrder.ELEMENTS
+                    ? LostOrder.NONE
+                    : from.lostOrder();
+        }
+        // An ascending series needs no order: limits and windows without one take the first column.
+        Predicate<Expr.Call> isUnsorted = call -> SetFunctions.has(call.name()) && !SetFunctions.ascends(call);
+        return hasCall(isUnsorted)
+                        || select.from().stream().anyMatch(source -> isUnsorted.test(((Source.Function) source).call()))
+                ? LostOrder.ELEMENTS
+                : LostOrder.NONE;
     }
 
     private Grouping grouping() {
@@ -262,6 +289,11 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
     }
 
     @Override
+    public List<Block.Order> inputOrder() {
+        return elementOrder;
+    }
+
+    @Override
     public Value unnest(Value array) {
         return sets.element(array);
     }
@@ -301,8 +333,11 @@ final class SelectTranslator implements ExpressionTranslator.SelectList {
                 && keys.stream().allMatch(key -> Operators.isPlain(key.kind()))) {
             throw new Invalid("The expressions of DISTINCT ON must be the first ones of ORDER BY", null);
         }
+        List<Integer> elements =
+                elementOrder.stream().map(key -> position(all, key.value())).toList();
         Block input = block.withColumns(all).nested(translation.alias("rows"));
         List<Block.Order> within = new ArrayList<>(reordered(block.order(), sorted, input));
+        within.addAll(reordered(elementOrder, elements, input));
         within.removeIf(key ->
                 partition.stream().anyMatch(column -> input.values().get(column).equals(key.value())));
         if (within.isEmpty()) {

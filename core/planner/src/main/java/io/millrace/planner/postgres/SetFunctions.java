@@ -2,6 +2,7 @@ package io.millrace.planner.postgres;
 
 import static io.millrace.planner.postgres.Value.kernel;
 
+import io.millrace.planner.postgres.syntax.Expr;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -57,6 +58,18 @@ final class SetFunctions {
     static boolean has(String name) {
         return name.equals("unnest")
                 || OVERLOADS.stream().anyMatch(overload -> overload.name().equals(name));
+    }
+
+    /** Whether the rows of a call are certain to be in the order of their values. */
+    static boolean ascends(Expr.Call call) {
+        List<Expr> arguments = call.arguments();
+        Expr step = arguments.size() < 3
+                ? null
+                : arguments.get(2) instanceof Expr.Cast cast ? cast.children().get(0) : arguments.get(2);
+        return call.name().equals("generate_series")
+                && (step == null
+                        || (step instanceof Expr.Literal literal
+                                && literal.text().matches("[\\d.]+ *[a-z]*")));
     }
 
     /** The array of a call's rows. */

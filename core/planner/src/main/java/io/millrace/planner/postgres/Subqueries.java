@@ -27,12 +27,8 @@ final class Subqueries {
                 && select.having() == null
                 && select.items().size() == 1
                 && select.items().get(0).value() instanceof Expr.Call call
-                && Aggregates.has(call.name())
-                && !call.name().equals("regr_count");
-        Block block = isAggregate
-                ? new SelectTranslator(translation, scope, (Query.Select) subquery.query(), List.of())
-                        .translateAsValue()
-                : translate(subquery.query());
+                && Aggregates.has(call.name());
+        Block block = translate(subquery.query());
         if (subquery.use() == Expr.Subquery.Use.EXISTS) {
             return Value.of("(EXISTS (" + block.sql() + "))", Type.BOOL);
         } else if (block.columns().size() != 1) {
@@ -52,6 +48,9 @@ final class Subqueries {
     }
 
     private Value array(Block block) {
+        if (block.order().isEmpty() && block.inherited() == LostOrder.SORTED) {
+            translation.requireKept(block.inherited(), "at the end of the query within ARRAY");
+        }
         Value element = block.values().get(0);
         List<Column> columns = new ArrayList<>(block.columns());
         block.order().forEach(key -> columns.add(new Column("order", key.value())));

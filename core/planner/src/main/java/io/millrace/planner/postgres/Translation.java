@@ -56,6 +56,13 @@ final class Translation {
         return Type.withDigits(calls == null ? Type.MAX_DIGITS : summand.whole() + DIGITS_OF_COUNT, summand.scale());
     }
 
+    /** Refuses a query that uses a lost order. The SQL port, for which statements are described, keeps it. */
+    void requireKept(LostOrder order, String place) {
+        if (calls == null) {
+            order.refuse(place);
+        }
+    }
+
     Value noteCall(Expr.Call call, Value value) {
         if (calls != null) {
             calls.put(

@@ -56,6 +56,7 @@ public final class Translator {
      */
     public String translate(Statement statement) {
         if (statement instanceof Statement.CreateTable table) {
+            translation.catalog.noteLostOrder(Translation.flinkPath(table.path()), LostOrder.NONE);
             return table(table);
         } else if (statement instanceof Statement.CreateAs view) {
             return view(view);
@@ -133,6 +134,8 @@ public final class Translator {
         if (names.isEmpty()) {
             throw view.at().unsupported("A view without columns", null);
         }
+        translation.catalog.noteLostOrder(
+                Translation.flinkPath(view.path()), isStored ? LostOrder.NONE : block.lostOrder());
         Map<String, String> options = new LinkedHashMap<>(view.options());
         String order = block.order().stream()
                 .takeWhile(key -> key.column() >= 0

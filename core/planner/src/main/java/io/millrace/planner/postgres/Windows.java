@@ -32,11 +32,13 @@ final class Windows {
     private final ExpressionTranslator operands;
     private final List<Value> partition;
     private final List<Block.Order> order;
+    private final List<Block.Order> inputOrder;
     private final Expr.Frame frame;
 
     /** @param operands translates what stands within the call and the window */
-    Windows(Casts casts, ExpressionTranslator operands, Expr.Window given, Map<String, Expr.Window> named) {
-        Expr.Window window = complete(given, named);
+    Windows(Casts casts, ExpressionTranslator operands, Expr.Window given, ExpressionTranslator.SelectList query) {
+        Expr.Window window = complete(given, query.windows());
+        this.inputOrder = query.inputOrder();
         this.casts = casts;
         this.operands = operands;
         this.partition = window.partition().stream()
@@ -46,6 +48,20 @@ final class Windows {
                 .toList();
         this.order = operands.order(window.order());
         this.frame = window.frame() == null ? DEFAULT_FRAME : window.frame();
+    }
+
+    /** Whether a call has a window without ORDER BY, and its result depends on the order of the rows. */
+    static boolean usesInputOrder(Expr.Call call, Map<String, Expr.Window> named) {
+        Expr.Window given = call.modifiers().over();
+        if (given == null) {
+            return false;
+        }
+        Expr.Window window = complete(given, named);
+        Expr.Frame frame = window.frame();
+        return window.order().isEmpty()
+                && (FUNCTIONS.contains(call.name())
+                        || Aggregates.collects(call.name())
+                        || (frame != null && !frame.isRange() && !frame.equals(WHOLE)));
     }
 
     private static Expr.Window complete(Expr.Window window, Map<String, Expr.Window> named) {
@@ -152,9 +168,10 @@ final class Windows {
         return new Expr.Bound(-bound.direction(), bound.offset());
     }
 
-    /** Without an ORDER BY, any order is right, but Flink needs one. */
+    /** Without an ORDER BY, Flink needs some order. */
     private List<Block.Order> someOrder() {
-        return order.isEmpty() ? List.of(new Block.Order(operands.anyColumn(), 0, false, false)) : order;
+        List<Block.Order> known = order.isEmpty() ? inputOrder : order;
+        return known.isEmpty() ? List.of(new Block.Order(operands.anyColumn(), 0, false, false)) : known;
     }
 
     private Value ordered(String call, Type type) {
@@ -168,7 +185,7 @@ final class Windows {
         if (used.isRange() && hasOffset && keys.size() != 1) {
             throw new Invalid("A RANGE with an offset needs exactly one column in ORDER BY", null);
         } else if (keys.isEmpty() && (used.isRange() || isWhole)) {
-            return window(call, keys, "");
+            return inputOrder.isEmpty() ? window(call, keys, "") : framed(call, inputOrder, WHOLE);
         }
         List<Block.Order> sorted = keys.isEmpty() ? someOrder() : keys;
         Block.Order first = sorted.get(0);

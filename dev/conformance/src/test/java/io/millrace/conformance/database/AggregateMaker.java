@@ -18,15 +18,18 @@ final class AggregateMaker {
         this.subqueries = subqueries;
     }
 
-    /** @param from with the condition behind it */
-    Query of(Query from) {
+    /**
+     * @param from with the condition behind it
+     * @param outer the columns of the queries around it
+     */
+    Query of(Query from, Query outer) {
         List<String> list = new ArrayList<>();
         List<Field> fields = new ArrayList<>();
         List<String> keys = new ArrayList<>();
         List<Field> grouped = new ArrayList<>();
         int keyCount = choices.pick(List.of(1, 0, 1, 2));
         for (int i = 0; i < keyCount; i++) {
-            Field field = choices.pick(from.fields());
+            Field field = choices.pick((!outer.fields().isEmpty() && choices.chance(20) ? outer : from).fields());
             String key = choices.chance(15) ? expressions.of(field.type(), from, 1) : field.name();
             if (choices.chance(5)) {
                 key = subqueries.count(from);
@@ -46,12 +49,19 @@ final class AggregateMaker {
             add(list, fields, subqueries.count(group), new Field("", Field.BIGINT, true));
         }
         String sql = "SELECT " + String.join(", ", list) + " FROM " + from.sql()
-                + (keys.isEmpty() ? "" : " GROUP BY " + groups(keys, grouped));
+                + (keys.isEmpty()
+                        ? ""
+                        : " GROUP BY " + groups(keys, grouped, !outer.fields().isEmpty()));
         if (choices.chance(20)) {
             Field call = call(from);
             boolean asks = !grouped.isEmpty() && choices.chance(40);
             sql += " HAVING " + call.name() + choices.pick(List.of(" > ", " = ", " < "))
                     + (asks && call.isNumeric() ? subqueries.count(group) : expressions.literal(call.type()));
+        } else if (!grouped.isEmpty() && choices.chance(15)) {
+            sql += " HAVING "
+                    + (choices.chance(50)
+                            ? expressions.condition(group, 0)
+                            : grouped.get(0).name() + " IS NULL");
         }
         return new Query(sql, fields);
     }
@@ -82,17 +92,20 @@ final class AggregateMaker {
         return new Query("SELECT " + String.join(", ", list) + " FROM " + rows.sql() + " GROUP BY " + key, fields);
     }
 
-    /** The keys, or subtotals as well. */
-    private String groups(List<String> keys, List<Field> grouped) {
+    /**
+     * The keys, or subtotals as well.
+     *
+     * @param isInSubquery DuckDB loses a correlated grand total of no rows there; {@link PostgresQueryMaker} covers those
+     */
+    private String groups(List<String> keys, List<Field> grouped, boolean isInSubquery) {
         String list = String.join(", ", keys);
         if (grouped.size() < keys.size() || !choices.chance(15)) {
             return list;
         }
-        return choices.pick(List.of(
-                "ROLLUP (" + list + ")",
-                "CUBE (" + list + ")",
-                "GROUPING SETS ((" + list + "), (" + keys.get(0) + "))",
-                "GROUPING SETS ((" + list + "), ())"));
+        String subtotals = "GROUPING SETS ((" + list + "), (" + keys.get(0) + "))";
+        String any = choices.pick(List.of(
+                "ROLLUP (" + list + ")", "CUBE (" + list + ")", subtotals, "GROUPING SETS ((" + list + "), ())"));
+        return isInSubquery ? subtotals : any;
     }
 
     /**
@@ -186,6 +199,10 @@ final class AggregateMaker {
             return hostile(from);
         }
         Field field = choices.pick(from.fields());
+        if (field.type().equals(Field.INT) && choices.chance(12)) {
+            String divisor = Dialects.of(field.name(), "NULLIF(" + field.name() + ", 0)");
+            return new Field("SUM(12 / " + divisor + ") FILTER (WHERE " + field.name() + " <> 0)", Field.INT, true);
+        }
         String distinct = choices.chance(20) ? "DISTINCT " : "";
         String name = field.name();
         boolean isNumeric = field.isNumeric();

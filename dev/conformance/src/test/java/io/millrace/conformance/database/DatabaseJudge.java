@@ -51,6 +51,7 @@ final class DatabaseJudge implements AutoCloseable {
         for (InputTable table : tables) {
             opened.execute(Script.of("table", table.planned()).statements().get(0));
         }
+        opened.execute(MaintainedTable.statement(LookupMaker.TABLE));
         return opened;
     }
 

@@ -112,7 +112,7 @@ final class ExpressionMaker {
         }
         return switch (choices.below(12)) {
             case 0 -> name + " IS NOT NULL";
-            case 1, 2, 3 -> name + choices.pick(COMPARED) + of(type, from, depth);
+            case 1, 2, 3 -> name + choices.pick(COMPARED) + other(field, from, depth);
             case 4 -> name + " IS NULL";
             case 5 -> name + choices.pick(List.of(" IN (", " NOT IN (")) + literal(type) + ", " + literal(type) + ")";
             case 6 -> depth == 0 ? name + " = " + literal(type) : "NOT (" + condition(from, depth - 1) + ")";
@@ -121,10 +121,17 @@ final class ExpressionMaker {
                         ? name + choices.pick(COMPARED) + literal(type)
                         : "(" + condition(from, depth - 1) + choices.pick(List.of(" AND ", " OR "))
                                 + condition(from, depth - 1) + ")";
-            case 9 -> name + choices.pick(List.of(" IS DISTINCT FROM ", " IS NOT DISTINCT FROM ")) + of(type, from, 0);
+            case 9 ->
+                name + choices.pick(List.of(" IS DISTINCT FROM ", " IS NOT DISTINCT FROM ")) + other(field, from, 0);
             case 10 -> name + " BETWEEN " + literal(type) + " AND " + literal(type);
             default -> of(Field.STRING, from, depth) + " LIKE " + choices.pick(List.of("'a%'", "'%b%'", "'_'", "''"));
         };
+    }
+
+    /** Seldom the field itself: a condition that is never true hides what the rest of the query does. */
+    private String other(Field field, Query from, int depth) {
+        String value = of(field.type(), from, depth);
+        return value.equals(field.name()) && !choices.chance(10) ? literal(field.type()) : value;
     }
 
     String literal(String type) {

@@ -3,6 +3,8 @@ package io.millrace.conformance.database;
 import io.millrace.conformance.StreamRun;
 import io.millrace.data.Batch;
 import io.millrace.data.BatchBuilder;
+import io.millrace.dataflow.LookupRequest;
+import io.millrace.dataflow.Lookups;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.TableDefinition;
@@ -75,7 +77,9 @@ final class NativeQuery {
         this.columns = columns;
         tables = new Tables(inputs);
         try (GraphCompiler compiler = GraphCompiler.prepare(
-                PlanReader.read(planOf(script).replace(collection, "").replace(collection.replace('-', '_'), "")),
+                PlanReader.read(LookupMaker.withoutMetadata(planOf(script))
+                        .replace(collection, "")
+                        .replace(collection.replace('-', '_'), "")),
                 tables,
                 Configuration.fromMap(script.configuration()),
                 new FunctionClasses(NativeQuery.class.getClassLoader(), script.functions()))) {
@@ -249,6 +253,11 @@ final class NativeQuery {
         @Override
         public Source createSource(SourceRequest request) {
             return new Scan(table(request.table()), request.producedType());
+        }
+
+        @Override
+        public Lookups createLookups(LookupRequest request) {
+            return LookupMaker.lookups(request);
         }
 
         @Override

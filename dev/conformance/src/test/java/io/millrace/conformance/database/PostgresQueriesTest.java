@@ -78,13 +78,18 @@ class PostgresQueriesTest {
                 : LongStream.range(from, from + Integer.getInteger("oracle.seeds", BATCH));
         Map<Long, Map<Long, String>> batches = new TreeMap<>();
         seeds.forEach(seed -> batches.computeIfAbsent(seed - seed % BATCH, first -> new TreeMap<>())
-                .put(seed, new PostgresQueryMaker(seed).query() + " /* seed " + seed + " */"));
+                .put(seed, randomQuery(seed)));
         for (Map.Entry<Long, Map<Long, String>> batch : batches.entrySet()) {
             compare(batch.getValue(), batch.getKey());
             System.out.println(
                     "Compared up to seed " + Collections.max(batch.getValue().keySet()));
         }
         assertThat(String.join("\n", differences)).isEmpty();
+    }
+
+    private static String randomQuery(long seed) {
+        PostgresQueryMaker maker = new PostgresQueryMaker(seed);
+        return maker.query() + " /* seed " + seed + " */ " + (maker.isViewOnly() ? VIEW_ONLY : "");
     }
 
     /** @param queries by a number that chooses how their input is cut into epochs */

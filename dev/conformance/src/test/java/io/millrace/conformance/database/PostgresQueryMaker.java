@@ -136,6 +136,14 @@ final class PostgresQueryMaker {
     /** Not in the condition of a join, or in a key that is written twice. */
     private boolean maySubquery = true;
 
+    /** The columns of the queries around the one that is being made. */
+    private List<Term> outerColumns = List.of();
+
+    /** How many more subqueries may read a query instead of a table. */
+    private int nestedQueries = 2;
+
+    private boolean isViewOnly;
+
     PostgresQueryMaker(long seed) {
         // The first numbers of neighboring seeds are alike.
         this.random = new Random(new Random(seed).nextLong());
@@ -143,6 +151,11 @@ final class PostgresQueryMaker {
 
     String query() {
         return select(2, sorts(true)).sql;
+    }
+
+    /** Whether the last query has a form that DuckDB gets wrong: a FILTER that guards its argument, or a correlated ROLLUP. */
+    boolean isViewOnly() {
+        return isViewOnly;
     }
 
     private <T> T any(List<T> choices) {
@@ -175,7 +188,7 @@ final class PostgresQueryMaker {
             return fitting.isEmpty() || oneIn(10) ? any(CONSTANTS.get(sort)) : any(fitting).sql;
         }
         if (sort == Sort.INT && !fitting.isEmpty() && maySubquery && oneIn(40)) {
-            Input other = table();
+            Input other = rowsOfSubquery(columns);
             return "(SELECT " + any(List.of("count(*)", "max(" + other.columns.get(2).sql + ")")) + " FROM "
                     + other.from + " WHERE " + other.columns.get(1).sql + " = " + any(fitting).sql + ")";
         }
@@ -228,7 +241,36 @@ final class PostgresQueryMaker {
         if (depth == 0 || oneIn(2)) {
             return table();
         }
-        Select inner = select(depth - 1, sorts(false));
+        return derived(select(depth - 1, sorts(false)));
+    }
+
+    /** Its first three columns are integers. */
+    private Input rowsOfSubquery(List<Term> around) {
+        return nestedQueries == 0 || oneIn(3) ? table() : correlated(around, List.of(Sort.INT, Sort.INT, Sort.INT));
+    }
+
+    /** Any query, which can use the columns around it. */
+    private Input correlated(List<Term> around, List<Sort> sorts) {
+        nestedQueries--;
+        List<Term> before = outerColumns;
+        outerColumns = withOuter(around);
+        Input rows = derived(select(random.nextInt(2), sorts));
+        outerColumns = before;
+        return rows;
+    }
+
+    private List<Term> withOuter(List<Term> columns) {
+        return Stream.concat(columns.stream(), outerColumns.stream()).toList();
+    }
+
+    private String correlation(List<Term> columns) {
+        Sort key = any(List.of(Sort.INT, Sort.INT, Sort.TEXT));
+        return oneIn(4)
+                ? plainTerm(Sort.BOOL, withOuter(columns))
+                : term(key, columns, 0) + " = " + term(key, outerColumns, 0);
+    }
+
+    private Input derived(Select inner) {
         String alias = "r" + ++aliases;
         List<Term> columns = IntStream.range(0, inner.sorts.size())
                 .mapToObj(i -> new Term(alias + ".c" + i, inner.sorts.get(i)))
@@ -238,7 +280,12 @@ final class PostgresQueryMaker {
 
     private Input input(int depth) {
         Input left = source(depth);
-        if (!oneIn(3)) {
+        if (nestedQueries > 0 && oneIn(5)) {
+            Input right = correlated(left.columns, sorts(false));
+            return new Input(
+                    left.from + any(List.of("", " LEFT")) + " JOIN LATERAL " + right.from + " ON true",
+                    Stream.concat(left.columns.stream(), right.columns.stream()).toList());
+        } else if (!oneIn(3)) {
             return left;
         }
         Input right = source(depth / 2);
@@ -247,7 +294,7 @@ final class PostgresQueryMaker {
         Sort key = any(List.of(Sort.INT, Sort.INT, Sort.TEXT, Sort.NUMERIC));
         String join = any(List.of("JOIN", "LEFT JOIN", "RIGHT OUTER JOIN", "FULL JOIN"));
         String equality = term(key, left.columns, 0) + " = " + term(key, right.columns, 0);
-        String rest = oneIn(3) && !join.startsWith("FULL") ? " AND " + plainTerm(Sort.BOOL, both) : "";
+        String rest = oneIn(3) && !join.startsWith("FULL") ? " AND " + plainTerm(Sort.BOOL, withOuter(both)) : "";
         // PostgreSQL refuses a full join unless an equality relates its sides.
         boolean relates = equality.matches("\\(?r\\d.* = \\(?r\\d.*");
         return new Input(
@@ -255,12 +302,14 @@ final class PostgresQueryMaker {
     }
 
     private String where(Input input) {
-        if (oneIn(2)) {
+        if (!outerColumns.isEmpty() && !oneIn(3)) {
+            return " WHERE " + correlation(input.columns);
+        } else if (oneIn(2)) {
             return "";
         } else if (!oneIn(4)) {
             return " WHERE " + term(Sort.BOOL, input.columns, 2);
         }
-        Input other = table();
+        Input other = rowsOfSubquery(input.columns);
         String outer = term(Sort.INT, input.columns, 0);
         String inner = any(other.columns.subList(0, 3)).sql;
         return " WHERE "
@@ -310,7 +359,7 @@ final class PostgresQueryMaker {
             String prefix = !isExact || oneIn(2) ? "" : oneIn(2) ? "DISTINCT " : "DISTINCT ON (1) ";
             sql = "SELECT " + prefix
                     + list(sorts.stream()
-                            .map(sort -> term(sort, input.columns, 2))
+                            .map(sort -> term(sort, withOuter(input.columns), 2))
                             .toList()) + from;
             if (prefix.contains("ON")) {
                 return new Select(sql + totalOrder(sorts.size()), sorts);
@@ -318,13 +367,22 @@ final class PostgresQueryMaker {
         }
         return new Select(
                 isExact && oneIn(5)
-                        ? sql + totalOrder(sorts.size()) + " LIMIT " + (1 + random.nextInt(6))
-                                + (oneIn(3) ? " OFFSET 2" : "")
+                        ? sql
+                                + totalOrder(sorts.size())
+                                + any(List.of(
+                                                " LIMIT %d",
+                                                " LIMIT %d", " LIMIT %d", " LIMIT %d OFFSET 2", " OFFSET %d"))
+                                        .formatted(1 + random.nextInt(6))
                         : sql,
                 sorts);
     }
 
     private String aggregate(Sort sort, List<Term> columns) {
+        if (sort == Sort.INT && oneIn(8)) {
+            isViewOnly = true;
+            return "max(12 / %s) FILTER (WHERE %1$s <> 0)"
+                    .formatted(term(Sort.INT, columns, 0).replaceFirst("^0$", "1"));
+        }
         String form = any(AGGREGATES.get(sort));
         String call = filled(form, columns, 1);
         return oneIn(5) ? call + " FILTER (WHERE " + term(Sort.BOOL, columns, 1) + ")" : call;
@@ -334,8 +392,9 @@ final class PostgresQueryMaker {
         List<String> items = new ArrayList<>();
         List<String> keys = new ArrayList<>();
         boolean rollsUp = oneIn(8);
+        isViewOnly |= rollsUp && !outerColumns.isEmpty();
         for (Sort sort : sorts) {
-            String key = plainTerm(sort, input.columns);
+            String key = plainTerm(sort, oneIn(3) ? withOuter(input.columns) : input.columns);
             if (sort != Sort.ROUGH
                     && keys.size() < 2
                     && oneIn(2)
@@ -368,7 +427,7 @@ final class PostgresQueryMaker {
         List<String> items = new ArrayList<>();
         for (Sort sort : sorts) {
             String partition = oneIn(3) ? "" : "PARTITION BY " + term(exactSort(), input.columns, 0);
-            String order = " ORDER BY " + term(exactSort(), input.columns, 1) + direction();
+            String order = " ORDER BY " + term(exactSort(), withOuter(input.columns), 1) + direction();
             if (oneIn(2)) {
                 items.add(term(sort, input.columns, 1));
             } else if (sort == Sort.INT && oneIn(2)) {

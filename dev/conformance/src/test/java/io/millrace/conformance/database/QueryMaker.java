@@ -3,11 +3,16 @@ package io.millrace.conformance.database;
 import io.millrace.conformance.oracle.Choices;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Makes random queries as people write them, nested up to three deep. */
+/** Makes random queries as people write them, nested up to three deep. Any of them can stand in a subquery, and use its outer columns. */
 final class QueryMaker {
     private static final List<String> JOINS = List.of("JOIN", "LEFT JOIN", "RIGHT JOIN", "FULL JOIN", "LEFT JOIN");
+
+    private static final int NESTED_QUERIES = 2;
+    private static final Query NO_COLUMNS = new Query("", List.of());
 
     private final Choices choices;
     private final List<InputTable> tables;
@@ -16,6 +21,12 @@ final class QueryMaker {
     private final SubqueryMaker subqueries;
     private final TimeMaker times;
     private final AggregateMaker aggregates;
+
+    /** The columns of the queries around the one that is being made. */
+    private Query outer = NO_COLUMNS;
+
+    /** How many more subqueries may read a query instead of a table. */
+    private int nestedQueries = NESTED_QUERIES;
 
     QueryMaker(Choices choices, List<InputTable> tables) {
         this(choices, tables, false);
@@ -26,12 +37,15 @@ final class QueryMaker {
         this.choices = choices;
         this.tables = tables;
         this.expressions = new ExpressionMaker(choices, isHostile);
-        this.subqueries = new SubqueryMaker(choices, tables, names);
+        this.subqueries = new SubqueryMaker(choices, this::rowsOfSubquery, names);
         this.times = new TimeMaker(choices, names);
         this.aggregates = new AggregateMaker(choices, names, expressions, subqueries);
     }
 
     Query query() {
+        if (choices.chance(30)) {
+            return forEachRow();
+        }
         return choices.chance(6) ? readTwice(choices.below(2)) : query(choices.below(3));
     }
 
@@ -39,7 +53,7 @@ final class QueryMaker {
     Query plain() {
         Query table = names.aliased(choices.pick(tables));
         if (choices.chance(50)) {
-            return aggregates.of(table);
+            return aggregates.of(table, NO_COLUMNS);
         }
         List<String> list = new ArrayList<>();
         List<Field> fields = new ArrayList<>();
@@ -69,24 +83,101 @@ final class QueryMaker {
             case 10 -> over(depth);
             case 11 -> limit(depth);
             case 12 -> windows(depth);
-            case 13 -> new RecursionMaker(choices, tables, names, expressions, subqueries).from(filtered(item(depth)));
+            case 13 -> recursion(depth);
             case 14 -> choices.chance(50) ? aggregates.ofCollections(filtered(from(depth))) : select(depth);
             default -> select(depth);
         };
+    }
+
+    /** A recursive table cannot use outer columns, and its recursive term cannot have every operator. */
+    private Query recursion(int depth) {
+        SubqueryMaker ofTables = new SubqueryMaker(choices, any -> names.aliased(choices.pick(tables)), names);
+        return within(NO_COLUMNS, () -> new RecursionMaker(choices, tables, names, expressions, ofTables)
+                .from(filtered(item(depth))));
+    }
+
+    // ---- subqueries
+
+    /** All rows and columns of a correlated query beside their outer rows. Nothing around it hides a wrong one. */
+    private Query forEachRow() {
+        nestedQueries--;
+        Query left = choices.chance(20) ? joinedBack() : item(1);
+        Query right = within(left, () -> derived(query(0)));
+        List<String> list = new ArrayList<>();
+        List<Field> fields = new ArrayList<>();
+        Stream.concat(left.fields().stream(), right.fields().stream())
+                .forEach(field -> add(list, fields, field.name(), field.nullable()));
+        return new Query(
+                "SELECT " + String.join(", ", list) + " FROM " + left.sql() + choices.pick(List.of("", " LEFT"))
+                        + " JOIN LATERAL " + right.sql() + " ON TRUE",
+                fields);
+    }
+
+    /** What stands behind the FROM of a subquery. */
+    private Query rowsOfSubquery(Query around) {
+        if (nestedQueries == 0 || !choices.chance(60)) {
+            return names.aliased(choices.pick(tables));
+        }
+        nestedQueries--;
+        return within(withOuter(around), () -> choices.chance(20) ? from(0) : derived(query(choices.below(4) / 3)));
+    }
+
+    private Query within(Query around, Supplier<Query> make) {
+        Query before = outer;
+        outer = around;
+        Query query = make.get();
+        outer = before;
+        return query;
+    }
+
+    private Query withOuter(Query rows) {
+        return new Query(
+                rows.sql(),
+                Stream.concat(rows.fields().stream(), outer.fields().stream()).toList());
+    }
+
+    private boolean usesOuter(int percent) {
+        return !outer.fields().isEmpty() && choices.chance(percent);
+    }
+
+    private String correlation(Query rows) {
+        return choices.chance(25) ? expressions.condition(withOuter(rows), 1) : equality(rows, outer);
+    }
+
+    private Query derived(Query query) {
+        return names.aliased("(" + query.sql() + ")", query.fields());
     }
 
     // ---- FROM and WHERE
 
     private Query from(int depth) {
         if (tables.contains(InputTables.EVENTS) && choices.chance(12)) {
-            return times.from();
+            return times.from(nestedQueries < NESTED_QUERIES);
         }
-        Query left = item(depth);
+        Query left = choices.chance(5) ? joinedBack() : item(depth);
         int joins = choices.pick(List.of(0, 1, 0, 1, 2));
         for (int i = 0; i < joins; i++) {
             left = join(left, item(depth), choices.pick(JOINS));
         }
-        return choices.chance(8) ? lateral(left) : left;
+        return choices.chance(12) ? lateral(left) : left;
+    }
+
+    /** A table with something that is computed for each distinct value of one of its columns. */
+    private Query joinedBack() {
+        InputTable table = choices.pick(tables);
+        Field key = choices.pick(table.fields());
+        Query values = names.aliased("(SELECT DISTINCT " + key.name() + " FROM " + table.name() + ")", List.of(key));
+        Query joined = join(values, item(0), choices.pick(JOINS));
+        Query counts = names.aliased(
+                "(SELECT %s AS k, COUNT(*) AS c FROM %s GROUP BY %1$s)"
+                        .formatted(values.fields().get(0).name(), joined.sql()),
+                List.of(key.named("k").nullable(), new Field("c", Field.BIGINT, false)));
+        Query rows = names.aliased(table);
+        return new Query(
+                rows.sql() + " JOIN " + counts.sql() + " ON "
+                        + rows.fields().get(table.fields().indexOf(key)).name() + " = "
+                        + counts.fields().get(0).name(),
+                Stream.concat(rows.fields().stream(), counts.fields().stream()).toList());
     }
 
     private Query lateral(Query left) {
@@ -107,8 +198,15 @@ final class QueryMaker {
 
     private Query item(int depth) {
         if (depth > 0 && choices.chance(40)) {
-            Query inner = query(depth - 1);
-            return names.aliased("(" + inner.sql() + ")", inner.fields());
+            return derived(query(depth - 1));
+        } else if (usesOuter(20)) {
+            return derived(select(names.aliased(choices.pick(tables))));
+        } else if (choices.chance(4)) {
+            Query rows = item(depth);
+            List<Field> keys = rows.of(Field.INT);
+            return keys.isEmpty()
+                    ? rows
+                    : LookupMaker.of(rows, choices.pick(keys).name(), choices, names);
         }
         return names.aliased(choices.pick(tables));
     }
@@ -122,6 +220,9 @@ final class QueryMaker {
         String condition = equality(left, right);
         if (choices.chance(20)) {
             condition += " AND " + expressions.condition(new Query("", fields), 0);
+        }
+        if (usesOuter(25)) {
+            condition += " AND " + correlation(new Query("", fields));
         }
         return new Query(left.sql() + " " + kind + " " + right.sql() + " ON " + condition, fields);
     }
@@ -139,6 +240,9 @@ final class QueryMaker {
 
     private String where(Query from) {
         List<String> conditions = new ArrayList<>();
+        if (usesOuter(60)) {
+            conditions.add(correlation(from));
+        }
         if (choices.chance(40)) {
             conditions.add(expressions.condition(from, 2));
         }
@@ -167,11 +271,11 @@ final class QueryMaker {
         }
         int columns = 1 + choices.below(4);
         for (int i = 0; i < columns; i++) {
-            Field field = choices.pick(from.fields());
+            Field field = choices.pick((usesOuter(20) ? outer : from).fields());
             String value = field.name();
             int kind = choices.below(8);
             if (kind == 1 || kind == 2 || (kind > 5 && expressions.mayFail())) {
-                value = expressions.of(field.type(), from, 2);
+                value = expressions.of(field.type(), withOuter(from), 2);
                 field = field.nullable();
             } else if (kind == 3) {
                 value = subqueries.total(from, field.type());
@@ -200,7 +304,7 @@ final class QueryMaker {
         if (tables.contains(InputTables.EVENTS) && choices.chance(8)) {
             return aggregates.ofWindows(times.window());
         }
-        return aggregates.of(filtered(from(depth)));
+        return aggregates.of(filtered(from(depth)), outer);
     }
 
     private Query setOperation(int depth) {

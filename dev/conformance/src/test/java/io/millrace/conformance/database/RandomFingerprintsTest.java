@@ -2,6 +2,7 @@ package io.millrace.conformance.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.conformance.UncomparedSeeds;
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.engine.graph.Fingerprint;
 import io.millrace.planner.PlannedQuery;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * {@code FingerprintsTest}.
  */
 @Tag("slow")
+@Tag("smoke")
 class RandomFingerprintsTest {
     private static final int SEEDS = 6;
 
@@ -57,6 +59,7 @@ class RandomFingerprintsTest {
     void queriesWithDifferentResultsNeverShareAFingerprint() throws Exception {
         long from = Long.getLong("oracle.from", 0);
         int seeds = Integer.getInteger("oracle.seeds", SEEDS);
+        UncomparedSeeds uncompared = new UncomparedSeeds(getClass());
         for (long seed = from; seed < from + seeds; seed++) {
             Choices choices = Choices.ofSeed(seed);
             String sql = Dialects.flink(
@@ -65,11 +68,14 @@ class RandomFingerprintsTest {
                 for (String other : NearMisses.of(sql, choices)) {
                     add(other, seed);
                 }
+            } else {
+                uncompared.add(seed, "it does not run natively", sql);
             }
         }
         System.out.println(compiled + " queries, of which " + shared + " have the fingerprint of an earlier one");
 
         assertThat(collisions).isEmpty();
+        uncompared.assertAllListed();
         assertThat(compiled).as("queries that run natively").isGreaterThanOrEqualTo(2 * seeds);
     }
 

@@ -3,6 +3,7 @@ package io.millrace.conformance.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.conformance.Failures;
+import io.millrace.conformance.UncomparedSeeds;
 import io.millrace.conformance.database.NativeQuery.Cut;
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.data.NotNativeException;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
  * <p>Only tables that change are read: floating-point sums over append-only input depend on the order of its rows.
  */
 @Tag("slow")
+@Tag("smoke")
 class RandomHistoriesTest {
     private static final int SEEDS = 10;
     private static final int STREAMS = 4;
@@ -44,6 +46,7 @@ class RandomHistoriesTest {
         int seeds = Integer.getInteger("oracle.seeds", SEEDS);
         Map<String, Integer> outcomes = new TreeMap<>();
         List<String> findings = new ArrayList<>();
+        UncomparedSeeds uncompared = new UncomparedSeeds(getClass());
         SqlSession session = newSession();
         for (long seed = from; seed < from + seeds; seed++) {
             session = (seed - from + 1) % QUERIES_OF_SESSION == 0 ? newSession() : session;
@@ -57,9 +60,8 @@ class RandomHistoriesTest {
                 finding = Optional.of(String.valueOf(e.getMessage()))
                         .filter(message -> e instanceof SqlError && PlannerErrors.isInternal(message));
                 outcomes.merge("refused", 1, Integer::sum);
-                if (Boolean.getBoolean("oracle.verbose")) {
-                    System.out.println(
-                            seed + " REFUSED " + e.getMessage() + " <- " + Failures.reason(e) + "\n    " + sql);
+                if (!sql.contains("UNIX_TIMESTAMP()")) { // An aggregate of the clock has to be refused.
+                    uncompared.add(seed, e.getMessage() + " <- " + Failures.reason(e), sql);
                 }
             } catch (Exception | LinkageError e) {
                 finding = Optional.of(Failures.stack(e));
@@ -71,7 +73,7 @@ class RandomHistoriesTest {
         }
         System.out.println(seeds + " random views with hostile histories: " + outcomes);
         assertThat(findings.size()).as("views that depend on their history").isZero();
-        assertThat(outcomes.getOrDefault("compared", 0)).isGreaterThanOrEqualTo(seeds / 2);
+        uncompared.assertAllListed();
     }
 
     /** The tables are planned like topics of a CDC tool: all their columns are read, and the planner's own option for these is set. */
@@ -82,6 +84,7 @@ class RandomHistoriesTest {
                     table.planned().replace("WITH (", "WITH ('enable-projection-push-down'='false', ")));
         }
         session.execute(MaintainedTable.statement("SET '" + KeyedChangelogs.OPTION.key() + "' = 'true'"));
+        session.execute(MaintainedTable.statement(LookupMaker.TABLE));
         return session;
     }
 

@@ -4,6 +4,7 @@ import static io.millrace.conformance.database.MaintainedTable.statement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.conformance.Failures;
+import io.millrace.conformance.UncomparedSeeds;
 import io.millrace.conformance.database.NativeQuery.Cut;
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.data.NotNativeException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * declaration. {@code -Doracle.seeds=N} runs N random queries, and {@code -Doracle.from=M} begins with seed M.
  */
 @Tag("slow")
+@Tag("smoke")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RandomMaintainedTablesTest {
     private static final int SEEDS = 15;
@@ -86,6 +88,7 @@ class RandomMaintainedTablesTest {
         int seeds = Integer.getInteger("oracle.seeds", SEEDS);
         Map<String, Integer> kinds = new TreeMap<>();
         List<String> findings = new ArrayList<>();
+        UncomparedSeeds uncompared = new UncomparedSeeds(getClass());
         for (long seed = from; seed < from + seeds; seed++) {
             String sql = new QueryMaker(Choices.ofSeed(seed), InputTables.ALL)
                     .query()
@@ -96,9 +99,13 @@ class RandomMaintainedTablesTest {
                 finding = compare(table, sql, seed);
                 kinds.merge(table.kindOfKey(), 1, Integer::sum);
             } catch (SQLException | NotNativeException e) {
+                uncompared.add(seed, Failures.reason(e), sql);
                 continue;
             } catch (RuntimeException | LinkageError | AssertionError e) {
                 finding = runsAsQuery(sql) ? Optional.of(Failures.stack(e)) : Optional.empty();
+                if (finding.isEmpty()) {
+                    uncompared.add(seed, Failures.reason(e), sql);
+                }
             }
             if (finding.isPresent()) {
                 findings.add("Seed " + seed + ": " + Dialects.flink(sql) + "\n" + finding.get());
@@ -108,14 +115,13 @@ class RandomMaintainedTablesTest {
         System.out.println(seeds + " random maintained tables, by their key: " + kinds);
 
         assertThat(findings.size()).as("tables that differ from their query").isZero();
-        assertThat(kinds.values().stream().mapToInt(Integer::intValue).sum()).isGreaterThanOrEqualTo(seeds / 2);
+        uncompared.assertAllListed();
     }
 
     private MaintainedTable create(String sql) {
         if (planned++ % QUERIES_OF_SESSION == 0) {
-            writers = new SqlSession(PlannerOptions.defaults());
+            writers = DatabaseJudge.newSession(InputTables.ALL);
             readers = new SqlSession(PlannerOptions.defaults());
-            InputTables.ALL.forEach(table -> writers.execute(statement(table.planned())));
         }
         return new MaintainedTable(writers, "base", Dialects.flink(sql), InputTables.ALL);
     }

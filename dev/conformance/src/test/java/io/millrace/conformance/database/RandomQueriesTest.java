@@ -2,6 +2,7 @@ package io.millrace.conformance.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.conformance.UncomparedSeeds;
 import io.millrace.conformance.database.NativeQuery.Cut;
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.conformance.oracle.Shrinker;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
  * only, by turns.
  */
 @Tag("slow")
+@Tag("smoke")
 class RandomQueriesTest {
     private static final int SEEDS = 25;
     /** Over how many sets of streams a query is judged. */
@@ -55,6 +57,7 @@ class RandomQueriesTest {
         int seeds = Integer.getInteger("oracle.seeds", SEEDS);
         Map<Verdict.Kind, Integer> verdicts = new TreeMap<>();
         List<String> findings = new ArrayList<>();
+        UncomparedSeeds uncompared = new UncomparedSeeds(getClass());
         for (long seed = from; seed < from + seeds; seed++) {
             Choices choices = Choices.ofSeed(seed);
             String sql = sql(choices);
@@ -70,8 +73,8 @@ class RandomQueriesTest {
                                 : "%s%n%s%ndatabase %s%nengine   %s"
                                         .formatted(verdict.detail(), sql, verdict.expected(), verdict.actual())));
                 System.out.println(findings.get(findings.size() - 1));
-            } else if (verdict.kind() != Verdict.Kind.EQUAL && Boolean.getBoolean("oracle.verbose")) {
-                System.out.println(seed + " " + verdict.kind() + " " + verdict.detail() + "\n    " + sql);
+            } else if (verdict.kind() != Verdict.Kind.EQUAL) {
+                uncompared.add(seed, verdict.kind() + " " + verdict.detail(), sql);
             }
             if ((seed + 1 - from) % 100 == 0 || seed + 1 == from + seeds) {
                 System.out.println(seed + 1 - from + " random queries, as programs: " + verdicts);
@@ -82,9 +85,7 @@ class RandomQueriesTest {
                 .as(
                         "queries with other answers than a database's; when mended, keep them in src/test/resources/database")
                 .isEmpty();
-        assertThat(verdicts.getOrDefault(Verdict.Kind.EQUAL, 0))
-                .as("queries that could be compared: %s", verdicts)
-                .isGreaterThanOrEqualTo(STREAMS * (seeds / 2));
+        uncompared.assertAllListed();
     }
 
     private static Set<Cut> cuts(long turn) {

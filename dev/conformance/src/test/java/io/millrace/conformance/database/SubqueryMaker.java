@@ -3,6 +3,7 @@ package io.millrace.conformance.database;
 import io.millrace.conformance.oracle.Choices;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Makes conditions and values that ask another table. */
@@ -11,20 +12,21 @@ final class SubqueryMaker {
             List.of(" = ", " = ", " = ", " = ", " = ", " = ", " = ", " = ", " IS NOT DISTINCT FROM ", " > ");
 
     private final Choices choices;
-    private final List<InputTable> tables;
+    private final UnaryOperator<Query> rows;
     private final Names names;
     private final ExpressionMaker expressions;
 
-    SubqueryMaker(Choices choices, List<InputTable> tables, Names names) {
+    /** @param rows makes what a subquery reads, given the columns outside */
+    SubqueryMaker(Choices choices, UnaryOperator<Query> rows, Names names) {
         this.choices = choices;
-        this.tables = tables;
+        this.rows = rows;
         this.names = names;
         this.expressions = new ExpressionMaker(choices, false);
     }
 
     /** A condition over the fields outside, with a query in it. */
     String condition(Query outer) {
-        Query inner = names.aliased(choices.pick(tables));
+        Query inner = rows.apply(outer);
         Field asked = choices.pick(outer.fields());
         List<Field> same = inner.of(asked.type());
         int kind = choices.below(8);
@@ -73,9 +75,9 @@ final class SubqueryMaker {
                 + (isLimited ? first(inner, List.of(value), 1 + choices.below(3)) : "") + ")";
     }
 
-    /** {@code LATERAL} with the first rows or the totals of those that belong to the row outside, and its alias. */
+    /** {@code LATERAL} with the rows, the first ones or the totals of those that belong to the row outside, and its alias. */
     Query lateral(Query outer) {
-        Query inner = names.aliased(choices.pick(tables));
+        Query inner = rows.apply(outer);
         if (choices.chance(35)) {
             return lateralTotals(outer, inner);
         }
@@ -87,7 +89,7 @@ final class SubqueryMaker {
                 + selected.get(1).name() + " AS " + fields.get(1).name();
         return names.aliased(
                 "LATERAL (SELECT " + list + " FROM " + inner.sql() + where(outer, inner, 95)
-                        + first(inner, selected, 1 + choices.below(3)) + ")",
+                        + (choices.chance(40) ? first(inner, selected, 1 + choices.below(3)) : "") + ")",
                 fields);
     }
 
@@ -127,7 +129,7 @@ final class SubqueryMaker {
 
     /** One value that summarizes the rows of another table, or those that belong to the row outside. */
     String total(Query outer, String type) {
-        Query inner = names.aliased(choices.pick(tables));
+        Query inner = rows.apply(outer);
         List<Field> same = inner.of(type);
         if (!same.isEmpty() && choices.chance(15)) {
             Field value = choices.pick(same);
@@ -149,14 +151,14 @@ final class SubqueryMaker {
 
     /** How many rows another table has, or how many that belong to the row outside. */
     String count(Query outer) {
-        Query inner = names.aliased(choices.pick(tables));
+        Query inner = rows.apply(outer);
         return "(SELECT COUNT(*) FROM " + inner.sql() + where(outer, inner, 80) + ")";
     }
 
     /** @param percent how often the rows belong to the row outside */
     private String where(Query outer, Query inner, int percent) {
         List<String> conditions = new ArrayList<>();
-        if (choices.chance(percent)) {
+        if (choices.chance(inner.sql().startsWith("(") ? percent / 3 : percent)) { // A query has its own conditions.
             for (int attempt = 0; attempt < 4 && conditions.isEmpty(); attempt++) {
                 Field field = choices.pick(inner.fields());
                 List<Field> same = outer.of(field.type());

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** While rows arrive and the clock advances, a maintained table becomes what a database answers at the clock's last reading. */
 @Tag("slow")
+@Tag("smoke")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TemporalFiltersTest {
     private static final int FIRST_SEED = Integer.getInteger("oracle.from", 0);

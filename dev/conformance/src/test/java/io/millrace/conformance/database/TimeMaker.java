@@ -18,11 +18,12 @@ final class TimeMaker {
         this.names = names;
     }
 
-    Query from() {
+    /** @param isSubquery Flink's validator refuses the pattern variables of a MATCH_RECOGNIZE in a selected subquery */
+    Query from(boolean isSubquery) {
         return switch (choices.below(4)) {
             case 0 -> window();
             case 1 -> near();
-            case 2 -> matches();
+            case 2 -> isSubquery ? window() : matches();
             default -> asOf();
         };
     }

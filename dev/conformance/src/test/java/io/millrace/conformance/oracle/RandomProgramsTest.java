@@ -1,7 +1,6 @@
 package io.millrace.conformance.oracle;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.millrace.conformance.UncomparedSeeds;
 import java.util.EnumMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -14,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * runs N of them, {@code -Doracle.from=M} begins with seed M.
  */
 @Tag("slow")
+@Tag("smoke")
 class RandomProgramsTest {
     private static final int SEEDS = 12;
     private static final int SHRINK_TRIES = 400;
@@ -35,20 +35,22 @@ class RandomProgramsTest {
         long from = Long.getLong("oracle.from", 0);
         int seeds = Integer.getInteger("oracle.seeds", SEEDS);
         Map<Verdict.Kind, Integer> verdicts = new EnumMap<>(Verdict.Kind.class);
+        UncomparedSeeds uncompared = new UncomparedSeeds(getClass());
         for (long seed = from; seed < from + seeds; seed++) {
             Choices choices = Choices.ofSeed(seed);
             Choices rows = Choices.ofSeed(~seed);
-            Verdict verdict = oracle.judge(ProgramGenerator.program(choices, rows));
+            OracleProgram program = ProgramGenerator.program(choices, rows);
+            Verdict verdict = oracle.judge(program);
             verdicts.merge(verdict.kind(), 1, Integer::sum);
             if (verdict.isWrong()) {
                 throw new AssertionError(report(seed, choices, rows));
+            } else if (verdict.kind() != Verdict.Kind.EQUAL) {
+                uncompared.add(seed, verdict.kind() + " " + verdict.detail(), program.query());
             }
         }
         System.out.println("random programs: " + verdicts);
 
-        assertThat(verdicts.getOrDefault(Verdict.Kind.EQUAL, 0))
-                .as("programs that could be compared of %d: %s", seeds, verdicts)
-                .isGreaterThan(seeds / 2);
+        uncompared.assertAllListed();
     }
 
     /** The program made small, as the file that keeps it from coming back. */

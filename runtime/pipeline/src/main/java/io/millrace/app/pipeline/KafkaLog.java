@@ -1,6 +1,7 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.backbone.BrokerOptions;
+import io.millrace.backbone.CompactionHolds;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.Outside;
 import io.millrace.connect.commits.CommitLog;
@@ -62,8 +63,11 @@ public final class KafkaLog implements AutoCloseable {
         if (outside != null) {
             options = options.withOutside(outside);
         }
-        EmbeddedBroker broker = EmbeddedBroker.start(options.withOnFailure(
-                failure -> terminal.say("error: the broker has failed: " + failure.getMessage())));
+        EmbeddedBroker broker = EmbeddedBroker.start(
+                options.withOnFailure(failure -> terminal.say("error: the broker has failed: " + failure.getMessage())),
+                dataDirectory == null
+                        ? CompactionHolds.NONE
+                        : () -> new ReplayHolds(dataDirectory.resolve("pipelines")));
         CommitLog commits;
         try {
             commits = CommitLog.open(broker.shareLog());

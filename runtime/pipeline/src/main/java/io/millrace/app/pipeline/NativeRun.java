@@ -5,6 +5,7 @@ import io.millrace.engine.NativePipeline;
 import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.recovery.LostInput;
 import io.millrace.engine.recovery.StateKeeper;
 import io.millrace.engine.run.ClockAhead;
 import io.millrace.engine.run.Latency;
@@ -129,6 +130,11 @@ final class NativeRun implements RunningPipeline {
         }
         status = SourceProblems.addTo(status, graph);
         StateKeeper keeper = pipeline.keeper();
+        LostInput lost = keeper == null ? null : keeper.lostInput();
+        if (lost != null) {
+            status = status.withSourceProblem(
+                    new PipelineStatus.Problem(lost.message(), lost.hint(name), lost.noticedMillis(), null));
+        }
         return keeper == null ? status : status.lasting(pipeline.lastEpochCommitted(), snapshot(keeper.last()));
     }
 

@@ -26,6 +26,7 @@ public final class PipelineRuntime implements AutoCloseable {
     private static final String CACHE_PROPERTY = "millrace.cache";
 
     private final UserLibraries libraries;
+    private final FunctionJars functionJars;
     private final PlannerOptions plannerOptions;
     private final String bootstrapServers;
     private final TableTraits traits;
@@ -33,6 +34,7 @@ public final class PipelineRuntime implements AutoCloseable {
 
     private PipelineRuntime(UserLibraries libraries, String bootstrapServers, Terminal terminal, boolean isOnline) {
         this.libraries = libraries;
+        this.functionJars = new FunctionJars(libraries.jars());
         this.plannerOptions = plannerOptions(libraries).withFiles(new FoundFiles(terminal, isOnline));
         this.bootstrapServers = bootstrapServers;
         System.setProperty(ServedOptions.BOOTSTRAP_SERVERS_PROPERTY, bootstrapServers);
@@ -90,7 +92,11 @@ public final class PipelineRuntime implements AutoCloseable {
 
     /** Plans a script, or takes its plan from the cache. */
     public PlannedScript plan(Script script) {
-        return Planner.plan(script, plannerOptions);
+        return functionJars.withCode(script, Planner.plan(script, plannerOptions));
+    }
+
+    public FunctionJars functionJars() {
+        return functionJars;
     }
 
     /** See {@link Planner#checkSyntax}. */
@@ -116,12 +122,20 @@ public final class PipelineRuntime implements AutoCloseable {
             return null;
         }
         try {
-            return starter.version(old, renamings)
+            return starter.version(old, renamings, changedCalls(old, next))
                     .flatMap(from -> starter.version(next).map(to -> new StateMapping(from, to)))
                     .orElse(null);
         } catch (MillraceException e) {
             return null;
         }
+    }
+
+    /** A call that was folded into a constant shows in the plan itself. */
+    private static List<String> changedCalls(PlannedScript old, PlannedScript next) {
+        return old.changedFunctions(next).stream()
+                .filter(name ->
+                        old.functions().containsValue(name) || old.planJson().contains('"' + name + '"'))
+                .toList();
     }
 
     /** The graph of a script that the native engine covers. */
@@ -186,6 +200,7 @@ public final class PipelineRuntime implements AutoCloseable {
 
     @Override
     public void close() {
+        functionJars.close();
         libraries.close();
     }
 }

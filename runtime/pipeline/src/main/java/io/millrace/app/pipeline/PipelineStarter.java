@@ -89,16 +89,17 @@ public final class PipelineStarter {
 
     /** A script compiled for comparison with another version; empty if it does not run on the native engine. */
     Optional<GraphVersion> version(PlannedScript script) {
-        return version(script, List.of());
+        return version(script, List.of(), List.of());
     }
 
-    Optional<GraphVersion> version(PlannedScript script, List<SourceRenaming> renamings) {
+    /** @param replaced function classes whose code the other version does not share; if there are any, no call of a function matches */
+    Optional<GraphVersion> version(PlannedScript script, List<SourceRenaming> renamings, List<String> replaced) {
         FunctionClasses functions = functions(script);
         Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
         try (GraphCompiler compiler = prepare(script, plan, functions)) {
             return compiler.coverage().stream().allMatch(NodeCoverage::isNative)
                     ? Optional.of(GraphVersion.of(
-                            compiler, script.jars() + " " + new TreeMap<>(script.functions()), renamings))
+                            compiler, script.jars() + " " + new TreeMap<>(script.functions()) + replaced, renamings))
                     : Optional.empty();
         }
     }
@@ -119,13 +120,12 @@ public final class PipelineStarter {
             DeadLetters deadLetters,
             @Nullable PipelineStates states,
             Place place) {
-        PlannedScript script =
-                states == null || engine == EngineChoice.FLINK ? newest : states.withStoredPlan(name, newest);
-        if (!script.equals(newest)) {
-            terminal.say(name
-                    + " resumes with the plan that its state belongs to. This release would plan it differently: 'millrace"
-                    + " reset " + name
-                    + "', or --begin-anew with 'millrace run', restarts it from scratch with the new plan.");
+        PlannedScript script = newest;
+        if (states != null && engine != EngineChoice.FLINK) {
+            script = place.transitions() == null
+                    ? states.withAnyStoredPlan(name, newest)
+                    : states.withStoredPlan(name, newest);
+            PlanFaults.notice(name, script, newest).ifPresent(terminal::say);
         }
         SqlWarning.aboutResults(newest.warnings()).forEach(warning -> terminal.say(warning.render()));
         if (engine == EngineChoice.FLINK) {

@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.CheckpointingOptions;
@@ -176,15 +176,32 @@ public final class PipelineStates {
         }
     }
 
-    /** The script as it is to be run: with the plan that its state belongs to, if another release has planned it otherwise. */
+    /**
+     * The version that a script stands for. That is the stored plan of the same SQL, however this release would plan it, unless the
+     * script corrects that plan: then it is a new version, as after an edit.
+     */
     public PlannedScript withStoredPlan(String pipeline, PlannedScript script) {
-        Set<String> known = versions(pipeline).all();
-        if (known.contains(id(script))) {
+        return withStoredPlan(pipeline, script, stored -> PlanFaults.correctedBy(stored, script)
+                .isEmpty());
+    }
+
+    /** The same with a faulty plan too, where no new version can be built beside it. */
+    public PlannedScript withAnyStoredPlan(String pipeline, PlannedScript script) {
+        return withStoredPlan(pipeline, script, stored -> true);
+    }
+
+    private PlannedScript withStoredPlan(String pipeline, PlannedScript script, Predicate<PlannedScript> isUsable) {
+        PipelineVersions known = versions(pipeline);
+        if (known.all().contains(id(script))) {
             return script;
         }
-        return known.stream()
+        // A reset leaves the plan of the previous version, but no state that needs it.
+        return known.all().stream()
+                .filter(id -> !id.equals(known.before())
+                        || id.equals(known.undone())
+                        || StateFolder.hasSnapshot(stateFolder(pipeline, id)))
                 .flatMap(id -> kept(pipeline, id).stream())
-                .filter(kept -> kept.isFor(script))
+                .filter(kept -> kept.isFor(script) && isUsable.test(kept.script()))
                 .map(kept -> kept.in(script))
                 .findFirst()
                 .orElse(script);

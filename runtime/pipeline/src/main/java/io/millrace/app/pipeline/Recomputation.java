@@ -88,8 +88,7 @@ public final class Recomputation {
         try (ShadowMemory memory = ShadowMemory.forCopyOf(pipeline);
                 SpillingMap newest = RowMatcher.temporaryMap(table)) {
             Graph whole = runtime.link(script);
-            Map<String, String> formerKeys = new HashMap<>();
-            Graph graph = cut(whole, bound != null, formerKeys, (key, row, isAddition) -> {
+            Graph graph = cut(whole, bound != null, (key, row, isAddition) -> {
                 if (key == null) {
                     rows.accept(row);
                 } else {
@@ -102,7 +101,7 @@ public final class Recomputation {
             PipelineSettings settings = PipelineSettings.of(1, letters -> {});
             settings = bound == null
                     ? settings.withState(state)
-                    : settings.withState(state.withOutputs(warmUp(renamed(bound, formerKeys), folder)))
+                    : settings.withState(state.withOutputs(warmUp(forScansOf(graph, bound), folder)))
                             .withAlignment(alignment);
             await(NativePipeline.start(memory.name(), graph, settings), bound != null, pace);
             newest.forEach((key, row) -> {
@@ -123,9 +122,16 @@ public final class Recomputation {
                 () -> {});
     }
 
-    private static InputProgress renamed(InputProgress bound, Map<String, String> formerKeys) {
+    /** The running plan may scan a table more or less often than this one. At a point, all scans of a table are at the same positions. */
+    private static InputProgress forScansOf(Graph graph, InputProgress bound) {
         Map<String, Frontier> sources = new TreeMap<>();
-        formerKeys.forEach((key, former) -> sources.put(key, bound.sources().getOrDefault(former, Frontier.UNREAD)));
+        for (GraphNode.SourceNode source : graph.sources()) {
+            sources.put(
+                    graph.keys().get(source.index()),
+                    bound.scansOf(source.table()).stream()
+                            .reduce(Frontier::then)
+                            .orElse(Frontier.UNREAD));
+        }
         return bound.withSources(sources);
     }
 
@@ -152,12 +158,8 @@ public final class Recomputation {
         return nodes;
     }
 
-    /**
-     * The part of a graph that computes the table, with sinks that collect its rows. The rest is closed.
-     *
-     * @param formerKeys receives, by the key of each source, its key in the whole graph
-     */
-    private Graph cut(Graph whole, boolean keepsSinks, Map<String, String> formerKeys, ResultSink.Receiver receiver) {
+    /** The part of a graph that computes the table, with sinks that collect its rows. The rest is closed. */
+    private Graph cut(Graph whole, boolean keepsSinks, ResultSink.Receiver receiver) {
         SortedSet<Integer> needed = nodesOfTable(whole);
         Map<Integer, Integer> indexes = new HashMap<>();
         List<GraphNode> nodes = new ArrayList<>();
@@ -180,13 +182,7 @@ public final class Recomputation {
                 source.source().close();
             }
         }
-        Graph graph = new Graph(nodes, whole.onError());
-        indexes.forEach((before, now) -> {
-            if (nodes.get(now) instanceof GraphNode.SourceNode) {
-                formerKeys.put(graph.keys().get(now), whole.keys().get(before));
-            }
-        });
-        return graph;
+        return new Graph(nodes, whole.onError());
     }
 
     private static GraphNode moved(GraphNode node, int index, Map<Integer, Integer> indexes) {

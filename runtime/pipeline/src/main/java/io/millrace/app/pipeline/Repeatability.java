@@ -31,6 +31,7 @@ import io.millrace.plan.WatermarkAssigner;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
+import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.plan.spec.RecursionFunction;
 import io.millrace.planner.PlannedScript;
@@ -140,6 +141,7 @@ public record Repeatability(
         return node.findValuesAsText(property).stream()
                 .filter(name -> !name.startsWith("io.millrace.planner.") && !name.startsWith("org.apache.flink."))
                 .filter(name -> ExtraAggregate.parse(name).isEmpty())
+                .filter(name -> Kernel.parse(name).isEmpty())
                 .filter(name -> RecursionFunction.of(new FunctionIdentifier.SystemFunction(name))
                         .isEmpty());
     }

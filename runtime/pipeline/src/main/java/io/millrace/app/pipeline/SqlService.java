@@ -1,6 +1,7 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.serve.http.HttpAddress;
+import io.millrace.sql.MomentQueries;
 import io.millrace.sql.SqlEndpoint;
 import io.millrace.sql.edit.ProjectEdits;
 import java.util.Set;
@@ -37,6 +38,10 @@ public final class SqlService implements AutoCloseable {
     /** Where programs of this machine find it: for psql as it is, for JDBC after {@code jdbc:}. */
     public String url() {
         return "postgresql://" + host + ":" + endpoint.port() + "/millrace";
+    }
+
+    public MomentQueries momentQueries() {
+        return endpoint.momentQueries();
     }
 
     @Override

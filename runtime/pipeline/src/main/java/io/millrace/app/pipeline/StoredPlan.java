@@ -9,6 +9,7 @@ import io.millrace.base.Json;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.planner.FunctionCode;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import java.io.IOException;
@@ -75,13 +76,16 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
         }
     }
 
-    /** Whether it was made for the same SQL. */
+    /** Whether it was made for the same SQL and the same code of functions. */
     boolean isFor(PlannedScript other) {
-        return !script.sql().isEmpty() && script.sql().equals(other.sql());
+        return !script.sql().isEmpty()
+                && script.sql().equals(other.sql())
+                && script.changedFunctions(other).isEmpty();
     }
 
     /** The script with this plan in place of its own. */
     PlannedScript in(PlannedScript other) {
+        FunctionCode present = other.code();
         return new PlannedScript(
                 script.planJson(),
                 script.configuration(),
@@ -91,7 +95,9 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
                 script.functions(),
                 other.files(),
                 other.sql(),
-                other.warningsWith(script));
+                other.warningsWith(script),
+                script.code() != null || present == null ? script.code() : new FunctionCode(present.digests(), true),
+                script.revision());
     }
 
     /** A table whose key or columns this release would choose differently stays as this plan writes it. */

@@ -1,6 +1,7 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.kafka.ServedIndex;
+import io.millrace.planner.FunctionCode;
 import io.millrace.planner.PlannedScript;
 import java.util.Collections;
 import java.util.Map;
@@ -32,6 +33,10 @@ final class VersionIds {
                 PipelineAlerts.without(script.configuration()).toString(),
                 script.jars().toString(),
                 new TreeMap<>(script.functions()).toString());
+        FunctionCode code = script.code();
+        if (code != null && !code.isAssumed()) { // assumed digests were added to a version that had its id already
+            rest += "\n" + code.digests();
+        }
         Known last = known.get(script.planJson());
         if (last == null || !last.rest().equals(rest)) {
             String plan = PipelineAlerts.without(script.planJson());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.StateSettings;
+import io.millrace.planner.FunctionCode;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.planner.Planner;
@@ -65,6 +66,24 @@ class PipelineStatesTest {
         assertThat(running.configuration()).isEmpty();
         assertThat(running.warnings()).singleElement().matches(warning -> warning.hint()
                 .contains("SET 'millrace.changelog.normalize' = 'true'"));
+    }
+
+    @Test
+    void stateWithoutDigestsTakesThoseOfItsFirstStart() throws IOException {
+        PlannedScript old = script("a plan", SQL);
+        open("localhost:9092", old);
+        PipelineStates states = new PipelineStates(folder, "localhost:9092");
+        Path state = states.folderOf("votes").orElseThrow();
+        PlannedScript first = old.withCode(new FunctionCode(Map.of("shop.Country", "1"), false));
+
+        open("localhost:9092", states.choose("votes", first).wanted());
+
+        assertThat(states.folderOf("votes")).contains(state);
+        assertThat(Files.readString(state.resolve("plan.json")))
+                .contains("\"code\":{\"digests\":{\"shop.Country\":\"1\"},\"isAssumed\":true}");
+        assertThat(states.has("votes", first)).isTrue();
+        assertThat(states.hasOther("votes", old.withCode(new FunctionCode(Map.of("shop.Country", "2"), false))))
+                .isTrue();
     }
 
     @Test

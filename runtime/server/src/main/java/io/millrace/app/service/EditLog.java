@@ -154,6 +154,15 @@ final class EditLog {
         }
     }
 
+    /** See {@link ProjectEdits#sync}. It takes no lock. A Kafka transaction is as durable as its broker makes it. */
+    void sync() {
+        try {
+            logged.sync();
+        } catch (IOException e) {
+            throw unknownOutcome("the disk did not confirm the write: " + e.getMessage());
+        }
+    }
+
     private void write(Map<TableWriter, Collection<ProjectEdits.Change>> changes, long epoch)
             throws InterruptedException {
         Member joined = Objects.requireNonNull(member);

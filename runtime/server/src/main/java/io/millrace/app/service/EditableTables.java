@@ -6,7 +6,7 @@ import io.millrace.planner.Definitions;
 import io.millrace.planner.Definitions.Definition;
 import io.millrace.planner.EditableSyntax;
 import io.millrace.planner.PlannedTable;
-import io.millrace.planner.SqlStatement;
+import io.millrace.planner.SqlError;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.serve.table.ServedTables;
@@ -34,9 +34,11 @@ final class EditableTables implements AutoCloseable {
     private final ServedTables served;
     private final Notices notices;
     private final EditLog log;
+    private final EditableRenames renames;
     private final Map<String, TableWriter> writers = new ConcurrentHashMap<>();
     private final Map<String, RuntimeException> problems = new ConcurrentHashMap<>();
     private volatile boolean isActive;
+    private volatile @Nullable String unreported;
     private @Nullable ProjectCatalog catalog;
     private List<Definition> wanted = List.of();
     private long retryNanos;
@@ -45,6 +47,7 @@ final class EditableTables implements AutoCloseable {
         this.factory = factory;
         this.served = served;
         this.notices = notices;
+        this.renames = new EditableRenames(factory.project());
         this.log = new EditLog(factory.graph(), factory.project().bootstrapServers());
     }
 
@@ -68,7 +71,6 @@ final class EditableTables implements AutoCloseable {
         if (isNew) {
             catalog = newest;
             wanted = newest.editableTables();
-            removeOthers(newest);
         }
         for (Definition table : wanted) {
             RuntimeException problem = problems.get(nameOf(table));
@@ -77,6 +79,14 @@ final class EditableTables implements AutoCloseable {
                 tryOpen(table, problem);
             }
         }
+        removeOthers(newest);
+        unreported = wanted.stream()
+                .filter(table -> problems.get(nameOf(table)) instanceof SqlError)
+                .filter(table -> newest.pipelines().stream().noneMatch(pipeline -> reports(newest, pipeline, table)))
+                .map(table ->
+                        Objects.requireNonNull(problems.get(nameOf(table))).getMessage())
+                .findFirst()
+                .orElse(null);
         retryNanos = problems.isEmpty() ? System.nanoTime() : System.nanoTime() + RETRY_NANOS;
     }
 
@@ -85,12 +95,21 @@ final class EditableTables implements AutoCloseable {
         Set<String> names = wanted.stream().map(EditableTables::nameOf).collect(Collectors.toSet());
         problems.keySet().retainAll(names);
         writers.forEach((name, writer) -> {
-            if (!names.contains(name) && !newest.mayBeInUnreadableFile(name)) {
+            if (!names.contains(name) && !newest.mayBeInUnreadableFile(name) && !renames.isHeld(name, names)) {
                 writers.remove(name);
                 log.remove(writer);
                 factory.release(OWNER_PREFIX + name);
             }
         });
+        if (problems.isEmpty()) {
+            renames.retain(names, newest, name -> !factory.readersOf(name).isEmpty());
+        }
+    }
+
+    /** Why a definition is not in effect, if the status of no pipeline says so; else null. Does not block. */
+    @Nullable
+    String problem() {
+        return unreported;
     }
 
     private void tryOpen(Definition table, @Nullable RuntimeException before) {
@@ -128,7 +147,7 @@ final class EditableTables implements AutoCloseable {
         if (writer.isOpen() && table.equals(writer.table())) {
             return;
         }
-        Runnable check = () -> StoredRowsCheck.mismatch(servers, Serving.descriptor(table))
+        Runnable checkRows = () -> StoredRowsCheck.mismatch(servers, Serving.descriptor(table))
                 .ifPresent(reason -> {
                     throw definition
                             .place()
@@ -137,7 +156,12 @@ final class EditableTables implements AutoCloseable {
                                     "Undo the edit. To keep it, DELETE all rows first, or create a table of another name and copy"
                                             + " them with INSERT ... SELECT.");
                 });
+        Runnable check = () -> {
+            checkRows.run();
+            renames.check(definition, Serving.descriptor(table), Objects.requireNonNull(catalog));
+        };
         log.open(writer, table, check, () -> factory.showEditable(owner, TableWriter.written(table)));
+        renames.accepted(Serving.descriptor(table));
     }
 
     /** Fails with the problem of a table that a pipeline reads, or that a file without a pipeline of its own defines. */
@@ -149,15 +173,18 @@ final class EditableTables implements AutoCloseable {
         if (current == null || pipeline == null || problems.isEmpty()) {
             return;
         }
-        Set<SqlStatement> read = current.editableReadBy(pipeline);
         for (Definition table : wanted) {
             RuntimeException problem = problems.get(nameOf(table));
-            boolean isOwn =
-                    pipeline.statements().isEmpty() && pipeline.file().source().equals(table.file());
-            if (problem != null && (isOwn || read.contains(table.create()))) {
+            if (problem != null && reports(current, pipeline, table)) {
                 throw problem;
             }
         }
+    }
+
+    private static boolean reports(ProjectCatalog catalog, Pipeline pipeline, Definition table) {
+        return pipeline.statements().isEmpty()
+                ? pipeline.file().source().equals(table.file())
+                : catalog.editableReadBy(pipeline).contains(table.create());
     }
 
     /** The writer of a table. While its new definition has a problem, it writes with the old one. */

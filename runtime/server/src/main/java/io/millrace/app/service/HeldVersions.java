@@ -53,6 +53,16 @@ final class HeldVersions {
         return held.equals(ofFile) ? held : onCurrentInputs(held, ofFile);
     }
 
+    /** The version that a reset starts. It ends a rollback to another plan of the same SQL, which only served to keep state. */
+    PlannedScript forReset(String pipeline, PlannedScript ofFile) {
+        PlannedScript held = afterRollback(pipeline, ofFile);
+        if (held.equals(ofFile) || !held.sql().equals(ofFile.sql())) {
+            return held;
+        }
+        states.rollBack(pipeline, ofFile);
+        return ofFile;
+    }
+
     private PlannedScript onCurrentInputs(PlannedScript held, PlannedScript ofFile) {
         try {
             String before = InputDeclarations.sqlWithThoseOf(held, held);

@@ -5,6 +5,7 @@ import io.millrace.connect.commits.EncodedRows;
 import io.millrace.connect.commits.LogWriter;
 import io.millrace.connect.commits.LoggedTable;
 import io.millrace.connect.commits.TableLayout;
+import io.millrace.dataflow.EpochInputs;
 import io.millrace.sql.edit.ProjectEdits;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.Map;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Commits transactions on editable tables to the commit log of the embedded broker. Used under the lock of the {@link EditLog}, except for {@link #release}. */
+/** Commits transactions on editable tables to the commit log of the embedded broker. Used under the lock of the {@link EditLog}, except for {@link #sync} and {@link #release}. */
 final class LoggedEdits {
     /** A batch's header, and the lengths and the epoch header of a record, which names each table. */
     private static final int OVERHEAD_BYTES = 16 << 10;
@@ -24,7 +25,7 @@ final class LoggedEdits {
     private volatile @Nullable Open open;
 
     /** @param tables by topic */
-    private record Open(LogWriter writer, Map<String, LoggedTable> tables) {}
+    private record Open(CommitLog log, LogWriter writer, Map<String, LoggedTable> tables) {}
 
     LoggedEdits(String bootstrapServers) {
         this.bootstrapServers = bootstrapServers;
@@ -42,7 +43,9 @@ final class LoggedEdits {
             return null;
         }
         Open known = open;
-        Open own = known == null || known.writer().isReleased() ? new Open(log.newWriter(), new HashMap<>()) : known;
+        Open own = known == null || known.writer().isReleased()
+                ? new Open(log, log.newEditWriter(), new HashMap<>())
+                : known;
         open = own;
         Map<TableWriter, LoggedTable> tables = new HashMap<>();
         List<LogWriter.Part> parts = new ArrayList<>();
@@ -60,7 +63,7 @@ final class LoggedEdits {
             tables.put(ofTable.getKey(), table);
             parts.add(new LogWriter.Part(table, new EncodedRows(records), true));
         }
-        if (own.writer().commit(epoch, parts, List.of()) == null) {
+        if (own.writer().commit(epoch, parts, List.of(), EpochInputs.Unsynced.NONE) == null) {
             return null;
         }
         Map<TableWriter, Long> ends = new HashMap<>();
@@ -73,6 +76,14 @@ final class LoggedEdits {
                 .mapToLong(record -> (long) record.key().length + (record.value() == null ? 0 : record.value().length))
                 .max()
                 .orElse(0);
+    }
+
+    /** Returns when the disk has all commits so far. */
+    void sync() throws IOException {
+        Open own = open;
+        if (own != null) {
+            own.log().syncEdits();
+        }
     }
 
     /** Leaves the topics to others, until the next commit. */

@@ -6,6 +6,7 @@ import io.millrace.plan.OnChange;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.planner.SqlFile;
+import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,11 @@ interface PipelineFactory {
 
     /** Has {@link #versions} discard the state of a version that is not the current one, and has been closed. */
     default void invalidate(String name, PlannedScript script) {}
+
+    /** Why the version that readers see can give wrong rows; null if no fault of its plan is known. Does not block. */
+    default PipelineStatus.@Nullable Problem fault(String name) {
+        return null;
+    }
 
     /** What a pipeline with these tables finds outside, for whoever waits for it to change. */
     DependencyProbe probe(List<PlannedTable> tables);

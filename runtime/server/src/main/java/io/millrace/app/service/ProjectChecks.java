@@ -10,16 +10,20 @@ import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.VerifyControl.Kind;
+import io.millrace.sql.MomentQueries;
 import io.millrace.verify.Differences;
 import io.millrace.verify.RowPace;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Lists what {@code millrace verify} compares in a project: the CDC tables that its pipelines read, and every table that they write. */
@@ -37,8 +41,8 @@ final class ProjectChecks {
         this.runsElsewhere = runsElsewhere;
     }
 
-    /** CDC tables come first, so that the others are compared after their repair. It connects to nothing. */
-    List<TableCheck> list() {
+    /** CDC tables come first, so that the others are compared after their repair; a view follows its inputs. It connects to nothing. */
+    List<TableCheck> list(MomentQueries duckDb) {
         Map<String, PlannedScript> shown = factory.graph().shownVersions();
         List<TableCheck> checks = new ArrayList<>();
         Set<PlannedTable> copies = new HashSet<>();
@@ -56,11 +60,13 @@ final class ProjectChecks {
             }
             for (PlannedTable sink : script.sinks()) {
                 if (!traits.discardsRows(sink)) {
-                    checks.add(ofWritten(pipeline, script, sink));
+                    checks.add(ofWritten(pipeline, script, sink, duckDb));
                 }
             }
         }
-        checks.sort(Comparator.comparing(TableCheck::kind).thenComparing(TableCheck::table));
+        checks.sort(Comparator.comparing(TableCheck::kind)
+                .thenComparingInt(check -> check.inputs().size())
+                .thenComparing(TableCheck::table));
         return checks;
     }
 
@@ -71,7 +77,7 @@ final class ProjectChecks {
             }
             throw failure("it has not started");
         };
-        return new TableCheck(pipeline, Kind.PIPELINE, none, "", null);
+        return new TableCheck(pipeline, Kind.PIPELINE, none, "", null, Set.of());
     }
 
     private TableCheck ofCopy(PlannedTable table) {
@@ -83,10 +89,15 @@ final class ProjectChecks {
                         traits.comparison(table, broker).compare(pace),
                         "its startup mode reads only the existing rows, or only the changes"),
                 "To copy it again, run: millrace verify --repair " + table.name(),
-                () -> traits.comparison(table, broker).repair());
+                () -> traits.comparison(table, broker).repair(),
+                Set.of());
     }
 
-    private TableCheck ofWritten(String pipeline, PlannedScript script, PlannedTable table) {
+    private TableCheck ofWritten(String pipeline, PlannedScript script, PlannedTable table, MomentQueries duckDb) {
+        Set<String> upstream = new TreeSet<>();
+        Set<String> inputs = new TreeSet<>();
+        addInputs(script, upstream, inputs);
+        inputs.remove(table.name());
         TableCheck.Comparison comparison = pace -> {
             if (!table.isServed() && !traits.canReadBack(table)) {
                 return Finding.unverifiable(
@@ -99,26 +110,58 @@ final class ProjectChecks {
                 return Finding.unverifiable("its pipeline runs on Flink");
             }
             Finding found = table.isServed()
-                    ? new ViewComparison(factory, pipeline, script, table)
-                            .compare(status.state() == PipelineStatus.State.FINISHED, pace)
+                    ? compareView(status, script, table, duckDb, pace)
                     : compareSink(pipeline, script, table, pace);
             var unused = requireSteady(pipeline, script);
-            return found;
+            String faulty = upstream.stream()
+                    .filter(each -> factory.fault(each) != null)
+                    .collect(Collectors.joining(", "));
+            Differences rows = found.rows();
+            return rows != null && rows.count() == 0 && !faulty.isEmpty()
+                    ? Finding.unverifiable("it is computed from " + faulty + ", whose plan can give wrong rows")
+                    : found;
         };
         return table.isServed()
                 ? new TableCheck(
                         table.name(),
                         Kind.VIEW,
                         comparison,
-                        "To compute it again, run: millrace reset " + pipeline,
-                        null)
+                        "To compute it again, run: millrace reset " + pipeline
+                                + ". If it differs again, that is a bug in Millrace.",
+                        null,
+                        inputs)
                 : new TableCheck(
                         table.name(),
                         Kind.SINK,
                         comparison,
                         "To write all rows again, run: millrace reset --resend " + pipeline
                                 + ". Delete extra rows in the database.",
-                        null);
+                        null,
+                        inputs);
+    }
+
+    /** Adds the tables that a script reads, directly or not, and the pipelines that write them. */
+    private void addInputs(PlannedScript script, Set<String> pipelines, Set<String> tables) {
+        Map<String, PlannedScript> shown = factory.graph().shownVersions();
+        script.sources().forEach(source -> tables.add(source.name()));
+        factory.graph().writersFor(script).forEach((writer, newest) -> {
+            if (pipelines.add(writer)) {
+                addInputs(shown.getOrDefault(writer, newest), pipelines, tables);
+            }
+        });
+    }
+
+    private Finding compareView(
+            PipelineStatus status, PlannedScript script, PlannedTable view, MomentQueries duckDb, RowPace pace)
+            throws IOException, InterruptedException {
+        // DuckDB would not leave out the rows that an error does.
+        boolean isWhole = status.nodes().stream().allMatch(node -> node.leftOutRows() == 0);
+        Finding found =
+                isWhole ? new DuckDbComparison(factory, duckDb, status.name(), script, view).compare(pace) : null;
+        return found != null
+                ? found
+                : new ViewComparison(factory, status.name(), script, view)
+                        .compare(status.state() == PipelineStatus.State.FINISHED, pace);
     }
 
     private Finding compareSink(String pipeline, PlannedScript script, PlannedTable table, RowPace pace)

@@ -10,7 +10,6 @@ import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.app.pipeline.Serving;
 import io.millrace.app.pipeline.StateTransitions;
 import io.millrace.app.pipeline.StoredVersions;
-import io.millrace.app.pipeline.TopicColumns;
 import io.millrace.app.pipeline.WarmingRun;
 import io.millrace.app.service.Predecessors.Predecessor;
 import io.millrace.data.MillraceException;
@@ -18,9 +17,9 @@ import io.millrace.kafka.ServedFormat;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
-import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlFile;
 import io.millrace.planner.catalog.Pipeline;
+import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import java.util.HashMap;
@@ -52,6 +51,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     private final InputRestarts restarts;
     private final Renames renames;
     private final HeldVersions held;
+    private final OutdatedPlans outdated;
     private final ProjectTopics topics;
     private final VersionChanges changes;
     private final VersionStarts starts;
@@ -76,6 +76,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.held = new HeldVersions(project.states(), runtime);
         this.shown = new ShownTables(served);
         this.plans = new ProjectPlans(runtime, project, this::runningFor);
+        this.outdated = new OutdatedPlans(plans, notices);
         StoredVersions stored = new StoredVersions(project.states());
         this.graph = new ProjectGraph(runtime.traits(), () -> Predecessors.currentVersions(stored, plans));
         this.context = VersionChange.Context.of(runtime, project, graph, plans);
@@ -114,6 +115,15 @@ final class ProjectPipelineFactory implements PipelineFactory {
     /** Whether the project no longer defines a pipeline, and it has ended. */
     boolean isRemoved(String name) {
         return predecessors.isRemoved(name) && !graph.knows(name);
+    }
+
+    OutdatedPlans outdated() {
+        return outdated;
+    }
+
+    @Override
+    public PipelineStatus.@Nullable Problem fault(String name) {
+        return outdated.fault(name);
     }
 
     EditableTables editable() {
@@ -175,7 +185,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     @Override
     public synchronized @Nullable PlannedScript plan(String name, SqlFile file, boolean thoroughly) {
         editable.requireUsable(name);
-        PlannedScript planned = planOrCreateTopic(name);
+        PlannedScript planned = topics.planOrCreate(name, plans);
         if (planned == null) {
             return null;
         }
@@ -184,24 +194,11 @@ final class ProjectPipelineFactory implements PipelineFactory {
         }
         planned.tables().stream().filter(PlannedTable::isServed).forEach(Serving::descriptor); // checks their indexes
         alerts.check(name, planned);
-        owners.claim(name, served(planned));
+        owners.claim(name, TableOwners.writtenBy(planned));
         project.states().planned(name, planned);
+        outdated.planned(name, planned);
         graph.planned(name, held.afterRollback(name, planned));
         return planned;
-    }
-
-    /** Columns are inferred from events, which cannot be sent before their topic exists. */
-    private @Nullable PlannedScript planOrCreateTopic(String name) {
-        try {
-            return plans.plan(name);
-        } catch (SqlError e) {
-            if (e.getCause() instanceof TopicColumns.NoEventsException empty) {
-                topics.create(
-                        name,
-                        List.of(new PlannedTable("", "", false, List.of(), List.of(), empty.options(), true, false)));
-            }
-            throw e;
-        }
     }
 
     /** A reader has to know the writers of its tables before it takes anything, so those are planned first. */
@@ -269,6 +266,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
         PlannedScript last = now == null ? wanted : now;
         MillraceException doubt = starts.isRunning(name) ? null : stateCheck.examine(name, last);
         doubt = doubt != null ? doubt : held.outdatedRollback(name, newest);
+        doubt = doubt != null ? doubt : runtime.functionJars().mismatch(name, wanted);
         if (doubt != null) {
             return new Versions(last, null, false, doubt);
         }
@@ -288,15 +286,24 @@ final class ProjectPipelineFactory implements PipelineFactory {
         }
         inheritance.begin(name, wanted, found, changes.restartedSinks(name, wanted, found));
         renames.awaitCopies(name, now, wanted, false);
+        return afterEdit(name, now, wanted, chosen.isUndone());
+    }
+
+    private Versions afterEdit(String name, PlannedScript now, PlannedScript wanted, boolean isUndone) {
         VersionChanges.Verdict verdict = decide(name, now, wanted);
+        boolean canOldRun = runtime.functionJars().mismatch(name, now) == null;
         if (verdict instanceof VersionChanges.Wait wait) {
-            return new Versions(now, null, false, wait.reason());
+            if (canOldRun) {
+                return new Versions(now, null, false, wait.reason());
+            }
+            show(name, now); // readers keep its last rows
+            return withoutStart(name, now, wait.reason());
         }
         starts.decided(name, wanted, verdict);
         boolean isBeside = verdict instanceof VersionChanges.Resume
                 || (verdict instanceof VersionChanges.Rebuild rebuild
                         && rebuild.change().canRunBeside());
-        return isBeside ? new Versions(now, wanted, chosen.isUndone()) : new Versions(wanted, null, chosen.isUndone());
+        return isBeside && canOldRun ? new Versions(now, wanted, isUndone) : new Versions(wanted, null, isUndone);
     }
 
     /** Null unless the input of a pipeline was replaced because columns were renamed. */
@@ -389,10 +396,11 @@ final class ProjectPipelineFactory implements PipelineFactory {
     public RunningPipeline start(String name, PlannedScript script, boolean isNext) {
         stateCheck.beforeStart(name);
         MillraceException reason = undecided.get(name);
+        reason = reason != null ? reason : runtime.functionJars().mismatch(name, script);
         if (reason != null) {
             throw reason;
         }
-        owners.claim(name, served(script));
+        owners.claim(name, TableOwners.writtenBy(script));
         boolean acceptsLoss = changes.choiceFor(name, script) == OnChange.REBUILD;
         starts.prepare(name, script, plans.maintainedBy(name), isNext, acceptsLoss);
         if (!isNext) {
@@ -429,7 +437,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
                         .ifPresent(warning -> notices.say(name, warning));
             }
             graph.runsOnFlink(script);
-            served.refill(name, served(script).values());
+            served.refill(name, TableOwners.writtenBy(script).values());
         };
         PipelineStarter.Place place = new PipelineStarter.Place(
                 isNext, beforeFlink, graph.alignment(name, script, plans.readByName(name)), transitions);
@@ -449,7 +457,8 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     @Override
     public void show(String name, PlannedScript script) {
-        owners.keepOnly(name, served(script).keySet());
+        outdated.shown(name, script);
+        owners.keepOnly(name, TableOwners.writtenBy(script).keySet());
         shown.show(name, script.tables());
         graph.shown(name, script);
         alerts.declare(name, script);
@@ -470,17 +479,6 @@ final class ProjectPipelineFactory implements PipelineFactory {
         restarts.inputChanged(name, cause);
     }
 
-    /** The served tables that a script writes: name by topic. */
-    private static Map<String, String> served(PlannedScript script) {
-        Map<String, String> tables = new HashMap<>();
-        for (PlannedTable table : script.tables()) {
-            if (table.isSink() && table.isServed()) {
-                tables.put(ProjectGraph.topic(table), table.name());
-            }
-        }
-        return tables;
-    }
-
     @Override
     public DependencyProbe probe(List<PlannedTable> tables) {
         return new BrokerAndFileProbe(tables, owners::all);
@@ -488,6 +486,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
 
     @Override
     public void requireResettable(String name, PlannedScript script, boolean resends) {
+        outdated.requirePlannable(name, held.afterRollback(name, script));
         restarts.requireResettable(name, held.afterRollback(name, script), resends);
     }
 
@@ -499,7 +498,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     /** @param resends whether every sink gets all rows again */
     void clear(String name, PlannedScript script, boolean resends) {
         shown.hide(name);
-        PlannedScript running = held.afterRollback(name, script);
+        PlannedScript running = held.forReset(name, script);
         graph.planned(name, running);
         try {
             inheritance.begin(name, running, predecessors.of(name, running), Set.of());
@@ -512,11 +511,11 @@ final class ProjectPipelineFactory implements PipelineFactory {
         }
         // After a rollback, the version that runs may have other tables than the file. Another pipeline may own them by
         // now.
-        Map<String, String> deleted = new HashMap<>(served(running));
+        Map<String, String> deleted = new HashMap<>(TableOwners.writtenBy(running));
         Map<String, String> ownerByTopic = owners.all();
         deleted.keySet()
                 .removeIf(topic -> !ownerByTopic.getOrDefault(topic, name).equals(name));
-        deleted.putAll(served(script));
+        deleted.putAll(TableOwners.writtenBy(script));
         project.states().atomically(name, () -> {
             if (!transitions.reset(name)) {
                 notices.say(name, "The state of " + name + " cannot be read, so its sinks get all rows again.");
@@ -568,6 +567,7 @@ final class ProjectPipelineFactory implements PipelineFactory {
     /** Takes all tables from a pipeline, or from the writer of an editable table. */
     void release(String name) {
         graph.forget(name);
+        outdated.forget(name);
         owners.keepOnly(name, Set.of());
         shown.hide(name);
     }

@@ -2,12 +2,17 @@ package io.millrace.app.service;
 
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.app.pipeline.PlanFaults;
+import io.millrace.app.pipeline.StoredVersions;
+import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.planner.Definitions;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
+import io.millrace.planner.Planner;
 import io.millrace.planner.Script;
+import io.millrace.planner.SqlError;
 import io.millrace.planner.StatementKind;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
@@ -18,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -30,6 +36,9 @@ final class ProjectPlans implements ProjectPlanner.Placement {
     private final BiFunction<String, PlannedScript, PlannedScript> runningFor;
     private volatile ProjectPlanner planner;
     private volatile Set<String> remoteFiles = Set.of();
+
+    /** By {@link PlannedScript#sql}: why a stored plan stands in for a fresh one. */
+    private final Map<String, SqlError> refusals = new ConcurrentHashMap<>();
 
     /** @param runningFor by pipeline and newest plan, the version whose tables its readers get */
     ProjectPlans(
@@ -64,7 +73,36 @@ final class ProjectPlans implements ProjectPlanner.Placement {
     }
 
     private ProjectPlanner plannerOf(ProjectCatalog catalog) {
-        return new ProjectPlanner(catalog, runtime::plan, this);
+        return new ProjectPlanner(catalog, this::planOrKeep, this);
+    }
+
+    /** SQL that an earlier planner accepted and this one refuses keeps its stored plan while that has state. */
+    private PlannedScript planOrKeep(Script script) {
+        try {
+            return runtime.plan(script);
+        } catch (SqlError e) {
+            if (e.code() != ErrorCode.SQL || project.engine() == EngineChoice.FLINK) {
+                throw e;
+            }
+            for (StoredVersions.Version version : new StoredVersions(project.states()).all()) {
+                PlannedScript stored = version.script();
+                if (version.isCurrent()
+                        && script.isSourceOf(stored)
+                        && PlanFaults.isOfEarlierPlanner(stored)
+                        && stored.sql().equals(Planner.sqlOf(script, runtime.plannerOptions()))
+                        && project.states().hasResumableState(version.pipeline(), stored, runtime.traits())) {
+                    refusals.put(stored.sql(), e);
+                    return stored;
+                }
+            }
+            throw e;
+        }
+    }
+
+    /** Why this release does not plan the SQL of a stored version; null if it does, or has not tried. */
+    @Nullable
+    SqlError refusalOf(PlannedScript version) {
+        return refusals.get(version.sql());
     }
 
     /**
@@ -87,6 +125,15 @@ final class ProjectPlans implements ProjectPlanner.Placement {
         }
         runtime.checkSyntax(script);
         return null;
+    }
+
+    /** The statements that a version was planned from; empty if the files have others now. */
+    synchronized Optional<Script> sourceOf(String name, PlannedScript version) {
+        try {
+            return catalog().pipeline(name).map(planner::script).filter(script -> script.isSourceOf(version));
+        } catch (MillraceException e) {
+            return Optional.empty();
+        }
     }
 
     synchronized PlannedTable editable(Definitions.Definition table) {

@@ -86,7 +86,7 @@ final class ProjectReads implements ReadPoints {
     }
 
     /** By table name; null if there is no such point in time. */
-    private @Nullable Map<String, TableMoment> atOnePoint(Read read, Map<String, ServedTable> byTopic)
+    static @Nullable Map<String, TableMoment> atOnePoint(Read read, Map<String, ServedTable> byTopic)
             throws InterruptedException {
         long deadline = System.nanoTime() + POINT_TIMEOUT.toNanos();
         Map<String, CompletableFuture<TableMoment>> pending = new HashMap<>();
@@ -135,6 +135,10 @@ final class ProjectReads implements ReadPoints {
             }
             if (supervisor != null) {
                 warnings.addAll(LeftOutWarnings.of(table, supervisor, timeline));
+                if (supervisor.hasFaultyPlan()) {
+                    warnings.add("Table " + table.name() + " may have wrong rows: pipeline " + pipeline
+                            + " runs a faulty plan of an earlier release. See 'millrace status'.");
+                }
             }
         }
         return warnings;

@@ -1,16 +1,20 @@
 package io.millrace.app.service;
 
 import io.millrace.app.pipeline.TableTraits;
+import io.millrace.app.pipeline.TopicColumns;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
+import io.millrace.planner.SqlError;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the topics that a project's tables name, and deletes those of its served tables. */
 final class ProjectTopics {
@@ -68,6 +72,21 @@ final class ProjectTopics {
                     }
                 }
             }
+        }
+    }
+
+    /** Plans a pipeline. Columns are inferred from events, which cannot be sent before their topic exists. */
+    @Nullable
+    PlannedScript planOrCreate(String name, ProjectPlans plans) {
+        try {
+            return plans.plan(name);
+        } catch (SqlError e) {
+            if (e.getCause() instanceof TopicColumns.NoEventsException empty) {
+                create(
+                        name,
+                        List.of(new PlannedTable("", "", false, List.of(), List.of(), empty.options(), true, false)));
+            }
+            throw e;
         }
     }
 }

@@ -23,6 +23,7 @@ import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.sql.MomentQueries;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.text.SqlFailure;
@@ -164,6 +165,11 @@ public final class Service implements PipelineControl, AutoCloseable {
             @Override
             public void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled) {
                 requireStarted().factory().editable().log().commit(tables, validate, checkCanceled);
+            }
+
+            @Override
+            public void sync() {
+                requireStarted().factory().editable().log().sync();
             }
 
             @Override
@@ -430,9 +436,9 @@ public final class Service implements PipelineControl, AutoCloseable {
     }
 
     /** What {@code millrace verify} compares; null while the project starts. */
-    public @Nullable List<TableCheck> checks() {
+    public @Nullable List<TableCheck> checks(MomentQueries duckDb) {
         ProjectChecks now = checks;
-        return now == null || startup() != null ? null : now.list();
+        return now == null || startup() != null ? null : now.list(duckDb);
     }
 
     /** The names of all pipelines. */
@@ -515,7 +521,9 @@ public final class Service implements PipelineControl, AutoCloseable {
 
     @Override
     public @Nullable String problem() {
-        return steps.problem();
+        Started now = started;
+        String ofStep = steps.problem();
+        return ofStep != null || now == null ? ofStep : now.factory().editable().problem();
     }
 
     /** Gives an order after which another version may run. It is complete when the readers know, so that a status then shows its effect. */

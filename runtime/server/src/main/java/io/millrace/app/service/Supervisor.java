@@ -221,7 +221,25 @@ final class Supervisor implements AutoCloseable {
 
     /** Never waits for the pipeline. */
     PipelineStatus status() {
-        return driver.view().status();
+        PipelineStatus status = driver.view().status();
+        PipelineStatus.Problem fault = factory.fault(name);
+        if (fault == null) {
+            return status;
+        }
+        PipelineStatus.Problem other = status.problem() != null ? status.problem() : status.sourceProblem();
+        PipelineStatus.Problem both = other == null
+                ? fault
+                : new PipelineStatus.Problem(
+                        fault.message() + ".\n" + other.message(),
+                        other.hint(),
+                        other.sinceMillis(),
+                        other.retryAtMillis());
+        return status.withSourceProblem(fault).with(status.state(), both);
+    }
+
+    /** See {@link PipelineFactory#fault}. */
+    boolean hasFaultyPlan() {
+        return factory.fault(name) != null;
     }
 
     @Nullable

@@ -2,6 +2,8 @@ package io.millrace.app.service;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -42,5 +44,16 @@ final class TableOwners {
     /** The owner of every topic. */
     synchronized Map<String, String> all() {
         return Map.copyOf(owners);
+    }
+
+    /** The served tables that a script writes: name by topic. */
+    static Map<String, String> writtenBy(PlannedScript script) {
+        Map<String, String> tables = new HashMap<>();
+        for (PlannedTable table : script.tables()) {
+            if (table.isSink() && table.isServed()) {
+                tables.put(ProjectGraph.topic(table), table.name());
+            }
+        }
+        return tables;
     }
 }

@@ -154,7 +154,8 @@ final class TableWriter implements ProjectEdits.EditableTable {
                 connect();
             }
             check.run();
-            NewTopic wanted = ServedFormat.newTopic(topic, true, Optional.of(1), Optional.empty());
+            NewTopic wanted = ServedFormat.withCompactionLag(
+                    ServedFormat.newTopic(topic, true, Optional.of(1), Optional.empty()), clients.bootstrapServers());
             topics.create(new TopicSpec(topic, 1, wanted.configs()));
             TopicDescription description = Objects.requireNonNull(
                     admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic));

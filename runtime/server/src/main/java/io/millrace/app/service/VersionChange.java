@@ -385,10 +385,10 @@ final class VersionChange implements RefillPlan.Tables {
                 : new RebuildHarms(context.runtime(), context.project()).ofEditOnFlink(old, wanted, maintained);
     }
 
-    /** Why the new SQL cannot apply from now on; null if it can. */
+    /** Why the new SQL cannot apply from now on with this state; null if it can. */
     @Nullable
-    String keepStateObstacle() {
-        if (mapping == null) {
+    String keepStateObstacle(@Nullable StateMapping kept) {
+        if (kept == null) {
             return "both versions must run on the native engine, and the old one must have state";
         }
         for (PlannedTable table : wanted.sinks()) {
@@ -398,7 +398,7 @@ final class VersionChange implements RefillPlan.Tables {
                 return "the rows in " + table.name() + " have another key";
             }
         }
-        return mapping.obstacle()
+        return kept.obstacle()
                 .map(operator -> operator + " would get retractions of rows that it has not seen")
                 .orElse(null);
     }

@@ -1,5 +1,7 @@
 package io.millrace.app.service;
 
+import io.millrace.app.pipeline.PlanFaults;
+import io.millrace.app.pipeline.Repeatability;
 import io.millrace.app.pipeline.StoredVersions.Version;
 import io.millrace.app.service.Predecessors.Predecessor;
 import io.millrace.data.ErrorCode;
@@ -8,6 +10,7 @@ import io.millrace.engine.change.StateMapping;
 import io.millrace.engine.delivery.Destination;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannedTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -178,6 +181,14 @@ final class VersionChanges {
         if (mapping != null && change.isExact() && harms.isEmpty()) {
             return new Continue(mapping);
         }
+        if (!PlanFaults.correctedBy(change.old(), change.wanted()).isEmpty()) {
+            return decideForCorrection(
+                    pipeline,
+                    change,
+                    harms.and(
+                            change.mapping() == null ? List.of() : withExternalCalls(change.old()),
+                            "the earlier rows of %s would get new answers from lookups, models or asynchronous functions"));
+        }
         boolean onlyDrops = cost.onlyDropsState();
         OnChange choice = choiceFor(pipeline, change.wanted());
         if (harms.isEmpty() || (choice == OnChange.REBUILD && !change.isExact())) {
@@ -185,13 +196,67 @@ final class VersionChanges {
         } else if (onlyDrops && choice == OnChange.KEEP_STATE && !change.isExact()) {
             return new Rebuild(change);
         }
-        String obstacle = onlyDrops ? null : change.keepStateObstacle();
+        if (mapping != null
+                && !onlyDrops
+                && !change.old().changedFunctions(change.wanted()).isEmpty()) {
+            return decideForNewCode(pipeline, change, harms);
+        }
+        String obstacle = onlyDrops ? null : change.keepStateObstacle(mapping);
         if (mapping == null || obstacle != null) {
             return new Wait(reason(pipeline, harms, "is not possible: " + obstacle));
         }
         return choice == OnChange.WAIT
                 ? new Wait(reason(pipeline, harms, keepingState(mapping, onlyDrops)))
                 : new Continue(mapping);
+    }
+
+    /** The tables that hold answers from outside, which may be different when they are asked for again. */
+    private List<String> withExternalCalls(PlannedScript script) {
+        return script.sinks().stream()
+                .map(PlannedTable::name)
+                .filter(table ->
+                        Repeatability.of(script, table, context.runtime().userClasses())
+                                        .externalCall()
+                                != null)
+                .toList();
+    }
+
+    /** A choice in the SQL is meant for the user's own edits, so an upgrade loses nothing without a command. */
+    private Verdict decideForCorrection(String pipeline, VersionChange change, Harms harms) {
+        if (harms.isEmpty() || command(pipeline, change.wanted()).orElse(null) == OnChange.REBUILD) {
+            return new Rebuild(change);
+        }
+        return new Wait(new MillraceException(
+                ErrorCode.DATA,
+                "The corrected plan of " + pipeline + " waits for a decision. If it were rebuilt, " + harms.describe(),
+                "Copy the rows that you need, and then run:\nmillrace apply " + pipeline
+                        + " --rebuild   computes what has changed from the input that is left",
+                null));
+    }
+
+    /** Only the user can know that new code fits the old state, so keeping that takes a command each time. */
+    private Verdict decideForNewCode(String pipeline, VersionChange change, Harms harms) {
+        StateMapping mapping =
+                context.runtime().map(change.old().withCode(change.wanted().code()), change.wanted());
+        String obstacle = change.keepStateObstacle(mapping);
+        if (mapping != null
+                && obstacle == null
+                && command(pipeline, change.wanted()).orElse(null) == OnChange.KEEP_STATE) {
+            return new Continue(mapping);
+        }
+        MillraceException reason = reason(
+                pipeline,
+                harms,
+                mapping == null || obstacle != null
+                        ? "is not possible: " + obstacle
+                        : keepingState(mapping, false)
+                                + "; updates and deletes of earlier rows are right only if the new code gives the same results for them");
+        return new Wait(new MillraceException(
+                ErrorCode.DATA,
+                "The code of " + String.join(", ", change.old().changedFunctions(change.wanted())) + " has changed. "
+                        + reason.getMessage(),
+                reason.hint(),
+                null));
     }
 
     /**

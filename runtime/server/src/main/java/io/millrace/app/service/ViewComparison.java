@@ -8,15 +8,16 @@ import io.millrace.app.pipeline.TableTraits;
 import io.millrace.app.verify.TableCheck.Finding;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.engine.align.Read;
+import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.recovery.InputProgress;
 import io.millrace.engine.recovery.StoredProgress;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
+import io.millrace.serve.pipeline.VerifyControl;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableMoment;
-import io.millrace.verify.RowMatcher;
 import io.millrace.verify.RowPace;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the rows that readers of a served table get at one point with its query, computed from scratch up to that point. */
+/** Compares the rows that readers of a served table get at one point with its query, planned afresh and computed from scratch up to that point. */
 final class ViewComparison {
     /** The pipelines behind the table take no further input while they wait for a point. */
     private static final Duration POINT_TIMEOUT = Duration.ofSeconds(3);
@@ -61,13 +62,23 @@ final class ViewComparison {
 
     /** @param hasFinished whether all input of the pipeline has ended */
     Finding compare(boolean hasFinished, RowPace pace) throws IOException, InterruptedException {
+        PlannedScript fresh = factory.outdated().freshPlan(pipeline, script).orElse(null);
+        if (fresh == null) {
+            return Finding.unverifiable(
+                    "the SQL of the version that runs cannot be planned again; see 'millrace status'");
+        } else if (!tableNames(script.sources()).containsAll(tableNames(fresh.sources()))
+                || !context.runtime().coverage(fresh).stream().allMatch(NodeCoverage::isNative)) {
+            return Finding.unverifiable("a fresh plan of its query reads other tables, or runs on Flink");
+        } else if (context.runtime().functionJars().mismatch(pipeline, script) != null) {
+            return Finding.unverifiable("the jar of one of its functions has changed since it started");
+        }
         Repeatability query =
-                Repeatability.of(script, table.name(), context.runtime().userClasses());
+                Repeatability.of(fresh, table.name(), context.runtime().userClasses());
         if (query.externalCall() != null) {
             return Finding.unverifiable(query.externalCall());
         }
         Recomputation recomputation =
-                new Recomputation(context.runtime(), context.project().states(), pipeline, script, table.name());
+                new Recomputation(context.runtime(), context.project().states(), pipeline, fresh, table.name());
         Set<String> names = recomputation.sources();
         List<PlannedTable> sources = script.sources().stream()
                 .filter(source -> names.contains(source.name()))
@@ -80,25 +91,28 @@ final class ViewComparison {
         Point point = hasFinished ? finalPoint(served) : point(served);
         List<String> key =
                 table.primaryKey().stream().anyMatch(ServedFormat::isHidden) ? List.of() : table.primaryKey();
-        try (RowMatcher rows = new RowMatcher(table.name(), columns(false), Set.copyOf(columns(true)))) {
+        try (ViewRows rows = new ViewRows(table.name(), columns(false), Set.copyOf(columns(true)), key)) {
             for (StoredRow row : point.rows().rows()) {
                 pace.count(1);
-                if (key.isEmpty()) {
-                    rows.foundCopy(row.json());
-                } else {
-                    rows.found(RowMatcher.project(row.json(), key), row.json());
-                }
+                rows.found(row.json());
             }
             recomputation.run(
                     point.input(),
                     factory.graph().alignment(pipeline, script, factory.plans().readByName(pipeline)),
                     pace,
-                    key.isEmpty() ? rows::expectCopy : row -> rows.expect(RowMatcher.project(row, key), row));
+                    rows::expect);
             loss = loss(sources); // events may have expired meanwhile
             return loss != null
                     ? Finding.unverifiable(loss)
-                    : new Finding(rows.result(), query.doubt() != null ? query.doubt() : doubt(sources, key));
+                    : new Finding(
+                            rows.result(),
+                            query.doubt() != null ? query.doubt() : doubt(sources, key),
+                            VerifyControl.Method.FRESH_PLAN);
         }
+    }
+
+    private static List<String> tableNames(List<PlannedTable> tables) {
+        return tables.stream().map(PlannedTable::name).toList();
     }
 
     private @Nullable String loss(List<PlannedTable> sources) {

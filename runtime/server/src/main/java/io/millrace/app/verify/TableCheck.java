@@ -1,10 +1,12 @@
 package io.millrace.app.verify;
 
 import io.millrace.serve.pipeline.VerifyControl.Kind;
+import io.millrace.serve.pipeline.VerifyControl.Method;
 import io.millrace.serve.pipeline.VerifyControl.Outcome;
 import io.millrace.serve.pipeline.VerifyControl.Result;
 import io.millrace.verify.Differences;
 import io.millrace.verify.RowPace;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param advice what to do if it differs, as a sentence
  * @param repair null if there is none
+ * @param inputs the tables that it is computed from, directly or not
  */
 public record TableCheck(
         String table,
         Kind kind,
         Comparison comparison,
         String advice,
-        @Nullable Repair repair) {
+        @Nullable Repair repair,
+        Set<String> inputs) {
     /** Compares the table as it is now. Any exception means that this attempt has failed. */
     public interface Comparison {
         Finding compare(RowPace pace) throws Exception;
@@ -36,7 +40,13 @@ public record TableCheck(
      * @param doubt why that is so, or why differences need not be errors; a clause
      */
     public record Finding(
-            @Nullable Differences rows, @Nullable String doubt) {
+            @Nullable Differences rows,
+            @Nullable String doubt,
+            @Nullable Method method) {
+        public Finding(@Nullable Differences rows, @Nullable String doubt) {
+            this(rows, doubt, null);
+        }
+
         public static Finding unverifiable(String reason) {
             return new Finding(null, reason);
         }
@@ -77,6 +87,11 @@ public record TableCheck(
     }
 
     private Result judge(Finding finding) {
+        Result result = judgeRows(finding);
+        return new Result(table, kind, result.outcome(), result.reason(), result.rows(), finding.method());
+    }
+
+    private Result judgeRows(Finding finding) {
         Differences rows = finding.rows();
         if (rows == null || (rows.count() > 0 && finding.doubt() != null)) {
             return result(Outcome.UNVERIFIABLE, finding.doubt(), rows);
@@ -89,6 +104,6 @@ public record TableCheck(
     }
 
     Result result(Outcome outcome, @Nullable String reason, @Nullable Differences rows) {
-        return new Result(table, kind, outcome, reason, rows);
+        return new Result(table, kind, outcome, reason, rows, null);
     }
 }

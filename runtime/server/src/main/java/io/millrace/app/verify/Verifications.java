@@ -187,23 +187,36 @@ public final class Verifications implements VerifyControl, AutoCloseable {
 
         private Result verify(TableCheck check) {
             try {
-                Result result = check.run(request.repairs(), pace);
+                Result result = withInputs(check, check.run(request.repairs(), pace));
                 boolean staysDifferent = result.outcome() == Outcome.UNVERIFIABLE
                         && !request.dismisses()
                         && known.differingRows().containsKey(check.table());
                 return staysDifferent
-                        ? check.result(
-                                result.outcome(),
+                        ? unverifiable(
+                                result,
                                 result.reason()
                                         + ". It differed earlier, which fails /health until you run: millrace verify --dismiss "
-                                        + check.table(),
-                                result.rows())
+                                        + check.table())
                         : result;
             } catch (Exception e) {
                 LOG.debug("Table {} could not be verified.", check.table(), e);
                 String reason = e instanceof MillraceException ? e.getMessage() : e.toString();
                 return isCancelled ? cancelled(check) : check.result(Outcome.FAILED, Secrets.hideIn(reason), null);
             }
+        }
+
+        /** A table that agrees with wrong inputs is not known to be right. */
+        private Result withInputs(TableCheck check, Result result) {
+            Set<String> wrong = new TreeSet<>(check.inputs());
+            wrong.retainAll(known.differingRows().keySet());
+            return result.outcome() == Outcome.EQUAL && !wrong.isEmpty()
+                    ? unverifiable(result, "it is computed from " + String.join(", ", wrong) + ", whose rows differ")
+                    : result;
+        }
+
+        private static Result unverifiable(Result result, String reason) {
+            return new Result(
+                    result.table(), result.kind(), Outcome.UNVERIFIABLE, reason, result.rows(), result.method());
         }
 
         private static Result cancelled(TableCheck check) {

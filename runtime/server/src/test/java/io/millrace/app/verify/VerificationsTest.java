@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,7 @@ class VerificationsTest {
     }
 
     private void compareBy(TableCheck.Comparison comparison) {
-        checks = List.of(new TableCheck("orders", Kind.CDC, comparison, "Repair it.", () -> {}));
+        checks = List.of(new TableCheck("orders", Kind.CDC, comparison, "Repair it.", () -> {}, Set.of()));
     }
 
     /** A comparison fails once the findings are used up. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param next a version of its SQL that is to take over; null if there is none
  * @param hasWorkLeft whether events wait to be read or delivered, or it waits for a system outside
  * @param stalledSinceMillis since when it has been unable to bring its results up to date, although it runs; its note says why
- * @param sourceProblem why the rows of one of its sources may be stale or wrong although it runs; null if they are not
+ * @param sourceProblem why its rows, or those of one of its sources, may be stale or wrong although it runs; null if they are not
  */
 public record PipelineStatus(
         String name,

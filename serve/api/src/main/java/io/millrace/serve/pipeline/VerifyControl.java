@@ -37,6 +37,19 @@ public interface VerifyControl {
         }
     }
 
+    /** How the rows were computed that a view should have. */
+    enum Method {
+        /** By DuckDB, from the stored rows of its inputs. */
+        DUCKDB,
+        /** By the engine, from scratch and with this release's plan of the query. */
+        FRESH_PLAN;
+
+        @JsonValue
+        public String word() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
     /** What is known about a table afterwards. */
     enum Outcome {
         EQUAL,
@@ -57,13 +70,15 @@ public interface VerifyControl {
     /**
      * @param reason why it was not verified, or what to do about its differences
      * @param rows null if none were compared. Of a repaired table, as they were before
+     * @param method null unless the rows of a view were compared
      */
     record Result(
             String table,
             Kind kind,
             Outcome outcome,
             @Nullable String reason,
-            @Nullable Differences rows) {}
+            @Nullable Differences rows,
+            @Nullable Method method) {}
 
     /**
      * One verification.

@@ -14,6 +14,7 @@ import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
+import io.millrace.serve.table.TableCommit;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.spill.MemoryBudget;
@@ -336,6 +337,24 @@ class CheckpointTest {
                 assertThat(standby.rows()).hasSameElementsAs(active.rows());
             }
             assertThat(files(".segment")).containsAll(before).hasSize(2);
+        }
+    }
+
+    @Test
+    void aCommitThatIsNotReadInTimeCountsAsLagUntilItIs() throws Exception {
+        create(Map.of("cleanup.policy", "compact"));
+        write(0, 2, "old");
+        try (Server server = new Server(keyed, ONLY_AT_STOP)) {
+            assertThat(server.rows()).hasSize(2);
+            String id = clients.topicIds(List.of(topic)).get(topic);
+
+            server.followed
+                    .readUpTo(List.of(new TableCommit.Topic(topic, id, new long[] {2, 1})), Duration.ofMillis(1))
+                    .get();
+
+            assertThat(server.table().lag()).isPositive();
+            write(0, 1, "new");
+            Await.until("the lag ends", () -> server.table().lag().isZero());
         }
     }
 }

@@ -197,7 +197,7 @@ public final class PendingWrites {
      *
      * @param validate see {@link ProjectEdits#commit}
      */
-    public void commit(Runnable validate, Runnable checkCanceled) {
+    public void commit(Runnable validate, Runnable checkCanceled, boolean isSynchronous) {
         try {
             List<ProjectEdits.TableChanges> all = tables.values().stream()
                     .filter(table -> !table.changes().isEmpty())
@@ -213,6 +213,9 @@ public final class PendingWrites {
             unlockFrom(0);
             audits.forEach(Runnable::run);
             audits.clear();
+            if (isSynchronous && !all.isEmpty()) {
+                editor.project().sync();
+            }
         } finally {
             rollBackTo(0);
         }

@@ -19,6 +19,9 @@ public interface ProjectEdits {
      */
     void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled);
 
+    /** Returns when no power failure takes the commits so far. Concurrent calls share one flush. */
+    default void sync() {}
+
     /** Runs {@code CREATE}, {@code DROP} or {@code ALTER … RENAME}. The offset of a failure counts code points of the text. */
     Defined define(String text, DdlClient client);
 

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Settings {
     public static final String READ_YOUR_WRITES = "millrace.read_your_writes";
 
+    static final String SYNCHRONOUS_COMMIT = "synchronous_commit";
     static final String ISOLATION = "transaction_isolation";
     static final String DEFAULT_ISOLATION = "default_transaction_isolation";
     static final String READ_ONLY = "transaction_read_only";
@@ -45,6 +46,13 @@ public final class Settings {
         know(ISOLATION, ISOLATIONS.get(0), matching(String.join("|", ISOLATIONS)));
         know(DEFAULT_ISOLATION, ISOLATIONS.get(0), matching(String.join("|", ISOLATIONS)));
         know(READ_YOUR_WRITES, "off", Settings::onOrOff);
+        // As in PostgreSQL without synchronous standbys, the other levels mean the same as "on".
+        know(
+                SYNCHRONOUS_COMMIT,
+                "on",
+                value -> value.matches("(?i)local|remote_write|remote_apply")
+                        ? value.toLowerCase(Locale.ROOT)
+                        : onOrOff(value));
         know(READ_ONLY, "on", Settings::onOrOff);
         know(DEFAULT_READ_ONLY, "on", Settings::onOrOff);
         // Drivers set these. Every value that is accepted means the same here.
@@ -162,6 +170,11 @@ public final class Settings {
     /** Whether statements include every write that was acknowledged before them. */
     boolean readsYourWrites() {
         return get(READ_YOUR_WRITES).equals("on");
+    }
+
+    /** Whether a commit waits for the disk. */
+    boolean commitsSynchronously() {
+        return !get(SYNCHRONOUS_COMMIT).equals("off");
     }
 
     public ZoneId zone() {

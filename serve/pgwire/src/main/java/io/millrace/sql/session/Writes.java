@@ -130,7 +130,10 @@ final class Writes {
 
     void commit() {
         try {
-            pending.commit(() -> read.forEach(this::requireUnchanged), session::checkCanceled);
+            pending.commit(
+                    () -> read.forEach(this::requireUnchanged),
+                    session::checkCanceled,
+                    session.settings().commitsSynchronously());
         } finally {
             read.clear();
         }

@@ -1,6 +1,5 @@
 package io.millrace.registry.protobuf;
 
-import com.squareup.wire.schema.CoreLoader;
 import com.squareup.wire.schema.CoreLoaderKt;
 import com.squareup.wire.schema.Location;
 import com.squareup.wire.schema.ProtoFile;
@@ -26,9 +25,8 @@ final class BuiltInImports {
 
     /** A new instance on each call, because linking modifies it; null if the file is not built in. */
     static @Nullable ProtoFile load(String path) {
-        if (CoreLoaderKt.isWireRuntimeProto(path)) {
-            return CoreLoader.INSTANCE.load(path);
-        } else if (GOOGLE.matcher(path).matches()) {
+        // Not through Wire's CoreLoader, which indexes every jar of the class path and fails if one has changed.
+        if (CoreLoaderKt.isWireRuntimeProto(path) || GOOGLE.matcher(path).matches()) {
             return read(path, "/" + path);
         }
         return CONFLUENT.matcher(path).matches() ? read(path, path) : null;

@@ -5,8 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.registry.schema.InvalidSchemaException;
 import io.millrace.registry.schema.ReferencedSchema;
+import java.io.File;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -93,6 +103,26 @@ class BuiltInImportsTest {
         assertThatThrownBy(() -> parse("import \"" + file + "\"; message Sale { }"))
                 .isInstanceOf(InvalidSchemaException.class)
                 .hasMessageContaining("It imports '" + file + "'");
+    }
+
+    /** A build or an upgrade can overwrite a jar of a running server. */
+    @Test
+    void areFoundWithoutReadingOtherJars(@TempDir Path folder) throws Exception {
+        Path other = folder.resolve("other.jar");
+        new JarOutputStream(Files.newOutputStream(other), new Manifest()).close();
+        List<URL> classPath = new ArrayList<>(List.of(other.toUri().toURL()));
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+            classPath.add(Path.of(entry).toUri().toURL());
+        }
+        try (URLClassLoader server =
+                new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+            Method parse =
+                    server.loadClass(ProtobufSchema.class.getName()).getMethod("parse", String.class, List.class);
+            Files.write(other, new byte[0]);
+
+            assertThat(parse.invoke(null, "syntax = \"proto3\"; message Sale { int32 cents = 1; }", List.of()))
+                    .isNotNull();
+        }
     }
 
     private static ProtobufSchema parse(String body) {

@@ -1,5 +1,6 @@
 package io.millrace.serve.log;
 
+import io.millrace.base.Causes;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.ServedFormat.EpochHeader;
@@ -22,9 +23,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -40,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class FollowedTables implements TableTopics, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedTables.class);
     private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(30);
-    private static final long READ_TIMEOUT_SECONDS = 10;
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
     /** Records that wait for the rest of their transaction may take this fraction of the budget, beside it. */
     private static final int HELD_SHARE_DIVISOR = 8;
@@ -98,6 +101,10 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
 
         private volatile Map<Integer, Long> startOffsets = Map.of();
         private volatile @Nullable String topicId;
+
+        /** Since when the table is expected to read each commit that {@link #readUpTo} no longer waits for. */
+        private final Queue<Long> overdueNanos = new ConcurrentLinkedQueue<>();
+
         private byte @Nullable [] lastHeader;
         private @Nullable EpochHeader lastMark;
 
@@ -304,29 +311,46 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
 
     /**
      * In place of {@link #catchUp}, for a Kafka transaction. Its rows may become readable only a moment after its commit, so the ends of the
-     * topics do not tell. It gives up after some seconds, as a topic may have been deleted; the commit is safe whatever becomes of the tables.
+     * topics do not tell. After some seconds it logs a warning and completes, as a topic may have been deleted. The table then has a
+     * {@link #lag} until it has read the commit, which holds its pipeline back and makes the server unhealthy.
      *
      * @param next where the next commit will start
      */
     public CompletableFuture<Void> readUpTo(List<TableCommit.Topic> next) {
+        return readUpTo(next, READ_TIMEOUT);
+    }
+
+    CompletableFuture<Void> readUpTo(List<TableCommit.Topic> next, Duration timeout) {
         List<CompletableFuture<Void>> reads = new ArrayList<>();
-        List<Runnable> afterwards = new ArrayList<>();
         for (TableCommit.Topic topic : next) {
             Sink sink = sinks.get(topic.name());
             if (!isClosed && sink != null && topic.id().equals(sink.topicId) && !epochs.isLoading(sink.table)) {
-                for (int partition = 0; partition < topic.starts().length; partition++) {
-                    reads.add(follower.reached(new TopicPartition(topic.name(), partition), topic.starts()[partition]));
-                }
-                afterwards.add(() -> epochs.noteRead(sink.table, topic.starts()));
+                reads.add(readUpTo(sink, topic.starts(), timeout));
             }
         }
-        return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-                .orTimeout(READ_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                .thenRun(() -> afterwards.forEach(Runnable::run))
-                .exceptionally(failure -> {
-                    reads.forEach(read -> read.cancel(false));
-                    return null;
-                });
+        return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Void> readUpTo(Sink sink, long[] ends, Duration timeout) {
+        long startNanos = System.nanoTime();
+        CompletableFuture<?>[] partitions = new CompletableFuture<?>[ends.length];
+        Arrays.setAll(partitions, number -> follower.reached(new TopicPartition(sink.topic, number), ends[number]));
+        CompletableFuture<Void> read =
+                CompletableFuture.allOf(partitions).thenRun(() -> epochs.noteRead(sink.table, ends));
+        return read.copy().orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).exceptionally(failure -> {
+            if (!isClosed) {
+                LOG.warn(
+                        "Table '{}' lacks committed rows, because topic {} has not been read up to the offsets {}: {}."
+                                + " Check the broker, and look for an open transaction on that topic.",
+                        sink.table.descriptor().name(),
+                        sink.topic,
+                        Arrays.toString(ends),
+                        Causes.root(failure).toString());
+            }
+            sink.overdueNanos.add(startNanos);
+            var unused = read.thenRun(() -> sink.overdueNanos.remove(startNanos));
+            return null;
+        });
     }
 
     /** Has the table of a topic read again. */
@@ -385,7 +409,10 @@ public final class FollowedTables implements TableTopics, AutoCloseable {
 
     @Override
     public Duration lag(String topic) {
-        return follower.lag(topic);
+        Sink sink = sinks.get(topic);
+        Long sinceNanos = sink == null ? null : sink.overdueNanos.peek();
+        Duration lag = follower.lag(topic);
+        return sinceNanos == null ? lag : Duration.ofNanos(Math.max(lag.toNanos(), System.nanoTime() - sinceNanos));
     }
 
     /** Writes the last checkpoints. */

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.Json;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ServedIndex;
 import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.table.ServedTable;
@@ -14,6 +16,7 @@ import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +68,20 @@ public final class TableCatalog {
 
     public static ProducerRecord<String, String> removal(TableDescriptor table) {
         return new ProducerRecord<>(TOPIC, table.name(), null);
+    }
+
+    /** The tables in the topic, which must exist. */
+    public static List<TableDescriptor> read(KafkaClients clients) {
+        List<TableDescriptor> all = new ArrayList<>();
+        CompactedTopic.readAll(clients, TOPIC, ConsumerRecord::value).forEach((key, value) -> {
+            String name = StandardCharsets.UTF_8.decode(key.duplicate()).toString();
+            try {
+                all.add(descriptor(name, Json.mapper().readTree(value)));
+            } catch (IOException | IllegalArgumentException | MillraceException e) {
+                LOG.warn("The entry of table '{}' in topic {} is not valid: {}", name, TOPIC, e.getMessage());
+            }
+        });
+        return all;
     }
 
     /** Done when all that is in the topic now has been read. */

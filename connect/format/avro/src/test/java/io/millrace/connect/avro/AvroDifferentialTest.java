@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Davro.types=1000}.
  */
 @Tag("slow")
+@Tag("smoke")
 class AvroDifferentialTest {
     private static final long FIRST_SEED = Long.getLong("oracle.from", 0);
     private static final int TYPES = Integer.getInteger("avro.types", 25);

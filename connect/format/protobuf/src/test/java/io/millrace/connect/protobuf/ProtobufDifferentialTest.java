@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random messages of classes that come with Protobuf, through our classes and through Flink's: the same bytes, the same rows. */
 @Tag("slow")
+@Tag("smoke")
 class ProtobufDifferentialTest {
     private static final long FIRST_SEED = Long.getLong("oracle.from", 0);
     private static final int MESSAGES = 60;

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code -Djson.types=200 -Djson.documents=200}.
  */
 @Tag("slow")
+@Tag("smoke")
 class JsonDifferentialTest {
     private static final long FIRST_SEED = Long.getLong("oracle.from", 0);
     private static final int TYPES = Integer.getInteger("json.types", 20);

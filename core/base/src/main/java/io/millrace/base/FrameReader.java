@@ -1,6 +1,6 @@
-package io.millrace.engine.recovery;
+package io.millrace.base;
 
-import static io.millrace.engine.recovery.FrameFormat.HEADER_BYTES;
+import static io.millrace.base.FrameFormat.HEADER_BYTES;
 
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class FrameReader implements Closeable {
     private static final int BUFFER_BYTES = 1 << 16;
 
-    private final StateFiles files;
+    private final ReadableFiles files;
     private final String name;
     private final FrameFormat format;
     private final DataInputStream in;
@@ -32,7 +32,7 @@ public final class FrameReader implements Closeable {
     private boolean isAtTornEnd;
 
     /** @param start the offset of the first byte to read */
-    public FrameReader(StateFiles files, String name, FrameFormat format, long start) throws IOException {
+    public FrameReader(ReadableFiles files, String name, FrameFormat format, long start) throws IOException {
         this.files = files;
         this.name = name;
         this.format = format;
@@ -48,7 +48,7 @@ public final class FrameReader implements Closeable {
     }
 
     /** The offset of the next byte. */
-    long position() {
+    public long position() {
         return position;
     }
 
@@ -58,19 +58,19 @@ public final class FrameReader implements Closeable {
     }
 
     /** Reads a number between frames. */
-    long readLong() throws IOException {
+    public long readLong() throws IOException {
         position += Long.BYTES;
         return in.readLong();
     }
 
     /** Reads a number between frames. */
-    int readInt() throws IOException {
+    public int readInt() throws IOException {
         position += Integer.BYTES;
         return in.readInt();
     }
 
     /** The next int, which stays unread. */
-    int peekInt() throws IOException {
+    public int peekInt() throws IOException {
         in.mark(Integer.BYTES);
         int value = in.readInt();
         in.reset();

@@ -1,11 +1,11 @@
-package io.millrace.engine.recovery;
+package io.millrace.base;
 
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** The checksummed frames in the files of a state folder. A frame is a length (int), the CRC32C of its body (int), and the body. */
+/** The checksummed frames in the files of a state folder and of the commit log. A frame is a length (int), the CRC32C of its body (int), and the body. */
 public enum FrameFormat {
-    /** In the epoch log and in snapshots: the length is that of the body, which is never empty. */
+    /** In the epoch log, snapshots and the commit log: the length is that of the body, which is never empty. */
     PLAIN(0, 1),
 
     /** In journals: the body starts with an epoch (long), which the length does not count. */
@@ -34,7 +34,7 @@ public enum FrameFormat {
         return length < minLength ? -1 : (long) length + uncountedBytes;
     }
 
-    static int checksum(byte[] bytes, int offset, int length) {
+    public static int checksum(byte[] bytes, int offset, int length) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, offset, length);
         return (int) crc.getValue();

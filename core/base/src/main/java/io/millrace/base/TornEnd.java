@@ -1,6 +1,6 @@
-package io.millrace.engine.recovery;
+package io.millrace.base;
 
-import static io.millrace.engine.recovery.FrameFormat.HEADER_BYTES;
+import static io.millrace.base.FrameFormat.HEADER_BYTES;
 
 import java.nio.ByteBuffer;
 

@@ -1,8 +1,8 @@
-package io.millrace.engine.recovery;
+package io.millrace.base;
 
 import java.io.IOException;
 
-/** A file of a state folder has bytes that were not written to it, and that no crash or power failure explains. */
+/** A file has bytes that were not written to it, and that no crash or power failure explains. */
 public final class DamagedFileException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -16,11 +16,11 @@ public final class DamagedFileException extends IOException {
         this.reason = reason;
     }
 
-    String file() {
+    public String file() {
         return file;
     }
 
-    String reason() {
+    public String reason() {
         return reason;
     }
 }

@@ -1,0 +1,125 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.base.FileTrees;
+import io.millrace.base.Json;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Edited entries of the plan cache stand in for a faulty planner, and their deletion for an upgrade. {@link UpgradeTest} has real faults. */
+@Tag("slow")
+class OutdatedPlansTest {
+    private static final String SQL = """
+            CREATE TABLE sales (id INT PRIMARY KEY, cents INT, price DECIMAL(10, 2));
+            CREATE MATERIALIZED VIEW scaled AS SELECT id, cents * 777001 AS v, price FROM sales;
+            CREATE MATERIALIZED VIEW divided AS SELECT id, 777001 / cents AS v FROM sales;
+            CREATE MATERIALIZED VIEW refused AS SELECT COUNT(*) AS n FROM sales;
+            SET 'table.sql-dialect' = 'postgres';
+            CREATE MATERIALIZED VIEW above AS SELECT sum(v) AS v, sum(price) AS price FROM scaled WHERE price >= 0.5;
+            """;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void verifyFindsAWrongPlanAndAResetReplacesIt() throws Exception {
+        Path file = Files.writeString(folder.resolve("shop.sql"), SQL);
+        new RunningFolder(folder, 4).close();
+        FileTrees.delete(folder.resolve(".millrace"));
+        for (Path entry : cacheEntries()) {
+            edit(entry, json -> replace(json.withObject("/script"), "planJson", "777001", "555001"));
+        }
+        try (RunningFolder up = new RunningFolder(folder, 4)) {
+            up.command("sql", "INSERT INTO sales VALUES (1, 1, 1.25)");
+            up.awaitRows("above", "555001 1.25");
+            awaitVerified(
+                    "scaled different duckdb",
+                    "divided equal fresh-plan",
+                    "refused equal duckdb",
+                    "above unverifiable duckdb");
+        }
+
+        for (Path entry : cacheEntries()) {
+            Files.delete(entry);
+        }
+        Files.writeString(file, SQL.replace("COUNT", "RETIRED_COUNT"));
+        PipelineStates states = new PipelineStates(folder.resolve(".millrace/broker/pipelines"), "");
+        edit(
+                states.folderOf("refused").orElseThrow().resolve("plan.json"),
+                json -> replace(json.without("revision"), "sql", "COUNT", "RETIRED_COUNT"));
+        try (RunningFolder up = new RunningFolder(folder, 4)) {
+            assertThat(up.command("logs")).contains("millrace reset scaled").doesNotContain("millrace reset above");
+            awaitVerified("divided different fresh-plan");
+
+            up.command("reset", "scaled");
+            up.awaitRows("above", "777001 1.25");
+            awaitVerified("scaled equal duckdb", "above equal duckdb");
+
+            refusedSqlKeepsRunningUntilItIsEdited(up, file);
+        }
+    }
+
+    private void refusedSqlKeepsRunningUntilItIsEdited(RunningFolder up, Path file) throws Exception {
+        assertThat(CommandRun.of("reset", "refused", "--folder=" + folder).err())
+                .contains("cannot be reset");
+        up.command("sql", "INSERT INTO sales VALUES (2, 1, 1)");
+        up.awaitRows("refused", "2");
+        assertThat(up.text("/health")).contains("this release refuses its SQL");
+        assertThat(up.text("/api/tables/refused")).contains("may have wrong rows");
+
+        Files.writeString(file, SQL);
+        RunningFolder.until("the problem is gone", () -> !up.text("/health").contains("refuses"));
+    }
+
+    /** A comparison fails while a pipeline catches up. */
+    private void awaitVerified(String... expected) throws Exception {
+        List<String> results = new ArrayList<>();
+        RunningFolder.until("no comparison fails", () -> {
+            results.clear();
+            for (JsonNode result : Json.mapper()
+                    .readTree(CommandRun.of("verify", "--json", "--folder=" + folder)
+                            .out())
+                    .path("results")) {
+                results.add(result.path("table").asText() + " "
+                        + result.path("outcome").asText() + " "
+                        + result.path("method").asText());
+            }
+            return !results.isEmpty() && results.stream().noneMatch(result -> result.contains("failed"));
+        });
+        assertThat(results).contains(expected);
+    }
+
+    private List<Path> cacheEntries() throws IOException {
+        List<Path> own = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(CommandRun.cache(), "*.json")) {
+            for (Path entry : entries) {
+                if (Files.readString(entry).contains(folder.toString())) {
+                    own.add(entry);
+                }
+            }
+        }
+        return own;
+    }
+
+    private static void edit(Path file, Consumer<ObjectNode> change) throws IOException {
+        ObjectNode json = Json.mapper().readValue(file.toFile(), ObjectNode.class);
+        change.accept(json);
+        Files.writeString(file, json.toString());
+    }
+
+    private static void replace(ObjectNode json, String field, String text, String replacement) {
+        json.put(field, json.path(field).asText().replace(text, replacement));
+    }
+}

@@ -1,0 +1,36 @@
+package io.millrace.plan;
+
+/**
+ * A fault of earlier planners that a revision has corrected. The planner notes a correction only where it changes the rows of the query at hand.
+ * Stored plans contain these names.
+ */
+public enum PlanCorrection {
+    SUBQUERY(1, "a correlated subquery can mix or lose the rows of the outer query"),
+    NULL_PARAMETER(1, "a correlated subquery has no rows where an outer column that it selects is NULL"),
+    NULL_JOIN(1, "a join on = can match NULL with NULL"),
+    REMOVED_JOIN(1, "the condition of a left join can read another column in place of one of the join before it"),
+    AGGREGATE_FILTER(1, "an aggregate's argument can fail for rows that its FILTER excludes"),
+    CONSTANT(1, "a constant expression has another value than it has for a row"),
+    GRAND_TOTAL(1, "HAVING loses the grand total of no rows"),
+    OFFSET(1, "an OFFSET without LIMIT in a subquery is ignored"),
+    ELEMENT_ORDER(1, "a LIMIT, window or DISTINCT ON ignores the order of the rows of a function, such as unnest"),
+    RETRACTION(1, "an update or deletion repeats a lookup or call, and can retract another row than was added");
+
+    private final int revision;
+    private final String fault;
+
+    PlanCorrection(int revision, String fault) {
+        this.revision = revision;
+        this.fault = fault;
+    }
+
+    /** The first revision of the planner without the fault. */
+    public int revision() {
+        return revision;
+    }
+
+    /** What is wrong with a plan that lacks the correction, as a clause for users. */
+    public String fault() {
+        return fault;
+    }
+}

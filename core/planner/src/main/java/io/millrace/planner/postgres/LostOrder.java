@@ -1,0 +1,24 @@
+package io.millrace.planner.postgres;
+
+/** An order that the rows of a subquery have in PostgreSQL, and lack here. PostgreSQL does not promise to keep it, but it does, and queries rely on that. */
+public enum LostOrder {
+    NONE,
+    /** That of a function that returns rows, such as {@code unnest}. They arrive in it, which is enough for an aggregate. */
+    ELEMENTS,
+    /** That of an ORDER BY. */
+    SORTED;
+
+    LostOrder and(LostOrder other) {
+        return compareTo(other) >= 0 ? this : other;
+    }
+
+    /** @param place where the query that uses the order needs an ORDER BY */
+    void refuse(String place) {
+        if (this != NONE) {
+            throw Invalid.unsupported(
+                    "Relying on the order of a subquery",
+                    "Write the ORDER BY " + place
+                            + (this == ELEMENTS ? ". WITH ORDINALITY numbers the rows of a function." : "."));
+        }
+    }
+}

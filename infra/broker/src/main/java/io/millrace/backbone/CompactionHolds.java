@@ -1,0 +1,13 @@
+package io.millrace.backbone;
+
+import java.util.function.ToLongFunction;
+import org.apache.kafka.common.TopicPartition;
+
+/** Tells the broker which records its compaction has to leave, because a reader would replay them after a crash. */
+@FunctionalInterface
+public interface CompactionHolds {
+    CompactionHolds NONE = () -> partition -> Long.MAX_VALUE;
+
+    /** The first offset of each partition that has to stay; {@code Long.MAX_VALUE} if none has. Called once for each pass over the logs. */
+    ToLongFunction<TopicPartition> read();
+}

@@ -1,0 +1,106 @@
+package io.millrace.app.pipeline;
+
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.planner.FunctionCode;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.Script;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells which code the functions of a script have in this process. Thread-safe. */
+public final class FunctionJars implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FunctionJars.class);
+
+    /** They stay open, as in their class loader, so a file that replaces one counts from the next process on. */
+    private final List<JarFile> libraries;
+
+    private final ClassDigests inLibraries;
+
+    FunctionJars(List<Path> libraries) {
+        this.libraries = open(libraries);
+        this.inLibraries = new ClassDigests(this.libraries);
+    }
+
+    /** The plan of a script with the digests of its functions. */
+    PlannedScript withCode(Script script, PlannedScript planned) {
+        return libraries.isEmpty() && planned.jars().isEmpty()
+                ? planned
+                : planned.withCode(code(planned, FunctionCode.classesCalledBy(script, planned)));
+    }
+
+    /** Why a version cannot run: its state would mix the results of old and new code. Null if its functions are unchanged. */
+    public @Nullable MillraceException mismatch(String pipeline, PlannedScript version) {
+        FunctionCode recorded = version.code();
+        List<String> changed = recorded == null
+                ? List.of()
+                : FunctionCode.changed(
+                        recorded, code(version, recorded.digests().keySet()));
+        return changed.isEmpty()
+                ? null
+                : new MillraceException(
+                        ErrorCode.DATA,
+                        "A version of " + pipeline + " cannot run, because the code of " + String.join(", ", changed)
+                                + " has changed since it was planned",
+                        "Restart Millrace with the jar that is to run. If you have rolled back, 'millrace rollback "
+                                + pipeline + "' goes forward to the new code.",
+                        null);
+    }
+
+    private @Nullable FunctionCode code(PlannedScript script, Set<String> classes) {
+        List<JarFile> own = open(script.jars().stream()
+                .map(PlannedScript::url)
+                .filter(url -> url.getProtocol().equals("file"))
+                .map(url -> Path.of(URI.create(url.toString())))
+                .toList());
+        try {
+            ClassDigests all = own.isEmpty()
+                    ? inLibraries
+                    : new ClassDigests(
+                            Stream.concat(libraries.stream(), own.stream()).toList());
+            Map<String, String> digests = new HashMap<>();
+            classes.forEach(name -> all.of(name).ifPresent(digest -> digests.put(name, digest)));
+            return digests.isEmpty() ? null : new FunctionCode(digests, false);
+        } finally {
+            closeAll(own);
+        }
+    }
+
+    private static List<JarFile> open(List<Path> files) {
+        List<JarFile> jars = new ArrayList<>();
+        for (Path file : files) {
+            try {
+                jars.add(new JarFile(file.toFile(), false));
+            } catch (IOException e) {
+                LOG.debug("{} cannot be opened, so no class is loaded from it either.", file, e);
+            }
+        }
+        return jars;
+    }
+
+    private static void closeAll(List<JarFile> jars) {
+        for (JarFile jar : jars) {
+            try {
+                jar.close();
+            } catch (IOException e) {
+                LOG.debug("{} cannot be closed.", jar.getName(), e);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        closeAll(libraries);
+    }
+}
