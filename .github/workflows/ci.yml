@@ -13,30 +13,52 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  verify:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [verify, engine, isolated, connectors, packages, server]
+    name: ${{ matrix.part }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 30
     # .ci/run installs Debian's packages as root, and tests the image and a second machine in namespaces of its own.
     container:
       image: debian:12
       options: --init --privileged --shm-size=1g
     env:
       LANG: C.UTF-8
+      CI_MAVEN_REPOSITORY: /opt/maven-repository
     steps:
       - name: Install a JDK and basic tools
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git openjdk-17-jdk-headless procps
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git openjdk-17-jdk-headless procps zstd
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run
+      - name: Cache the libraries
+        uses: actions/cache@v4
+        with:
+          path: /opt/maven-repository
+          key: maven-${{ matrix.part }}-${{ hashFiles('**/pom.xml') }}
+          restore-keys: maven-${{ matrix.part }}-
+      - name: Cache the programs that Debian lacks
+        if: matrix.part != 'verify'
+        uses: actions/cache@v4
+        with:
+          path: /opt/millrace-test-programs
+          key: programs-${{ hashFiles('.ci/install-programs') }}
+      - run: .ci/run ${{ matrix.part }}
+      - name: Keep this build out of the cache
+        run: rm -rf "$CI_MAVEN_REPOSITORY/io/millrace"
       - name: Keep the test reports
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-reports
-          path: '**/target/surefire-reports'
+          name: test-reports-${{ matrix.part }}
+          path: |
+            target/build.log
+            **/target/surefire-reports
