@@ -19,20 +19,24 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PipelineControlTest {
 
+    private final HttpClient http = HttpClient.newHttpClient();
     private final List<String> asked = new ArrayList<>();
+    private volatile PipelineStatus.State state = PipelineStatus.State.RUNNING;
     private ServeServer server;
 
     @BeforeEach
     void start() {
         PipelineControl control = (name, action) -> {
             asked.add(action + " " + name);
-            return name.equals("retail") ? SamplePipeline.at(1000).with(PipelineStatus.State.STOPPED, null) : null;
+            state = action == PipelineControl.Action.STOP ? PipelineStatus.State.STOPPED : PipelineStatus.State.RUNNING;
+            return name.equals("retail") ? status() : null;
         };
         server = ServeServer.start(
-                ServeOptions.of("unused").withAddress("127.0.0.1", 0),
-                new FakeLog(),
-                () -> List.of(SamplePipeline.at(1000)),
-                control);
+                ServeOptions.of("unused").withAddress("127.0.0.1", 0), new FakeLog(), () -> List.of(status()), control);
+    }
+
+    private PipelineStatus status() {
+        return SamplePipeline.at(1000).with(state, null);
     }
 
     @AfterEach
@@ -52,6 +56,16 @@ class PipelineControlTest {
     }
 
     @Test
+    void theStatusAfterAnOrderShowsItsEffect() throws Exception {
+        for (int round = 0; round < 3; round++) {
+            post("/api/pipelines/retail/stop");
+            assertThat(get("/api/pipelines/retail")).contains("\"state\":\"stopped\"");
+            post("/api/pipelines/retail/start");
+            assertThat(get("/api/pipelines/retail")).contains("\"state\":\"running\"");
+        }
+    }
+
+    @Test
     void proxiesAndOtherSitesDoNot() throws Exception {
         assertThat(post("/api/pipelines/retail/stop", "X-Forwarded-For", "192.0.2.7")
                         .statusCode())
@@ -65,12 +79,18 @@ class PipelineControlTest {
         assertThat(asked).isEmpty();
     }
 
+    private String get(String path) throws Exception {
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(server.url() + path)).build();
+        return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    }
+
     private HttpResponse<String> post(String path, String... headers) throws Exception {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(URI.create(server.url() + path)).POST(HttpRequest.BodyPublishers.noBody());
         if (headers.length > 0) {
             request.headers(headers);
         }
-        return HttpClient.newHttpClient().send(request.build(), HttpResponse.BodyHandlers.ofString());
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 }

@@ -53,7 +53,7 @@ final class ControlRoutes {
         String word = context.pathParam("action");
         String name = context.pathParam("name");
         String version = context.queryParam("to");
-        PipelineStatus after = call(context, () -> {
+        PipelineStatus after = change(context, () -> {
             if (word.equals(APPLY)) {
                 return changes().applySafe(name);
             }
@@ -69,7 +69,7 @@ final class ControlRoutes {
     }
 
     private void rewind(Context context) {
-        ChangeControl.Rewound done = call(context, () -> changes()
+        ChangeControl.Rewound done = change(context, () -> changes()
                 .rewind(
                         context.pathParam("name"),
                         new ChangeControl.Rewind(
@@ -96,6 +96,13 @@ final class ControlRoutes {
     private void plan(Context context) {
         JsonResponses.answer(
                 context, call(context, () -> changes().plan(context.queryParam("draft"), flag(context, "diff"))));
+    }
+
+    /** Gives an order. Every status that is read after the answer shows its effect. */
+    private <T> T change(Context context, Supplier<@Nullable T> order) {
+        T result = call(context, order);
+        sampler.refresh();
+        return result;
     }
 
     /** @param work gives null if there is no such pipeline */

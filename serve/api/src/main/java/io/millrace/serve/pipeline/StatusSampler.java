@@ -14,9 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,13 +36,22 @@ public final class StatusSampler implements AutoCloseable {
     private volatile Sample newest = new Sample(0, 0, List.of(), Map.of());
     private volatile CpuMeter cpuMeter = CpuMeter.NONE;
 
-    // The timer thread's own.
+    // Guarded by this.
     private final Map<String, CpuUse> cpu = new HashMap<>();
-    private final Map<String, PipelineStatus> before = new HashMap<>();
     private final Map<String, Long> changesBefore = new HashMap<>();
     private final Recoveries recoveries;
-    private long beforeNanos;
+    private Totals last = Totals.NONE;
+    private Totals beforeLast = Totals.NONE;
     private boolean failing;
+
+    /** The statuses of one periodic sample, by pipeline. Rates are differences to these. */
+    private record Totals(Map<String, PipelineStatus> statuses, long nanos) {
+        static final Totals NONE = new Totals(Map.of(), 0);
+
+        double secondsUntil(long nowNanos) {
+            return nanos == 0 ? 0 : (nowNanos - nanos) / 1e9;
+        }
+    }
 
     /**
      * What was true at one moment.
@@ -91,10 +100,25 @@ public final class StatusSampler implements AutoCloseable {
         timer.shutdownNow();
     }
 
-    /** A supplier that fails must not end the sampling: the last sample stays, and the failure is told once. */
+    /**
+     * Takes an extra sample, so that whoever has changed a pipeline reads the effect next. It adds nothing to the history. Its rates are
+     * measured from the periodic sample before the last, since the last may be only an instant old.
+     */
+    public void refresh() {
+        withStatuses(statuses -> {
+            List<PipelineView> views = views(recoveries.observe(statuses), beforeLast, System.nanoTime());
+            newest = new Sample(newest.number() + 1, System.currentTimeMillis(), views, newest.changesPerSecond());
+        });
+    }
+
     private void sample() {
+        withStatuses(statuses -> sample(statuses, System.nanoTime(), System.currentTimeMillis()));
+    }
+
+    /** A supplier that fails must not end the sampling: the last sample stays, and the failure is told once. */
+    private synchronized void withStatuses(Consumer<List<PipelineStatus>> action) {
         try {
-            sample(pipelines.get(), System.nanoTime(), System.currentTimeMillis());
+            action.accept(pipelines.get());
             failing = false;
         } catch (RuntimeException e) {
             if (!failing) {
@@ -104,30 +128,39 @@ public final class StatusSampler implements AutoCloseable {
         }
     }
 
-    void sample(List<PipelineStatus> statuses, long nowNanos, long nowMillis) {
-        double seconds = beforeNanos == 0 ? 0 : (nowNanos - beforeNanos) / 1e9;
-        List<PipelineView> views = new ArrayList<>();
-        Map<String, PipelineStatus> now = new HashMap<>();
+    private void sample(List<PipelineStatus> statuses, long nowNanos, long nowMillis) {
+        double seconds = last.secondsUntil(nowNanos);
         sampleCpu(statuses, seconds);
-        TableCoverage coverage = new TableCoverage(statuses);
-        for (PipelineStatus status : recoveries.observe(statuses)) {
-            @Nullable PipelineStatus earlier = before.get(status.name());
-            CpuUse use = cpu.get(status.name());
-            PipelineView view = PipelineView.of(status, earlier, seconds, use == null ? null : use.rounded(), coverage);
-            views.add(view);
-            now.put(status.name(), status);
-            if (earlier != null) {
+        List<PipelineStatus> shown = recoveries.observe(statuses);
+        List<PipelineView> views = views(shown, last, nowNanos);
+        for (PipelineView view : views) {
+            if (last.statuses().containsKey(view.summary().name())) {
                 histories
-                        .computeIfAbsent(status.name(), name -> new PipelineHistory())
+                        .computeIfAbsent(view.summary().name(), name -> new PipelineHistory())
                         .add(nowMillis, view.summary());
             }
         }
-        before.clear();
-        before.putAll(now);
+        Map<String, PipelineStatus> now = new HashMap<>();
+        shown.forEach(status -> now.put(status.name(), status));
         histories.keySet().retainAll(now.keySet());
-        Map<String, Double> changes = changesPerSecond(seconds);
-        beforeNanos = nowNanos;
-        newest = new Sample(newest.number() + 1, nowMillis, List.copyOf(views), changes);
+        beforeLast = last;
+        last = new Totals(now, nowNanos);
+        newest = new Sample(newest.number() + 1, nowMillis, views, changesPerSecond(seconds));
+    }
+
+    private List<PipelineView> views(List<PipelineStatus> statuses, Totals earlier, long nowNanos) {
+        TableCoverage coverage = new TableCoverage(statuses);
+        List<PipelineView> views = new ArrayList<>();
+        for (PipelineStatus status : statuses) {
+            CpuUse use = cpu.get(status.name());
+            views.add(PipelineView.of(
+                    status,
+                    earlier.statuses().get(status.name()),
+                    earlier.secondsUntil(nowNanos),
+                    use == null ? null : use.rounded(),
+                    coverage));
+        }
+        return List.copyOf(views);
     }
 
     private void sampleCpu(List<PipelineStatus> statuses, double seconds) {
