@@ -11,11 +11,14 @@ public final class SecretOptions {
             "(?i).*(password|passwd|secret|jaas\\.config|api-?key|access-?key"
                     + "|account\\.key|private-?key|token|authorization|auth-params|basic-auth|user-info|service-key).*");
 
-    private static final Pattern IN_SQL = Pattern.compile("'((?:[^'\\n]|'')+)'\\s*=\\s*'((?:[^']|'')*)'");
+    /** Groups are repeated possessively: otherwise each character takes stack frames, and a long text overflows the stack. */
+    private static final String VALUE = "'((?:[^']|'')*+)'";
+
+    private static final Pattern IN_SQL = Pattern.compile("'((?:[^'\\n]|'')++)'\\s*=\\s*" + VALUE);
 
     /** PostgreSQL's dialect needs no quotes around a key. */
     private static final Pattern BARE_IN_SQL =
-            Pattern.compile("(?m)(?:^|[(,])\\s*\"?([\\w.-]++)\"?\\s*=\\s*[Ee]?'((?:[^']|'')*)'");
+            Pattern.compile("(?m)(?:^|[(,])\\s*\"?([\\w.-]++)\"?\\s*=\\s*[Ee]?" + VALUE);
 
     private static final Pattern IN_HINTS = Pattern.compile("(?<=[{ ])([\\w.-]+)=(?!\\[\\[)([^,}]*)");
     private static final Pattern IN_URLS = Pattern.compile(

@@ -54,4 +54,15 @@ class SecretsTest {
         assertThat(SecretOptions.shown("properties.sasl.jaas.config", "abc")).isEqualTo("****");
         assertThat(SecretOptions.shown("topic", "orders")).isEqualTo("orders");
     }
+
+    @Test
+    void longLiteralsAreSearchedToo() {
+        String text = "it''s long ".repeat(10_000);
+        String stars = "*".repeat(text.length());
+
+        assertThat(SecretOptions.hideInSql("SELECT '" + text + "' WITH ('token' = '" + text + "')"))
+                .isEqualTo("SELECT '" + text + "' WITH ('token' = '" + stars + "')");
+        assertThat(SecretOptions.hideInSql("WITH (token = '" + text + "')"))
+                .isEqualTo("WITH (token = '" + stars + "')");
+    }
 }
