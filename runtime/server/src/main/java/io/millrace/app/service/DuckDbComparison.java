@@ -17,6 +17,7 @@ import io.millrace.sql.MomentQueries;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.verify.Differences;
 import io.millrace.verify.RowPace;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class DuckDbComparison {
     private static final Logger LOG = LoggerFactory.getLogger(DuckDbComparison.class);
     private static final int ATTEMPTS = 5;
+    private static final Duration LOAD_TIMEOUT = Duration.ofSeconds(6);
 
     private final ProjectPipelineFactory factory;
     private final MomentQueries duckDb;
@@ -108,6 +110,10 @@ final class DuckDbComparison {
     private Map<String, TableMoment> atOnePoint(Map<String, ServedTable> byTopic) throws InterruptedException {
         Timeline timeline = factory.graph().timeline();
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            // DuckDB refuses a table that is being loaded, which is no reason to use the weaker method.
+            if (!byTopic.values().stream().allMatch(table -> table.awaitSettled(LOAD_TIMEOUT))) {
+                continue;
+            }
             Map<String, TableMoment> moments = ProjectReads.atOnePoint(timeline.read(byTopic.keySet()), byTopic);
             if (moments != null && byTopic.keySet().stream().noneMatch(timeline::isBetweenPoints)) {
                 return moments;
