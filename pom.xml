@@ -73,8 +73,8 @@
   </modules>
 
   <properties>
-    <!-- LeakCheck needs a temporary directory that no other JVM uses. -->
-    <test.tmpdir>${java.io.tmpdir}/millrace-test-${session.startTime.time}-${surefire.forkNumber}</test.tmpdir>
+    <!-- LeakCheck needs a temporary directory that no other JVM uses, even one of a Maven that has started in the same millisecond. -->
+    <test.tmpdir>${java.io.tmpdir}/millrace-test-${session.startTime.time}-${surefire.forkNumber}-${project.basedir.name}</test.tmpdir>
     <!-- The sources in every-test are compiled into all modules, and checked once, in dev/testkit. -->
     <errorprone.excluded>generated-test-sources|every-test</errorprone.excluded>
     <maven.compiler.release>17</maven.compiler.release>
@@ -889,7 +889,7 @@
         <directory>${project.basedir}/target/unchecked</directory>
       </build>
     </profile>
-    <!-- Error Prone as the compiler, not as its plugin: a plugin is loaded and warmed up anew for each of seventy compilations. -->
+    <!-- Error Prone as the compiler, not as its plugin: a plugin is loaded and warmed up again for each of seventy compilations. -->
     <profile>
       <id>static-checks</id>
       <activation>

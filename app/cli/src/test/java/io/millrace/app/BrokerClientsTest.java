@@ -97,9 +97,9 @@ class BrokerClientsTest {
                 .start();
         try {
             boolean hasEnded = client.waitFor(5, TimeUnit.MINUTES);
-            assertThat(hasEnded && client.exitValue() == 0)
-                    .as("%s%n%s", Files.readString(output), diagnosis())
-                    .isTrue();
+            if (!hasEnded || client.exitValue() != 0) {
+                throw new AssertionError(Files.readString(output) + "\n" + diagnosis());
+            }
         } finally {
             client.destroyForcibly();
         }

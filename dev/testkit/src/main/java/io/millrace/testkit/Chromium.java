@@ -172,18 +172,25 @@ public final class Chromium implements AutoCloseable {
         stop();
     }
 
+    /** The browser's helper processes outlive it, and would write to the profile after it is deleted. */
     private void stop() throws IOException {
-        process.descendants().forEach(ProcessHandle::destroy);
+        List<ProcessHandle> helpers = new ArrayList<>(process.descendants().toList());
         process.destroy();
         try {
             if (!process.waitFor(5, TimeUnit.SECONDS)) {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly().waitFor(5, TimeUnit.SECONDS);
+                helpers.addAll(process.descendants().toList());
+                process.destroyForcibly().waitFor();
             }
+            helpers.forEach(ProcessHandle::destroyForcibly);
+            // A process that has ended has no command, even before it is reaped.
+            Await.until("Chromium's processes end", () -> helpers.stream()
+                    .noneMatch(helper -> helper.info().command().isPresent()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } catch (Exception e) {
+            throw new IOException(e);
         }
-        FileTrees.deleteQuietly(profile); // a browser process may still write to it while it ends
+        FileTrees.delete(profile);
     }
 
     /** The browser writes its port to a file in its profile when it is ready. */
