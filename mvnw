@@ -12,10 +12,11 @@ if [ ! -x "$maven/bin/mvn" ]; then
   mv "$unpacking/apache-maven-$version" "$maven" 2>/dev/null || true
   rm -rf "$unpacking"
 fi
-# Short builds use only the quick compiler (.mvn/jvm.config). The static checks of a whole build run long enough for the optimizing one.
+# Short builds use only the quick compiler (.mvn/jvm.config). The static checks of a whole build run long enough for the optimizing one,
+# and large downloads need it: only it uses the processor's instructions for encryption and checksums.
 case " $* " in
   *" -pl"* | *" --projects"*) ;;
-  *" verify "* | *" install "*)
+  *" verify "* | *" install "* | *" dependency:"*)
     export MAVEN_OPTS="-XX:TieredStopAtLevel=4 -XX:MaxInlineLevel=4 -XX:FreqInlineSize=100 -XX:InlineSmallCode=500 \
       -XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 ${MAVEN_OPTS:-}" ;;
 esac

@@ -12,6 +12,11 @@
   <artifactId>millrace-engine</artifactId>
   <description>The epoch loop, workers, exchange, and the one table that turns plan nodes into operators.</description>
 
+  <properties>
+    <!-- Nearly all other modules wait for this one, so its tests take both processors. -->
+    <forkCount>2</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -13,6 +13,8 @@
   <description>One file per plan node.</description>
 
   <properties>
+    <!-- Nearly all other modules wait for this one, so its tests take both processors. -->
+    <forkCount>2</forkCount>
     <verify.bytecode>+</verify.bytecode>
   </properties>
 

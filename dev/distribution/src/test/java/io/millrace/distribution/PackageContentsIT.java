@@ -11,11 +11,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -37,8 +42,14 @@ class PackageContentsIT {
     /** The folder of the installation in an archive, the Debian package and the image. */
     private static final Pattern HOME = Pattern.compile("^(millrace-[^/]+|\\./usr/share/millrace|opt/millrace)/");
 
-    /** By name within the installation; other files have their absolute path. */
-    private final Map<String, String> hashes = new TreeMap<>();
+    /** SHA-256 by file name. The packages have the same jars, and hashing each once saves most of this test's time. */
+    private static final Map<String, String> BUILT_HASHES = new HashMap<>();
+
+    /** Names within the installation; other files have their absolute path. */
+    private final Set<String> names = new TreeSet<>();
+
+    /** SHA-256 by name. */
+    private final Map<String, String> jars = new TreeMap<>();
 
     private final Map<String, String> texts = new TreeMap<>();
 
@@ -54,15 +65,7 @@ class PackageContentsIT {
     @MethodSource("packages")
     void holdsUnchangedJarsAndDescribesThem(Path file) throws Exception {
         read(file);
-        Map<String, String> jars = new TreeMap<>(hashes);
-        jars.keySet().removeIf(name -> !name.startsWith("app/lib/") || !name.endsWith(".jar"));
         assertThat(jars).hasSizeGreaterThan(100);
-        for (Map.Entry<String, String> jar : jars.entrySet()) {
-            Path built = BUILT_JARS.resolve(Path.of(jar.getKey()).getFileName());
-            if (!built.endsWith(ProgramLibraries.CLASS_PATH_JAR)) {
-                assertThat(jar.getValue()).as("SHA-256 of " + jar.getKey()).isEqualTo(ProgramLibraries.sha256(built));
-            }
-        }
 
         assertThat(texts).containsKeys(Sbom.FILE, ThirdPartyNotices.FILE);
         assertThat(new JsonParser().validate(texts.get(Sbom.FILE), Version.VERSION_16))
@@ -76,14 +79,14 @@ class PackageContentsIT {
                 describedJars.put(location, component.at("/hashes/0/content").asText());
             } else {
                 others.add(component.path("name").asText());
-                assertThat(hashes.keySet()).anyMatch(name -> name.startsWith(location));
+                assertThat(names).anyMatch(name -> name.startsWith(location));
             }
             if (!location.matches("app/lib/(millrace|optional)-.*")) {
                 assertThat(notice(location)).as(location).containsPattern("License: .*\\[\\d+]|Copyright: ");
             }
         }
         assertThat(describedJars).isEqualTo(jars);
-        assertThat(others.contains("openjdk")).isEqualTo(hashes.containsKey("runtime/bin/java"));
+        assertThat(others.contains("openjdk")).isEqualTo(names.contains("runtime/bin/java"));
         assertThat(others.contains("libc6")).isEqualTo(file.toString().endsWith("-image.tar"));
         assertThat(texts.get(ThirdPartyNotices.FILE))
                 .contains(
@@ -130,14 +133,32 @@ class PackageContentsIT {
             String name = HOME.matcher(entry.getName()).find()
                     ? HOME.matcher(entry.getName()).replaceFirst("")
                     : "/" + entry.getName();
-            byte[] bytes = tar.readAllBytes();
-            hashes.put(
-                    name,
-                    HexFormat.of()
-                            .formatHex(MessageDigest.getInstance("SHA-256").digest(bytes)));
-            if (name.equals(Sbom.FILE) || name.equals(ThirdPartyNotices.FILE)) {
-                texts.put(name, new String(bytes, StandardCharsets.UTF_8));
+            names.add(name);
+            if (name.startsWith("app/lib/") && name.endsWith(".jar")) {
+                jars.put(name, hashOfUnchanged(name, tar.readAllBytes()));
+            } else if (name.equals(Sbom.FILE) || name.equals(ThirdPartyNotices.FILE)) {
+                texts.put(name, new String(tar.readAllBytes(), StandardCharsets.UTF_8));
             }
+        }
+    }
+
+    /** Fails unless a jar is the one that Maven has built or downloaded. */
+    private static String hashOfUnchanged(String name, byte[] packed) throws IOException {
+        Path built = BUILT_JARS.resolve(Path.of(name).getFileName());
+        if (built.endsWith(ProgramLibraries.CLASS_PATH_JAR)) {
+            return sha256(packed);
+        }
+        assertThat(Arrays.mismatch(packed, Files.readAllBytes(built)))
+                .as("the first byte of %s that differs from %s", name, built)
+                .isEqualTo(-1);
+        return BUILT_HASHES.computeIfAbsent(name, same -> sha256(packed));
+    }
+
+    private static String sha256(byte[] bytes) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
         }
     }
 }
