@@ -2,6 +2,9 @@ package io.millrace.app.flink;
 
 import io.millrace.base.Causes;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.flink.api.common.functions.util.ListCollector;
 import org.apache.flink.api.common.serialization.DeserializationSchema;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
 import org.apache.flink.metrics.Counter;
@@ -34,10 +37,18 @@ final class DeadLetterDeserializer implements DeserializationSchema<RowData> {
         return decoder.deserialize(part);
     }
 
+    /** The collector runs the operators that are chained to the source. Their failures are no fault of the event, and must fail the job. */
     @Override
     public void deserialize(byte[] part, Collector<RowData> out) throws IOException {
+        decode(part).forEach(out::collect);
+    }
+
+    /** Empty for an event that has become a dead letter. */
+    private List<RowData> decode(byte[] part) throws IOException {
+        List<RowData> rows = new ArrayList<>(2);
         try {
-            decoder.deserialize(part, out);
+            decoder.deserialize(part, new ListCollector<>(rows));
+            return rows;
         } catch (IOException | RuntimeException e) {
             FlinkLetters letters = FlinkLetters.ofRun(run);
             if (letters == null) {
@@ -47,6 +58,7 @@ final class DeadLetterDeserializer implements DeserializationSchema<RowData> {
             if (counter != null) {
                 counter.inc();
             }
+            return List.of();
         }
     }
 

@@ -123,7 +123,7 @@ public final class FlinkPlan {
     }
 
     /** Empty for a plan that only Flink can read, such as one with a class from lib/. */
-    private static Optional<Plan> read(PlannedScript script) {
+    public static Optional<Plan> read(PlannedScript script) {
         try {
             return Optional.of(PlanReader.read(
                     script.planJson(), script.classLoader(Thread.currentThread().getContextClassLoader())));
@@ -249,9 +249,19 @@ public final class FlinkPlan {
                         e);
             }
         }
-        if (connector.equals(KAFKA)) {
-            options.put(CONNECTOR, LetteredKafkaFactory.IDENTIFIER);
-            options.put("properties." + FlinkLetters.RUN, letters);
+        if (!connector.equals(ServedOptions.IDENTIFIER)) {
+            options.put(
+                    CONNECTOR,
+                    connector.equals(KAFKA) ? LetteredKafkaFactory.IDENTIFIER : DeadLetterUpsertFactory.IDENTIFIER);
+            options.put(PROPERTIES + FlinkLetters.RUN, letters);
+        }
+    }
+
+    /** Gives an upsert table the options that it had in the plans of earlier releases, which made no dead letters of its events. */
+    public static void removeUpsertDeadLetters(ObjectNode options) {
+        if (options.path(CONNECTOR).asText().equals(DeadLetterUpsertFactory.IDENTIFIER)) {
+            options.put(CONNECTOR, UPSERTS);
+            options.remove(PROPERTIES + FlinkLetters.RUN);
         }
     }
 }

@@ -32,6 +32,7 @@ public record KafkaScan(String table, String group, Map<String, String> options,
     private static final String CONNECTOR = "connector";
     private static final String SERVERS = "properties.bootstrap.servers";
     private static final Set<String> OF_EVENTS = Set.of("kafka", LetteredKafkaFactory.IDENTIFIER);
+    private static final Set<String> OF_UPSERTS = Set.of("upsert-kafka", DeadLetterUpsertFactory.IDENTIFIER);
 
     /** The scans of a plan, as the planner or {@link #track} has written it. */
     public static List<KafkaScan> allIn(String planJson, String pipeline) {
@@ -101,7 +102,7 @@ public record KafkaScan(String table, String group, Map<String, String> options,
             hasEvents = !table.at("/resolvedTable/schema").has("primaryKey");
             options.put("topic", ServedOptions.topic(name, options));
             ServedOptions.bootstrapServers(options).ifPresent(servers -> options.put(SERVERS, servers));
-        } else if (!hasEvents && !connector.equals("upsert-kafka")) {
+        } else if (!hasEvents && !OF_UPSERTS.contains(connector)) {
             return null;
         }
         boolean hasOneTopic =

@@ -3,6 +3,7 @@ package io.millrace.app.flink;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.apache.flink.api.common.serialization.DeserializationSchema;
 import org.apache.flink.kafka.shaded.org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -20,6 +21,23 @@ import org.jspecify.annotations.Nullable;
 public final class LetteredKafkaFactory extends KafkaDynamicTableFactory {
     /** Not for scripts: {@link FlinkPlan} puts it into plans. */
     static final String IDENTIFIER = "millrace-kafka";
+
+    /** Makes a value format into one of upserts; null for a table of events. */
+    private final @Nullable UnaryOperator<DecodingFormat<DeserializationSchema<RowData>>> asUpserts;
+
+    /** Called by the service loader. */
+    public LetteredKafkaFactory() {
+        this(null);
+    }
+
+    private LetteredKafkaFactory(@Nullable UnaryOperator<DecodingFormat<DeserializationSchema<RowData>>> asUpserts) {
+        this.asUpserts = asUpserts;
+    }
+
+    /** For {@link DeadLetterUpsertFactory}: its sources read a missing value as a delete. */
+    static LetteredKafkaFactory forUpserts(UnaryOperator<DecodingFormat<DeserializationSchema<RowData>>> asUpserts) {
+        return new LetteredKafkaFactory(asUpserts);
+    }
 
     @Override
     public String factoryIdentifier() {
@@ -50,10 +68,10 @@ public final class LetteredKafkaFactory extends KafkaDynamicTableFactory {
                 ConsumerConfig.INTERCEPTOR_CLASSES_CONFIG,
                 RecentEvents.class.getName(),
                 (others, ours) -> others + "," + ours);
-        return super.createKafkaTableSource(
+        return new KafkaDynamicSource(
                 physicalDataType,
                 keyFormat == null ? null : new DeadLetterFormat(keyFormat, run),
-                new DeadLetterFormat(valueFormat, run),
+                new DeadLetterFormat(asUpserts == null ? valueFormat : asUpserts.apply(valueFormat), run),
                 keyProjection,
                 valueProjection,
                 keyPrefix,
@@ -66,6 +84,7 @@ public final class LetteredKafkaFactory extends KafkaDynamicTableFactory {
                 boundedMode,
                 boundedOffsets,
                 boundedTimestampMillis,
+                asUpserts != null,
                 tableIdentifier,
                 parallelism);
     }
