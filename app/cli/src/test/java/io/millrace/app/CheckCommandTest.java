@@ -110,6 +110,7 @@ class CheckCommandTest {
 
         assertThat(run.out().lines())
                 .satisfiesExactly(
+                        line -> assertThat(line).contains("warning: On Flink, seen can differ", "(difference 22)"),
                         line -> assertThat(line).contains("error: The watermark", "'seen' is needed by b.sql"),
                         line -> assertThat(line).contains("c.sql:1:1: error", "temporal filter"),
                         line -> assertThat(line).contains("d.sql:3:1: error: A cluster cannot read users"),

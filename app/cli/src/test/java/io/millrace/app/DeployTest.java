@@ -44,6 +44,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -195,6 +196,69 @@ class DeployTest {
         } finally {
             receiver.stop(0);
         }
+    }
+
+    /** The views are chained to the source, whose decoder must not take their failure for its own. */
+    @Test
+    @Tag("extended")
+    void aFailingJobLosesNoEventAndTakesCorrectedSql() throws Exception {
+        String sql = """
+                SET 'execution.checkpointing.interval' = '1 s';
+                CREATE TABLE sales (cents INT, qty INT) WITH ('connector' = 'kafka', 'topic' = 'checkouts',
+                  'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset', 'format' = 'json');
+                CREATE TABLE tides (port STRING, level INT, PRIMARY KEY (port) NOT ENFORCED) WITH ('connector' = 'upsert-kafka',
+                  'topic' = 'tides', 'properties.bootstrap.servers' = '${BROKER}', 'key.format' = 'json', 'value.format' = 'json');
+                CREATE TABLE prices AS SELECT cents / qty AS price FROM sales;
+                CREATE TABLE takings AS SELECT SUM(cents) AS cents FROM sales;
+                CREATE TABLE levels AS SELECT SUM(level) AS level FROM tides;
+                """;
+        String file = CommandRun.file(folder, "till.sql", sql);
+        try (EmbeddedBroker broker = broker()) {
+            String brokers = broker.bootstrapServers();
+            upsertTides(
+                    brokers, "Brest", "1", "Cork", "20", "Brest", "\"n/a\"", "Hull", "300", "Hull", null, "Cork",
+                    "4000");
+            run("send", "checkouts", "{\"cents\": 100, \"qty\": 2}", "--broker", brokers);
+            run("deploy", file, "--to", flink.place(), "--broker", brokers);
+            awaitRow(brokers, "takings", "\"cents\":100");
+            awaitRow(brokers, "levels", "\"level\":4001");
+
+            run("send", "checkouts", "{\"cents\": 900, \"qty\": 0}", "{\"cents\": 7, \"qty\": 1}", "--broker", brokers);
+            Await.until("the job fails", () -> run("logs", "till", "-C", folder.toString())
+                    .contains("/ by zero"));
+            CommandRun.file(folder, "till.sql", sql.replace("/ qty", "/ NULLIF(qty, 0)"));
+            assertThat(CommandRun.of("deploy", file, "--broker", brokers).err())
+                    .contains("prices would not equal its new query", "--yes")
+                    .doesNotContain("takings", "levels");
+            run("deploy", file, "--broker", brokers, "--yes");
+
+            awaitRow(brokers, "takings", "\"cents\":1007");
+            assertThat(run("read", "millrace.dead-letters", "--json", "--broker", brokers))
+                    .contains("\"topic\":\"tides\"", "\"offset\":\"2\"")
+                    .doesNotContain("checkouts");
+            run("stop", "till", "-C", folder.toString());
+        }
+    }
+
+    /** @param portsAndLevels a null level is a delete */
+    private static void upsertTides(String brokers, String... portsAndLevels) {
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", brokers), new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < portsAndLevels.length; i += 2) {
+                String port = "{\"port\": \"" + portsAndLevels[i] + "\"";
+                String level = portsAndLevels[i + 1];
+                var unused = producer.send(new ProducerRecord<>(
+                        "tides", port + "}", level == null ? null : port + ", \"level\": " + level + "}"));
+            }
+        }
+    }
+
+    private static void awaitRow(String brokers, String table, String part) throws Exception {
+        Await.until(
+                table + " has " + part,
+                () -> TopicContents.allEvents(brokers, "millrace.served." + table)
+                                .count(part)
+                        > 0);
     }
 
     /** Events keep coming while a file without state moves to the cluster and back, and one with state is rebuilt there. */

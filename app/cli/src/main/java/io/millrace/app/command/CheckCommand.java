@@ -46,7 +46,7 @@ final class CheckCommand implements Callable<Integer> {
             names = "--for",
             paramLabel = "TARGET",
             description =
-                    "flink: also print what millrace deploy would refuse in each file as errors, and what it would ask about as warnings.")
+                    "flink: also print what millrace deploy would refuse in each file as errors, and what it would ask about or warn of as warnings.")
     private @Nullable String target;
 
     @Option(

@@ -150,11 +150,13 @@ final class DeployCommand implements Callable<Integer> {
             }
             URI cluster = isFile ? null : cluster(deployer.placeOf(name));
             PlannedScript planned = planner.get();
+            deployer.warnOfDifferences(planned);
             FlinkDeployer.Wishes wishes = new FlinkDeployer.Wishes(brokers, savepoints, parallelism, isAnew);
             if (cluster == null) {
                 deployer.weakerGuarantees(planned)
                         .forEach(weaker -> terminal.say("Warning: on Flink, " + weaker + "."));
-                write(name, planned, new KubernetesFiles(runtime.userClasses()), wishes, terminal);
+                KubernetesFiles files = new KubernetesFiles(runtime.userClasses(), harm -> agrees(harm, notices));
+                write(name, planned, files, wishes, terminal);
             } else {
                 deployer.deploy(name, planned, cluster, wishes, handOver.get());
                 AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, cluster.toString()));

@@ -161,7 +161,7 @@ public final class FlinkLimits {
                 .findFirst();
     }
 
-    private static boolean isCorrected(PlanNode planned, PlanNode sound) {
+    static boolean isCorrected(PlanNode planned, PlanNode sound) {
         if (planned.id() != sound.id()) {
             return false;
         } else if (planned instanceof LookupJoin join) {

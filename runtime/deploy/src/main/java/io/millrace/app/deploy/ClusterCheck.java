@@ -10,7 +10,7 @@ import io.millrace.planner.SqlPosition;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code millrace deploy} would refuse or ask about in a script, as far as that is known without a cluster. */
+/** What {@code millrace deploy} would refuse, ask about or warn of in a script, as far as that is known without a cluster. */
 public final class ClusterCheck {
     private final TableTraits traits;
 
@@ -23,6 +23,9 @@ public final class ClusterCheck {
         List<Diagnostic> found = new ArrayList<>();
         try {
             FlinkPlan.checkByTranslating(script);
+            for (String difference : ResultDifferences.onFlink(script, traits)) {
+                found.add(new Diagnostic(position, false, "On Flink, " + difference, ResultDifferences.HINT));
+            }
         } catch (MillraceException e) {
             found.add(Diagnostic.error(e, position));
         }

@@ -97,21 +97,58 @@ final class ClusterPipeline {
         }
     }
 
-    /** Stops it with a savepoint. Does nothing if it does not run. */
+    /** Stops it with a savepoint, or at its last checkpoint if it is failing. Does nothing if it does not run. */
     void stop() {
+        stop(true);
+    }
+
+    /** @param needsState whether to refuse if the state of a failing job would be lost */
+    void stop(boolean needsState) {
         if (now.isStopped()) {
             return;
         }
         String state = stateOfJob();
-        if (state == null || state.equals("FAILED") || state.equals("CANCELED")) {
-            start(); // what was computed is in its newest checkpoint, and only a job can make a savepoint of it
-            awaitRunning();
-        } else if (state.equals("FINISHED")) {
+        if ("FINISHED".equals(state)) {
             return;
         }
-        String savepoint = cluster.stop(now.jobId(), now.savepoints());
+        boolean hasEnded = state == null || state.equals("FAILED") || state.equals("CANCELED");
+        if (hasEnded) {
+            start(); // what was computed is in its newest checkpoint, and only a job can make a savepoint of it
+        }
+        String savepoint;
+        try {
+            if (hasEnded) {
+                awaitRunning();
+            }
+            savepoint = cluster.stop(now.jobId(), now.savepoints());
+        } catch (MillraceException e) {
+            if (!cluster.isFailing(now.jobId())) {
+                throw e;
+            }
+            stopAtCheckpoint(needsState);
+            return;
+        }
         become(now.stopped(savepoint).with(now.progress().with(Map.of())));
         become(now.with(now.progress().with(positionsAt(savepoint))));
+    }
+
+    private void stopAtCheckpoint(boolean needsState) {
+        boolean isRetained = cluster.retainsCheckpoint(now.jobId());
+        if (needsState && !isRetained) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    now.name()
+                            + " is failing, so it cannot write a savepoint, and the cluster does not retain its checkpoints",
+                    "Remove the cause that 'millrace logs " + now.name()
+                            + "' shows, or discard the state with 'millrace deploy --begin-anew'.",
+                    null);
+        }
+        String checkpoint = cluster.stopAtCheckpoint(now.jobId());
+        // Without a checkpoint it has committed nothing, and continues from where it started.
+        become(
+                checkpoint == null || !isRetained
+                        ? now.stopped(now.savepoint())
+                        : now.stopped(checkpoint).with(now.progress().with(Map.of())));
     }
 
     /** Read at once, since the broker lets the offsets of a group expire. Empty unless another engine could continue from them. */

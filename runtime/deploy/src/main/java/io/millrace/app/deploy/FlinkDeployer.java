@@ -78,6 +78,15 @@ public final class FlinkDeployer {
         return Guarantees.weakerOnCluster(script, traits);
     }
 
+    /** Names each way in which the tables of a script can differ from those of the native engine. */
+    public void warnOfDifferences(PlannedScript script) {
+        List<String> differences = ResultDifferences.onFlink(script, traits);
+        differences.forEach(difference -> notices.accept("Warning: on Flink, " + difference + "."));
+        if (!differences.isEmpty()) {
+            notices.accept(ResultDifferences.HINT);
+        }
+    }
+
     /** Starts a pipeline, or changes the one that runs. */
     public void deploy(String name, PlannedScript script, URI address, Wishes wishes, HandOver handOver)
             throws IOException {
@@ -98,11 +107,11 @@ public final class FlinkDeployer {
                     "Move it back first: millrace deploy " + name + ".sql --to here",
                     null);
         }
-        if (before != null && !wishes.isAnew()) {
-            planned = withState(name, planned, JobJar.planOf(folder.jar(before.jar())));
-        }
         List<String> weaker = weakerGuarantees(script);
         List<String> harms = new ArrayList<>(weaker);
+        if (before != null && !wishes.isAnew()) {
+            planned = withState(name, planned, JobJar.planOf(folder.jar(before.jar())), harms::addAll);
+        }
         List<String> local =
                 before == null ? handOver.local().withState() : before.origin().localPipelines();
         boolean takesOver = before == null && !local.isEmpty() && !wishes.isAnew();
@@ -193,9 +202,11 @@ public final class FlinkDeployer {
     /**
      * The script with the numbers that its nodes had in the plan before, by which Flink finds their state.
      *
+     * @param harms gets one clause for each table that would not equal its query
      * @throws MillraceException if some would lack what was read before
      */
-    static PlannedScript withState(String name, PlannedScript planned, String planBefore) {
+    static PlannedScript withState(
+            String name, PlannedScript planned, String planBefore, Consumer<List<String>> harms) {
         StateTransfer.Outcome outcome = StateTransfer.of(planBefore, planned.planJson());
         if (!outcome.lost().isEmpty()) {
             throw new MillraceException(
@@ -207,6 +218,11 @@ public final class FlinkDeployer {
                             + " and fills them from the beginning of its input.",
                     null);
         }
+        harms.accept(outcome.outdated().stream()
+                .map(table ->
+                        table + " would not equal its new query, which only applies to rows that change from now on;"
+                                + " --begin-anew computes them all")
+                .toList());
         return with(planned, outcome.planJson(), planned.configuration());
     }
 
@@ -322,7 +338,7 @@ public final class FlinkDeployer {
     }
 
     private void replaceAnew(ClusterPipeline running, Deployment next) {
-        running.stop();
+        running.stop(false);
         ClusterPipeline.clear(running.now().tables());
         ClusterPipeline.clear(next.tables());
         running.replace(folder.fromScratch(next));
@@ -356,7 +372,7 @@ public final class FlinkDeployer {
         handOver.confirm(HERE, harms);
 
         ClusterPipeline pipeline = new ClusterPipeline(folder, deployment);
-        pipeline.stop();
+        pipeline.stop(!isAnew);
         Map<String, TopicPosition> positions = Map.of();
         if (script != null && mayContinue) {
             positions = handOver.clusterPositions(script, pipeline.now());

@@ -61,6 +61,11 @@ public final class HandOver {
 
     /** @throws MillraceException if there are harms, and the user does not accept them */
     void confirm(String place, List<String> harms) {
+        confirm(name, place, harms, consent);
+    }
+
+    /** The same without a handover. */
+    static void confirm(String name, String place, List<String> harms, Predicate<String> consent) {
         String text = "If " + name + " runs " + place + ":\n  - " + String.join("\n  - ", harms);
         if (!harms.isEmpty() && !consent.test(text)) {
             throw new MillraceException(

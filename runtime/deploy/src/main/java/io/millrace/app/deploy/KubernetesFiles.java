@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.runtime.util.EnvironmentInformation;
@@ -71,9 +72,12 @@ public final class KubernetesFiles {
     private static final ObjectMapper JSON = Json.mapper();
 
     private final ClassLoader userClasses;
+    private final Predicate<String> consent;
 
-    public KubernetesFiles(ClassLoader userClasses) {
+    /** @param consent gets a description of what an edit would harm, and says whether the user accepts it */
+    public KubernetesFiles(ClassLoader userClasses, Predicate<String> consent) {
         this.userClasses = userClasses;
+        this.consent = consent;
     }
 
     /**
@@ -104,7 +108,11 @@ public final class KubernetesFiles {
                 FlinkDeployer.withCheckpoints(script), name, wishes.bootstrapServers(), parallelism);
         boolean isAnew = wishes.isAnew() || !Files.exists(jar);
         if (!isAnew) {
-            planned = FlinkDeployer.withState(name, planned, JobJar.planOf(jar));
+            planned = FlinkDeployer.withState(
+                    name,
+                    planned,
+                    JobJar.planOf(jar),
+                    harms -> HandOver.confirm(name, "with the new SQL", harms, consent));
         }
         ClusterJar.of(planned, userClasses, List.of()).write(jar);
 

@@ -9,16 +9,20 @@ import static io.millrace.plan.json.CompiledPlanJson.type;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.app.flink.FlinkPlan;
 import io.millrace.app.flink.KafkaDelivery;
 import io.millrace.app.flink.KafkaScan;
+import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Whether a changed plan can go on with the state of the one before. Flink finds the state of a node by the number that the node has in
@@ -37,8 +41,9 @@ final class StateTransfer {
      * @param planJson the changed plan with the numbers of the one before
      * @param lost what would have to know input that was read before, such as {@code GroupAggregate(groupBy=[country])}; empty if all
      *     state can be taken over
+     * @param outdated the served and keyed tables that would keep rows of another query, or lack those of input that was read before
      */
-    record Outcome(String planJson, List<String> lost) {}
+    record Outcome(String planJson, List<String> lost, List<String> outdated) {}
 
     /** Numbers for texts: equal for those that are equal. */
     private final Map<String, Integer> meanings = new HashMap<>();
@@ -81,8 +86,47 @@ final class StateTransfer {
                 lost.add(node.path("description").asText());
             }
         }
+        List<String> outdated = outdatedTables(meaningsBefore, meaningsAfter, goingOn);
         after.renumber(numbers);
-        return new Outcome(after.toJson(), lost);
+        return new Outcome(after.toJson(), lost, outdated);
+    }
+
+    /** A log, such as a topic without a key, is not among them: its earlier rows are history. */
+    private List<String> outdatedTables(
+            Map<Integer, Integer> meaningsBefore, Map<Integer, Integer> meaningsAfter, Set<Integer> goingOn) {
+        Map<String, List<Integer>> queriesBefore = queries(before, meaningsBefore);
+        Map<String, List<Integer>> queriesAfter = queries(after, meaningsAfter);
+        Set<String> outdated = new TreeSet<>();
+        for (ObjectNode node : after.nodes()) {
+            if (isOf(node, SINK) && holdsCurrentRows(sinkTable(node))) {
+                String table = FlinkPlan.nameOf(sinkTable(node));
+                boolean hasHistory = queriesBefore.containsKey(table) || goingOn.contains(id(node));
+                if (hasHistory && !Objects.equals(queriesBefore.get(table), queriesAfter.get(table))) {
+                    outdated.add(table);
+                }
+            }
+        }
+        return List.copyOf(outdated);
+    }
+
+    /** By table: the meanings of what is written to it, with the names of its columns, in ascending order. */
+    private Map<String, List<Integer>> queries(CompiledPlanJson plan, Map<Integer, Integer> meaningsOfNodes) {
+        Map<String, List<Integer>> byTable = new HashMap<>();
+        for (ObjectNode node : plan.nodes()) {
+            if (isOf(node, SINK)) {
+                JsonNode table = sinkTable(node);
+                Integer input = meaningsOfNodes.get(id(plan.inputs(node).get(0)));
+                byTable.computeIfAbsent(FlinkPlan.nameOf(table), name -> new ArrayList<>())
+                        .add(number(table.at("/resolvedTable/schema/columns") + " from " + input));
+            }
+        }
+        byTable.values().forEach(Collections::sort);
+        return byTable;
+    }
+
+    private static boolean holdsCurrentRows(JsonNode table) {
+        return table.at("/resolvedTable/schema").has("primaryKey")
+                || optionsOf(table).path("connector").asText().equals(ServedOptions.IDENTIFIER);
     }
 
     /** What each node computes, all of its input included. A plan has nodes behind their inputs. */
@@ -124,6 +168,7 @@ final class StateTransfer {
     private static void keepMeaning(JsonNode table) {
         if (optionsOf(table) instanceof ObjectNode options) {
             KafkaScan.untrack(options);
+            FlinkPlan.removeUpsertDeadLetters(options);
             options.remove("scan.parallelism");
             options.remove(KafkaDelivery.OPTIONS);
         }

@@ -27,7 +27,6 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,7 +61,7 @@ class FlinkDeployerTest {
     @TempDir
     private Path folder;
 
-    private final Map<String, String> answers = new HashMap<>(Map.of(
+    private final Map<String, String> answers = new ConcurrentHashMap<>(Map.of(
             "/config", "{\"flink-version\": \"2.3.0\", \"features\": {\"web-submit\": true}}",
             "/jobmanager/environment", "{\"classpath\": []}",
             "/jobmanager/config", "[{\"key\": \"execution.checkpointing.savepoint-dir\", \"value\": \"s3://b/s\"}]",
@@ -81,6 +80,9 @@ class FlinkDeployerTest {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             asked.add(exchange.getRequestMethod() + " " + exchange.getRequestURI());
+            if (exchange.getRequestMethod().equals("PATCH")) {
+                answers.put(exchange.getRequestURI().getPath(), "{\"state\": \"CANCELED\"}");
+            }
             byte[] answer = answers.getOrDefault(exchange.getRequestURI().getPath(), "{}")
                     .getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(
@@ -123,23 +125,67 @@ class FlinkDeployerTest {
 
         new FlinkCluster(URI.create(address))
                 .start(Files.createFile(folder.resolve("job.jar")), new FlinkCluster.Start("1", null, Map.of()));
-        new ClusterPipeline(
-                        new Deployments(folder),
-                        new Deployment(
-                                "shop",
-                                address,
-                                "1",
-                                "job.jar",
-                                false,
-                                null,
-                                null,
-                                null,
-                                List.of(),
-                                Deployment.Origin.UNKNOWN,
-                                Progress.UNKNOWN))
-                .awaitRunning();
+        runningJob().awaitRunning();
 
         assertThat(failOnce).isEmpty();
+    }
+
+    @Test
+    void aFailingJobStopsAtItsLastCheckpoint() {
+        failSavepoints(2_000, "s3://b/chk-7");
+        ClusterPipeline pipeline = runningJob();
+
+        pipeline.stop();
+
+        assertThat(asked).contains("PATCH /jobs/1?mode=cancel");
+        assertThat(pipeline.now().isStopped()).isTrue();
+        assertThat(pipeline.now().savepoint()).isEqualTo("s3://b/chk-7");
+    }
+
+    @Test
+    void aJobIsNotCanceledIfItHasRecoveredOrWouldLoseItsState() {
+        failSavepoints(500, "s3://b/chk-7");
+        assertThatThrownBy(runningJob()::stop).hasMessageContaining("The savepoint failed");
+        failSavepoints(2_000, "<checkpoint-not-externally-addressable>");
+        assertThatThrownBy(runningJob()::stop).hasMessageContaining("does not retain its checkpoints");
+        failSavepoints(2_000, "s3://b/chk-7");
+        answers.put(
+                "/jobs/1/checkpoints/config",
+                "{\"externalization\": {\"enabled\": true, \"delete_on_cancellation\": true}}");
+        assertThatThrownBy(runningJob()::stop).hasMessageContaining("does not retain its checkpoints");
+
+        assertThat(asked).noneMatch(request -> request.startsWith("PATCH "));
+    }
+
+    /** The job has completed its last checkpoint at 1,000 ms. */
+    private void failSavepoints(long failedMillis, String checkpoint) {
+        answers.put("/jobs/1", "{\"state\": \"RESTARTING\"}");
+        answers.put("/jobs/1/stop", "{\"request-id\": \"r\"}");
+        answers.put("/jobs/1/savepoints/r", "{\"status\": {\"id\": \"COMPLETED\"}}");
+        answers.put("/jobs/1/exceptions", """
+                {"exceptionHistory": {"entries": [{"timestamp": %d, "stacktrace": "java.lang.ArithmeticException: / by zero"}]}}""".formatted(failedMillis));
+        answers.put("/jobs/1/checkpoints", """
+                {"latest": {"completed": {"latest_ack_timestamp": 1000, "external_path": "%s"}}}""".formatted(checkpoint));
+        answers.put(
+                "/jobs/1/checkpoints/config",
+                "{\"externalization\": {\"enabled\": true, \"delete_on_cancellation\": false}}");
+    }
+
+    private ClusterPipeline runningJob() {
+        return new ClusterPipeline(
+                new Deployments(folder),
+                new Deployment(
+                        "shop",
+                        "http://127.0.0.1:" + server.getAddress().getPort(),
+                        "1",
+                        "job.jar",
+                        false,
+                        null,
+                        null,
+                        null,
+                        List.of(),
+                        Deployment.Origin.UNKNOWN,
+                        Progress.UNKNOWN));
     }
 
     @Test
@@ -202,16 +248,25 @@ class FlinkDeployerTest {
     /** A job of an earlier release has none of the options that are added today. */
     @Test
     void optionsForTheClusterDoNotCostState() {
-        PlannedScript script = plan(NO_BROKER);
+        PlannedScript script = plan(NO_BROKER, """
+                CREATE TABLE bins (id INT, units INT, PRIMARY KEY (id) NOT ENFORCED) WITH ('connector' = 'upsert-kafka', 'topic' = 'bins',
+                  'properties.bootstrap.servers' = '${BROKER}', 'key.format' = 'json', 'value.format' = 'json', 'scan.parallelism' = '1');
+                CREATE TABLE stock AS SELECT SUM(units) AS units FROM bins;
+                """);
         String today = FlinkPlan.ofCluster(FlinkDeployer.withCheckpoints(script), "shop", NO_BROKER, 1)
                 .planJson();
         CompiledPlanJson earlier = CompiledPlanJson.parse(today);
-        earlier.options().forEach(options -> options.remove(KafkaDelivery.OPTIONS));
+        for (ObjectNode options : earlier.options()) {
+            options.remove(KafkaDelivery.OPTIONS);
+            if (options.path("topic").asText().equals("bins")) {
+                options.put("connector", "upsert-kafka").remove("properties.millrace.run");
+            }
+        }
 
         String tracked = KafkaScan.track(today, "shop");
         assertThat(tracked).isNotEqualTo(today);
         assertThat(StateTransfer.of(earlier.toJson(), tracked))
-                .isEqualTo(new StateTransfer.Outcome(tracked, List.of()));
+                .isEqualTo(new StateTransfer.Outcome(tracked, List.of(), List.of()));
     }
 
     @Test

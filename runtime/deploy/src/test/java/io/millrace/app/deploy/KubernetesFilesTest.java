@@ -69,6 +69,8 @@ class KubernetesFilesTest {
         write(SQL.formatted("kafka:9092"), WISHES);
         String changed = SQL.formatted("kafka:9092").replace("SUM", "MAX");
         assertThatThrownBy(() -> write(changed, WISHES)).hasMessageContaining("cannot be taken over");
+        String doubled = SQL.formatted("kafka:9092").replace("SUM", "2 * SUM");
+        assertThatThrownBy(() -> write(doubled, WISHES)).hasMessageContaining("revenue would not equal its new query");
         assertThat(write(changed, new FlinkDeployer.Wishes("kafka:9092", "s3://bucket/flink", 2, true)))
                 .contains("upgradeMode: stateless");
     }
@@ -82,7 +84,7 @@ class KubernetesFilesTest {
 
     private String write(String sql, FlinkDeployer.Wishes wishes) throws Exception {
         var script = runtime.plan(Script.read(List.of(new SqlFile("Shop_2024.sql", sql)), Map.of()));
-        return new KubernetesFiles(runtime.userClasses())
+        return new KubernetesFiles(runtime.userClasses(), harm -> false)
                 .write("Shop_2024", script, folder.resolve("Shop_2024.jar"), wishes, PLACES);
     }
 

@@ -49,11 +49,28 @@ class StateTransferTest {
                 StateTransfer.of(before, plan(copies + SUM.replace("(amount)", "(amount) AS r")));
         assertThat(outcome.lost()).isEmpty();
         assertThat(number(outcome.planJson())).isEqualTo(number(before));
+        assertThat(outcome.outdated()).containsExactly("copies"); // which would lack the earlier sales
     }
 
     @Test
     void whatFollowsStateMayChange() {
         assertThat(lost(SUM, SUM.replace("SUM(amount)", "SUM(amount) * 2"))).isEmpty();
+    }
+
+    @Test
+    void aTableWhoseQueryChangesIsOutdated() {
+        String having = SUM.replace("country;", "country HAVING SUM(amount) > 1;");
+        assertThat(outdated(SUM, SUM.replace("SUM(amount)", "SUM(amount) * 2"))).containsExactly("revenue");
+        assertThat(outdated(having, having.replace("> 1", "> 2"))).containsExactly("revenue");
+        assertThat(outdated(SUM, SUM.replace("sales", "refunds"))).containsExactly("revenue");
+        assertThat(outdated(SUM, SUM + "INSERT INTO copies SELECT country FROM refunds;"))
+                .isEmpty();
+    }
+
+    @Test
+    void aLogIsNeverOutdated() {
+        String copy = "INSERT INTO refunds SELECT country, amount FROM sales WHERE amount < 0;";
+        assertThat(outdated(copy, copy.replace("< 0", "< -5"))).isEmpty();
     }
 
     @Test
@@ -73,6 +90,10 @@ class StateTransferTest {
 
     private static List<String> lost(String before, String after) {
         return StateTransfer.of(plan(before), plan(after)).lost();
+    }
+
+    private static List<String> outdated(String before, String after) {
+        return StateTransfer.of(plan(before), plan(after)).outdated();
     }
 
     /** Of the node with the sums. */

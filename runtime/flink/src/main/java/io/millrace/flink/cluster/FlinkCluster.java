@@ -24,6 +24,11 @@ public final class FlinkCluster {
     /** Flink caches the statistics of checkpoints for 3 seconds by default. */
     private static final Duration STATISTICS_LIMIT = Duration.ofSeconds(15);
 
+    private static final Duration STATISTICS_CACHE = Duration.ofSeconds(4);
+
+    /** What Flink gives as the path of a checkpoint that is only in the JobManager's memory. */
+    private static final String IN_MEMORY = "<checkpoint-not-externally-addressable>";
+
     private final ClusterClient client;
 
     /** @param address of its page and REST API, such as {@code http://flink:8081} */
@@ -177,9 +182,41 @@ public final class FlinkCluster {
         }
     }
 
+    /** Whether a job has failed since its last checkpoint. One that fails on an event does so again after each restart. */
+    public boolean isFailing(String jobId) {
+        long checkpointMillis = client.get("/jobs/" + jobId + "/checkpoints")
+                .at("/latest/completed/latest_ack_timestamp")
+                .asLong(Long.MIN_VALUE);
+        return exceptions(jobId).stream().anyMatch(failure -> failure.at().toEpochMilli() > checkpointMillis);
+    }
+
+    /** Whether canceling a job leaves its newest checkpoint in place, or it has none to lose. */
+    public boolean retainsCheckpoint(String jobId) {
+        JsonNode retention =
+                client.get("/jobs/" + jobId + "/checkpoints/config").path("externalization");
+        String newest = newestCheckpoint(jobId);
+        return newest == null
+                || (!newest.equals(IN_MEMORY)
+                        && retention.path("enabled").asBoolean()
+                        && !retention.path("delete_on_cancellation").asBoolean(true));
+    }
+
+    /** Ends a job without a savepoint, and returns its last checkpoint; null if it has completed none. */
+    public @Nullable String stopAtCheckpoint(String jobId) {
+        if (!JobView.isOver(state(jobId))) {
+            cancel(jobId);
+        }
+        pause(STATISTICS_CACHE.toMillis()); // cached statistics may name a checkpoint that a later one has replaced
+        return newestCheckpoint(jobId);
+    }
+
     private static void pause() {
+        pause(POLL_MILLIS);
+    }
+
+    private static void pause(long millis) {
         try {
-            Thread.sleep(POLL_MILLIS);
+            Thread.sleep(millis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new MillraceException(ErrorCode.UNAVAILABLE, "Interrupted while a job was to stop", null, e);
