@@ -11,10 +11,11 @@ public final class SecretOptions {
             "(?i).*(password|passwd|secret|jaas\\.config|api-?key|access-?key"
                     + "|account\\.key|private-?key|token|authorization|auth-params|basic-auth|user-info|service-key).*");
 
-    /** Groups are repeated possessively: otherwise each character takes stack frames, and a long text overflows the stack. */
+    /** The group is repeated possessively: otherwise each character takes stack frames, and a long text overflows the stack. */
     private static final String VALUE = "'((?:[^']|'')*+)'";
 
-    private static final Pattern IN_SQL = Pattern.compile("'((?:[^'\\n]|'')++)'\\s*=\\s*" + VALUE);
+    /** A key ends at any quote. Otherwise each doubled quote of a long literal would start a search to its end. */
+    private static final Pattern IN_SQL = Pattern.compile("'([^'\\n]++)'\\s*=\\s*" + VALUE);
 
     /** PostgreSQL's dialect needs no quotes around a key. */
     private static final Pattern BARE_IN_SQL =
