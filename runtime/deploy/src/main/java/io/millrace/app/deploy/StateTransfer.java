@@ -12,7 +12,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.app.flink.FlinkPlan;
 import io.millrace.app.flink.KafkaDelivery;
 import io.millrace.app.flink.KafkaScan;
-import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -125,8 +124,7 @@ final class StateTransfer {
     }
 
     private static boolean holdsCurrentRows(JsonNode table) {
-        return table.at("/resolvedTable/schema").has("primaryKey")
-                || optionsOf(table).path("connector").asText().equals(ServedOptions.IDENTIFIER);
+        return table.at("/resolvedTable/schema").has("primaryKey") || FlinkPlan.isServedTable(table);
     }
 
     /** What each node computes, all of its input included. A plan has nodes behind their inputs. */

@@ -184,6 +184,11 @@ public final class FlinkPlan {
         return identifier.substring(identifier.lastIndexOf("`.`") + 1).replaceAll("^\\.|`", "");
     }
 
+    /** Whether a table in a plan is a served one. */
+    public static boolean isServedTable(JsonNode table) {
+        return CompiledPlanJson.optionsOf(table).path(CONNECTOR).asText().equals(ServedOptions.IDENTIFIER);
+    }
+
     /** Of served tables that do not say where they are, since only this process knows. */
     private static void nameBroker(JsonNode table) {
         if (table.path("options") instanceof ObjectNode options
