@@ -37,7 +37,7 @@ public final class PostgresServer implements AutoCloseable {
                     "--no-locale",
                     "--no-sync"));
             List<String> command = new ArrayList<>(List.of(program.toString(), "-D", data, "-p", port.toString()));
-            for (String setting : defaults(folder)) {
+            for (String setting : defaults()) {
                 command.addAll(List.of("-c", setting));
             }
             for (String setting : settings) {
@@ -55,9 +55,9 @@ public final class PostgresServer implements AutoCloseable {
         }
     }
 
-    /** What is written need not outlive the machine, only the process. */
-    private static List<String> defaults(Path folder) {
-        return List.of("listen_addresses=127.0.0.1", "unix_socket_directories=" + folder, "fsync=off");
+    /** What is written need not outlive the machine, only the process. A Unix socket's path would be too long in some tests. */
+    private static List<String> defaults() {
+        return List.of("listen_addresses=127.0.0.1", "unix_socket_directories=", "fsync=off");
     }
 
     public int port() {
