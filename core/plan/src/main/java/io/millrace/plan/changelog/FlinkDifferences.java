@@ -24,7 +24,6 @@ import io.millrace.plan.WindowJoin;
 import io.millrace.plan.WindowTableFunction;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
-import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.spec.AggregateCall;
@@ -144,17 +143,16 @@ public final class FlinkDifferences {
                     FlinkDifference.DAYLIGHT_SAVING,
                     windowing.window() instanceof WindowSpec.Session && isInstant(windowing.timeAttributeType()));
         }
-        expressions(node).forEach(this::addCalls);
+        for (Expression expression : expressions(node)) {
+            if (expression != null) {
+                ClockConditions.calls(expression).forEach(this::addCall);
+            }
+        }
     }
 
-    private void addCalls(@Nullable Expression expression) {
-        if (expression instanceof FieldAccess field) {
-            addCalls(field.input());
-        } else if (expression instanceof Call call) {
-            call.operands().forEach(this::addCalls);
-            if (call.function() instanceof FunctionIdentifier.BuiltIn function) {
-                addBuiltIn(function.name(), call);
-            }
+    private void addCall(Call call) {
+        if (call.function() instanceof FunctionIdentifier.BuiltIn function) {
+            addBuiltIn(function.name(), call);
         }
     }
 

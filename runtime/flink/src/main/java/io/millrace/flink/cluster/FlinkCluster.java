@@ -24,6 +24,7 @@ public final class FlinkCluster {
     /** Flink caches the statistics of checkpoints for 3 seconds by default. */
     private static final Duration STATISTICS_LIMIT = Duration.ofSeconds(15);
 
+    /** A little longer than that cache keeps an answer. */
     private static final Duration STATISTICS_CACHE = Duration.ofSeconds(4);
 
     /** What Flink gives as the path of a checkpoint that is only in the JobManager's memory. */

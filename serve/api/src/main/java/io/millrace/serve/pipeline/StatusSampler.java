@@ -101,7 +101,7 @@ public final class StatusSampler implements AutoCloseable {
     }
 
     /**
-     * Takes an extra sample, so that whoever has changed a pipeline reads the effect next. It adds nothing to the history. Its rates are
+     * Takes an extra sample, so that the next read shows the effect of a command. It adds nothing to the history. Its rates are
      * measured from the periodic sample before the last, since the last may be only an instant old.
      */
     public void refresh() {
