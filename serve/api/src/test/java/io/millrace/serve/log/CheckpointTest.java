@@ -283,8 +283,10 @@ class CheckpointTest {
             Await.until(
                     "it is rebuilt",
                     () -> damaged.hasEnded() && server.table().counts().rows() == count);
+            // One sealed segment stays, and the open one, whose size depends on which of its columns are constant.
+            long twoSegments = server.table().counts().bytes() / 2;
             Await.until(
-                    "its rows leave the memory", () -> server.table().counts().heapBytes() < 1_500_000);
+                    "its rows leave the memory", () -> server.table().counts().heapBytes() < twoSegments);
             clients.admin()
                     .deleteRecords(Map.of(new TopicPartition(topic, 1), RecordsToDelete.beforeOffset(20_000)))
                     .all()
