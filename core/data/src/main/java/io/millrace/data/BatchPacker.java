@@ -21,7 +21,8 @@ import org.apache.flink.types.variant.BinaryVariant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch as bytes, so that it can wait on disk; {@link BatchUnpacker} restores it in the same process. This is not a stored format.
+ * A batch as bytes, so that it can wait on disk; {@link BatchUnpacker} restores it. A job's checkpoints hold such bytes, but only
+ * the jar that wrote them reads them.
  *
  * <p>It needs no types, and each column and value comes back in the class that it had, so no operator can tell whether its input was
  * packed. A value of an unknown class, such as one of type RAW, stays on the heap among the {@link #references}.
@@ -91,7 +92,7 @@ public final class BatchPacker {
     }
 
     private static ByteBuffer allocate(int bytes) {
-        return ByteBuffer.allocate(bytes).order(ByteOrder.nativeOrder());
+        return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     private ByteBuffer room(int bytes) {
@@ -110,7 +111,7 @@ public final class BatchPacker {
     }
 
     /** Returns the buffer, with room for what has a fixed size in any value. */
-    @SuppressWarnings("EnumOrdinal") // the bytes do not outlive the process
+    @SuppressWarnings("EnumOrdinal") // only the same code reads the bytes
     private ByteBuffer put(Tag tag) {
         return room(1 + 2 * Long.BYTES).put((byte) tag.ordinal());
     }

@@ -32,7 +32,7 @@ public final class BatchUnpacker {
     private final List<Object> references;
 
     private BatchUnpacker(byte[] bytes, List<Object> references) {
-        this.in = ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder());
+        this.in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
         this.references = references;
     }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.apache.flink.table.data.conversion.DataStructureConverter;
 import org.apache.flink.table.data.conversion.DataStructureConverters;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -74,6 +75,11 @@ public final class RowSink implements Sink {
 
     @Override
     public void close() {}
+
+    /** The rows of a batch as it would keep them. */
+    List<Row> convert(Batch batch) {
+        return IntStream.range(0, batch.size()).mapToObj(index -> row(batch, index)).toList();
+    }
 
     private Row row(Batch batch, int index) {
         Row row = new Row(RowKind.fromByteValue(batch.rowKind(index)), converters.size());

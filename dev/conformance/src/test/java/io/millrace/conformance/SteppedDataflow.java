@@ -8,11 +8,18 @@ import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.Dataflow;
 import io.millrace.engine.run.DataflowSnapshot;
 import io.millrace.spill.MemoryBudget;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.flink.types.Row;
+import org.jspecify.annotations.Nullable;
 
 /** A dataflow that a test runs epoch by epoch, with the splits of its sources. Epochs are committed as they end. */
 public final class SteppedDataflow implements AutoCloseable {
@@ -22,6 +29,7 @@ public final class SteppedDataflow implements AutoCloseable {
     private final List<Split> splits = new ArrayList<>();
     private long epoch;
     private Dataflow dataflow;
+    private @Nullable SlicedDataflow sliced;
     private MemoryBudget budget = MemoryBudget.ofProcess();
 
     /** A split of a source, by the index of its node. */
@@ -46,6 +54,7 @@ public final class SteppedDataflow implements AutoCloseable {
     private Dataflow newDataflow() {
         Dataflow created = new Dataflow(name, graph, workers);
         created.useBudget(budget);
+ created.keepRowsOf(graph.sinks().stream().map(GraphNode.SinkNode::table).collect(Collectors.toSet()));
         return created;
     }
 
@@ -53,6 +62,18 @@ public final class SteppedDataflow implements AutoCloseable {
     public void evictEverything() {
         budget = new MemoryBudget(1);
         dataflow.useBudget(budget);
+    }
+
+    /**
+     * Runs every epoch in random slices too, and fails unless these give the same rows in the same order. Called before the first epoch;
+     * all sinks have to be {@link RowSink}s.
+     */
+    public void compareWithSlices(long seed) {
+        try {
+            sliced = new SlicedDataflow(graph, dataflow.snapshot(), budget, new Random(seed));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public Dataflow dataflow() {
@@ -97,8 +118,26 @@ public final class SteppedDataflow implements AutoCloseable {
                 dataflow.finishSource(split.source);
             }
         }
-        for (Dataflow.Staged staged : dataflow.runEpoch(++epoch, processingTimeMillis, inputs)) {
+        List<Dataflow.Staged> all = dataflow.runEpoch(++epoch, processingTimeMillis, inputs);
+        for (Dataflow.Staged staged : all) {
             staged.sink().sink().commit(epoch, staged.outputs()).get();
+        }
+        if (sliced != null) {
+            compare(sliced, processingTimeMillis, inputs, all);
+        }
+    }
+
+    private void compare(SlicedDataflow slices, long clockMillis, List<Dataflow.Input> inputs, List<Dataflow.Staged> staged) throws IOException {
+        splits.forEach(split -> slices.openSplit(split.source, split.name, split.hasEnded));
+        Map<Integer, List<Row>> expected = new TreeMap<>();
+        for (Dataflow.Staged each : staged) {
+            RowSink sink = (RowSink) each.sink().sink();
+            expected.put(each.sink().index(), each.rows().stream().flatMap(batch -> sink.convert(batch).stream()).toList());
+        }
+        SlicedDataflow.Result whole = new SlicedDataflow.Result(expected, dataflow.takeDeadLetters(inputs).size());
+        SlicedDataflow.Result inSlices = slices.runEpoch(epoch, clockMillis, inputs);
+        if (!inSlices.equals(whole)) {
+            throw new IllegalStateException("Epoch " + epoch + " gives " + whole + ", but in slices " + inSlices);
         }
     }
 
@@ -133,8 +172,8 @@ public final class SteppedDataflow implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        dataflow.close();
+    public void close() { dataflow.close();
+ if (sliced != null) { sliced.close(); }
     }
 
     /** Takes what a source of the plan gives when it is read. */

@@ -74,6 +74,11 @@ public abstract class StreamRun {
         dataflow.evictEverything();
     }
 
+    /** See {@link SteppedDataflow#compareWithSlices}. */
+    protected final void compareWithSlices(long seed) {
+        dataflow.compareWithSlices(seed);
+    }
+
     /** The processing time of an epoch, counted from 0. */
     protected long clockMillis(long epoch, boolean isLast) {
         return START_MILLIS + epoch;

@@ -11,6 +11,25 @@ public final class Watermarks {
     private int senders;
     private int idle;
 
+    /** What some senders contribute, so that it can be combined with others elsewhere. */
+    public record Summary(long smallest, int senders, int idle) {
+        public static final Summary NONE = new Summary(END_OF_INPUT, 0, 0);
+
+        public Summary plus(Summary other) {
+            return new Summary(Math.min(smallest, other.smallest), senders + other.senders, idle + other.idle);
+        }
+    }
+
+    public Summary summary() {
+        return new Summary(smallest, senders, idle);
+    }
+
+    public void add(Summary others) {
+        smallest = Math.min(smallest, others.smallest());
+        senders += others.senders();
+        idle += others.idle();
+    }
+
     /** Forgets the senders, to look at them again. */
     public void reset() {
         smallest = END_OF_INPUT;

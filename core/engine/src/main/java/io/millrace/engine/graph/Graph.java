@@ -1,6 +1,7 @@
 package io.millrace.engine.graph;
 
 import io.millrace.dataflow.Sink;
+import io.millrace.dataflow.Source;
 import io.millrace.plan.OnError;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -80,6 +81,18 @@ public final class Graph {
                             sinkOf.apply(node),
                             node.inputs(),
                             node.rows()));
+        }
+        return new Graph(others, onError, leftOutRules);
+    }
+
+    /** The same operators and edges behind other sources. */
+    public Graph withSources(Function<GraphNode.SourceNode, Source> sourceOf) {
+        List<GraphNode> others = new ArrayList<>(nodes);
+        for (GraphNode.SourceNode node : sources()) {
+            others.set(
+                    node.index(),
+                    new GraphNode.SourceNode(
+                            node.index(), node.planNodeId(), node.name(), node.table(), sourceOf.apply(node), node.alignment(), node.isBounded()));
         }
         return new Graph(others, onError, leftOutRules);
     }

@@ -17,8 +17,12 @@ final class BatchQueue implements Consumer<Batch> {
 
     @Override
     public void accept(Batch batch) {
-        batches.add(store.hold(batch));
-        rows += batch.size();
+        add(store.hold(batch));
+    }
+
+    void add(BatchStore.Held batch) {
+        batches.add(batch);
+        rows += batch.rows();
     }
 
     boolean isEmpty() {

@@ -41,6 +41,7 @@ public final class Dataflow implements AutoCloseable {
     private static final int MIN_ROWS_FOR_PARALLEL = 2_048;
 
     private Graph graph;
+    private final Placement placement;
     private final Workers workers;
     private final Clock clock = new Clock();
     private final LeftOutCounts leftOutCounts = new LeftOutCounts();
@@ -124,11 +125,16 @@ public final class Dataflow implements AutoCloseable {
 
     /** @param workerCount threads that run an epoch, the caller's included */
     public Dataflow(String name, Graph graph, int workerCount) {
+        this(name, graph, workerCount, Placement.WHOLE);
+    }
+
+    Dataflow(String name, Graph graph, int workerCount, Placement placement) {
+        this.placement = placement;
         this.memory = new MemoryShare(name);
         this.stateMemory = new StateMemory(name);
         this.graph = graph;
         this.workers = new Workers(name, workerCount);
-        this.instances = new Instances(graph, this::createInstance, stateMemory.batches());
+        this.instances = new Instances(graph, placement, this::createInstance, stateMemory.batches());
         this.parts = new StateParts(graph, instances.byNode(), instances.exchanges());
         graph.sinks().forEach(sink -> sinkTimes.add(new SinkTime(sink, Watermarks.UNKNOWN)));
         try {
@@ -169,7 +175,7 @@ public final class Dataflow implements AutoCloseable {
     private Instance createInstance(int index, InstanceId id) {
         GraphNode node = graph.nodes().get(index);
         LeftOutRows leftOut = leftOutCounts.create(graph, index);
-        Operator operator = createOperator(node, leftOut);
+        Operator operator = placement.runs(graph, index, id) ? createOperator(node, leftOut) : new OperatorOfSplit();
         return new Instance(
                 node,
                 id,
@@ -216,6 +222,13 @@ public final class Dataflow implements AutoCloseable {
      *     whoever has a core takes the next one.
      */
     List<Staged> runEpoch(long epoch, long processingTimeMillis, List<Input> inputs, Runnable coresToSpare) {
+        runLevels(epoch, processingTimeMillis, inputs, coresToSpare);
+        endEpoch();
+        return takeStaged();
+    }
+
+    /** The first half of an epoch; rows for other slices are in their outboxes until {@link #endEpoch}. */
+    void runLevels(long epoch, long processingTimeMillis, List<Input> inputs, Runnable coresToSpare) {
         if (processingTimeMillis < clock.processingTimeMillis) {
             throw new IllegalArgumentException("the clock of epoch " + epoch + " goes back");
         }
@@ -236,10 +249,24 @@ public final class Dataflow implements AutoCloseable {
             }
             runLevel(level);
         }
+    }
+
+    void endEpoch() {
         stateMemory.batches().endEpoch();
         stateMemory.relieve();
         leftOutCounts.update(graph, instances);
-        return takeStaged();
+    }
+
+    Instances instances() {
+        return instances;
+    }
+
+    StateParts parts() {
+        return parts;
+    }
+
+    void setLoadingTables(boolean isLoading) {
+        clock.isLoadingTables = isLoading;
     }
 
     /** By table, how many rows an error leaves out of it after the last epoch; only tables that have such rows. From any thread. */
@@ -290,7 +317,8 @@ public final class Dataflow implements AutoCloseable {
         keepsAnswers = true;
     }
 
-    void keepRowsOf(Set<String> tables) {
+    /** Has {@link Staged#rows} filled for these tables. */
+    public void keepRowsOf(Set<String> tables) {
         tablesWithKeptRows = tables;
     }
 
@@ -345,7 +373,7 @@ public final class Dataflow implements AutoCloseable {
     private void planTasksIfStale() {
         if (plannedChanges != instances.changes()) {
             instances.exchanges().forEach(Exchange::refreshSenders);
-            levels = Task.byLevel(graph, instances.byNode());
+            levels = Task.byLevel(graph, instances::running);
             all = instances.byNode().stream()
                     .flatMap(ofNode -> ofNode.values().stream())
                     .toArray(Instance[]::new);
@@ -358,7 +386,7 @@ public final class Dataflow implements AutoCloseable {
 
     private void runLevel(int level) {
         for (Exchange exchange : instances.exchanges()) {
-            if (graph.level(exchange.edge().to()) == level) {
+            if (graph.level(exchange.edge().to()) == level && placement.runs(level)) {
                 updateWatermark(exchange);
             }
         }

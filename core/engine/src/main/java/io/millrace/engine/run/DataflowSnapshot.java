@@ -19,7 +19,8 @@ public final class DataflowSnapshot {
         return parts.stream().mapToLong(StateOutput::size).sum();
     }
 
-    List<StateOutput> parts() {
+    /** Each begins with its {@linkplain io.millrace.engine.recovery.PartKinds kind}. */
+    public List<StateOutput> parts() {
         return parts;
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.engine.graph.GraphEdge;
 import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -21,6 +22,11 @@ final class Exchange {
     private final SortedMap<InstanceId, Sender> sendersById = new TreeMap<>();
     /** The same in an array, which every shard of every epoch goes through; see {@link #refreshSenders}. */
     private Sender[] senders = {};
+
+    /** Those of {@link #senders}, or the one with the rows that were {@linkplain #receive received}. */
+    private Outbox[] outboxes = {};
+
+    private Watermarks.Summary remoteTime = Watermarks.Summary.NONE;
 
     private boolean areSendersStale;
 
@@ -58,13 +64,13 @@ final class Exchange {
     void refreshSenders() {
         if (areSendersStale) {
             senders = sendersById.values().toArray(Sender[]::new);
+ outboxes = Arrays.stream(senders).map(Sender::outbox).toArray(Outbox[]::new);
             areSendersStale = false;
         }
     }
 
     boolean hasRowsFor(int shard) {
-        for (Sender sender : senders) {
-            if (sender.outbox().hasRowsFor(shard)) {
+        for (Outbox outbox : outboxes) { if (outbox.hasRowsFor(shard)) {
                 return true;
             }
         }
@@ -72,13 +78,12 @@ final class Exchange {
     }
 
     boolean hasTruncationFor(int shard) {
-        return Arrays.stream(senders).anyMatch(sender -> sender.outbox().hasTruncationFor(shard));
+        return Arrays.stream(outboxes).anyMatch(outbox -> outbox.hasTruncationFor(shard));
     }
 
     long rowsFor(int shard) {
         long rows = 0;
-        for (Sender sender : senders) {
-            rows += sender.outbox().rowsFor(shard);
+        for (Outbox outbox : outboxes) { rows += outbox.rowsFor(shard);
         }
         return rows;
     }
@@ -87,21 +92,19 @@ final class Exchange {
     void drain(int shard, Consumer<Batch> receiver) {
         Parcel parcel = arrived[shard];
         Consumer<Batch> collector = batch -> parcel.add(batch, receiver);
-        for (Sender sender : senders) {
-            sender.outbox().drain(shard, collector);
+        for (Outbox outbox : outboxes) { outbox.drain(shard, collector);
         }
         parcel.finish(receiver);
     }
 
     void clear(int shard) {
-        for (Sender sender : senders) {
-            sender.outbox().clear(shard);
+        for (Outbox outbox : outboxes) { outbox.clear(shard);
         }
     }
 
     /** Whether anybody sends: a source without any split has no instance that could say by its watermark that it has ended. */
     boolean hasSenders() {
-        return senders.length > 0;
+        return senders.length > 0 || remoteTime.senders() > 0;
     }
 
     /**
@@ -110,13 +113,45 @@ final class Exchange {
      * @param hasEnded whether all sources before them have
      */
     void updateWatermark(BooleanSupplier hasEnded) {
-        combined.reset();
-        for (Sender sender : senders) {
-            combined.add(
-                    sender.instance().outputWatermarkMillis(), sender.instance().isIdle());
-        }
+        addLocalTime();
+        combined.add(remoteTime);
         watermarkMillis = combined.combined(watermarkMillis, hasEnded);
         isIdle = combined.isIdle();
+    }
+
+    private void addLocalTime() {
+        combined.reset();
+        for (Sender sender : senders) {
+            combined.add(sender.instance().outputWatermarkMillis(), sender.instance().isIdle());
+        }
+    }
+
+    /** For receivers in other slices: the watermarks of the senders that run here. */
+    Watermarks.Summary localTime() {
+        addLocalTime();
+        return combined.summary();
+    }
+
+    /** For receivers in other slices: hands over what each sender has for a shard. */
+    void drainBySender(int shard, BiConsumer<InstanceId, Batch> receiver) {
+        for (Sender sender : senders) {
+            if (sender.outbox().hasRowsFor(shard)) {
+                sender.outbox().drain(shard, batch -> receiver.accept(sender.instance().id(), batch));
+            }
+        }
+    }
+
+    /** Takes a batch of a sender in another slice. All its senders are elsewhere then, and the caller keeps their order. */
+    void receive(int shard, BatchStore.Held batch, boolean hasTruncation) {
+        if (outboxes.length == 0) {
+            outboxes = new Outbox[] {new Outbox(edge.routing(), shards, store, 0)};
+        }
+        outboxes[0].addRouted(shard, batch, hasTruncation);
+    }
+
+    /** Takes the watermarks of all senders in other slices. */
+    void receiveTime(Watermarks.Summary time) {
+        remoteTime = time;
     }
 
     /** Nothing will ever come. */

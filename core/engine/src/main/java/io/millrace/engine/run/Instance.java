@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,7 @@ final class Instance implements OperatorContext, Output {
     private boolean isIdle;
     private boolean isInputIdle;
     private boolean isActive;
+    private boolean hasRun = true;
 
     /** The last epoch that the restored state has already, and which is run again for others. */
     private long seenEpoch;
@@ -182,6 +184,24 @@ final class Instance implements OperatorContext, Output {
         inbox.add(new Pending(input, new BatchStore.Borrowed(batch)));
     }
 
+    /** The same for a batch that a sender in another slice has emitted. */
+    void enqueue(int input, BatchStore.Held batch) {
+        inbox.add(new Pending(input, batch));
+    }
+
+    /** For an instance that runs in another slice: hands over what was sent to it, with the number of the input. */
+    void drainInbox(ObjIntConsumer<Batch> receiver) {
+        inbox.forEach(pending -> receiver.accept(pending.batch().take(), pending.input()));
+        inbox.clear();
+    }
+
+    /** Whether its state may have changed since the last call. */
+    boolean takeHasRun() {
+        boolean had = hasRun;
+        hasRun = false;
+        return had;
+    }
+
     /** Whether this epoch has anything for it to do, as far as that is known before its level runs. */
     boolean isDue() {
         if (!inbox.isEmpty() || role == Role.EMITS_RESULT || isTimerDue()) {
@@ -233,8 +253,8 @@ final class Instance implements OperatorContext, Output {
                     || watermark != watermarkMillis
                     || isIdleNow != isInputIdle
                     || isTimerDue();
-            if (due) {
-                watermarkMillis = watermark;
+            if (due) { hasRun = true;
+ watermarkMillis = watermark;
                 endRound();
                 finishOutboxes();
                 rowsOutBeforeEpoch = rowsOut;

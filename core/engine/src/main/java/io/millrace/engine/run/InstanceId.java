@@ -8,12 +8,12 @@ package io.millrace.engine.run;
  * @param split the split; empty for a shard
  * @param shard the shard; -1 for a split
  */
-record InstanceId(int source, String split, int shard) implements Comparable<InstanceId> {
-    static InstanceId ofSplit(int source, String split) {
+public record InstanceId(int source, String split, int shard) implements Comparable<InstanceId> {
+    public static InstanceId ofSplit(int source, String split) {
         return new InstanceId(source, split, -1);
     }
 
-    static InstanceId ofShard(int shard) {
+    public static InstanceId ofShard(int shard) {
         return new InstanceId(-1, "", shard);
     }
 

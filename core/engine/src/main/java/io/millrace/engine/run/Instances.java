@@ -27,6 +27,7 @@ final class Instances {
     static final int ENDED_SPLITS_KEPT = 16;
 
     private final Graph graph;
+    private final Placement placement;
     private final Factory factory;
     private final List<SortedMap<InstanceId, Instance>> byNode = new ArrayList<>();
     private final Map<GraphEdge, Exchange> exchanges = new LinkedHashMap<>();
@@ -42,8 +43,9 @@ final class Instances {
         Instance create(int node, InstanceId id);
     }
 
-    Instances(Graph graph, Factory factory, BatchStore store) {
-        this.graph = graph;
+    Instances(Graph graph, Placement placement, Factory factory, BatchStore store) {
+ this.graph = graph;
+ this.placement = placement;
         this.factory = factory;
         for (GraphNode node : graph.nodes()) {
             byNode.add(new TreeMap<>());
@@ -65,6 +67,11 @@ final class Instances {
         return byNode.get(node).values();
     }
 
+    /** Those of a node that run here. */
+    List<Instance> running(int node) {
+        return of(node).stream().filter(instance -> placement.runs(graph, node, instance.id())).toList();
+    }
+
     Collection<Exchange> exchanges() {
         return exchanges.values();
     }
@@ -77,7 +84,7 @@ final class Instances {
     void addShards() {
         for (GraphNode node : graph.nodes()) {
             for (int shard = 0; shard < shardCount(node); shard++) {
-                add(node.index(), InstanceId.ofShard(shard));
+                if (placement.hasShard(shard)) { add(node.index(), InstanceId.ofShard(shard)); }
             }
         }
     }
@@ -146,8 +153,7 @@ final class Instances {
         for (GraphEdge edge : graph.outputs(node)) {
             if (edge.isForward()) {
                 add(edge.to(), id);
-            } else {
-                exchangeOf(edge).addSender(instance);
+            } else if (placement.runs(graph, node, id)) { exchangeOf(edge).addSender(instance);
             }
         }
         for (GraphEdge edge : existingReceivers) {

@@ -12,7 +12,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.management.ListenerNotFoundException;
 import javax.management.NotificationEmitter;
+import javax.management.NotificationListener;
 
 /**
  * The last resort when state that cannot spill, or the rows of one epoch, fill the heap: the pipeline that is responsible ends, before the
@@ -49,23 +51,27 @@ final class MemoryShare implements AutoCloseable {
     private final long number = NUMBERS.incrementAndGet();
     private volatile long bytes;
 
+    private static final NotificationEmitter HEAP = (NotificationEmitter) ManagementFactory.getMemoryMXBean();
+
+    /** Registered only while there is a share: in a TaskManager it would keep the classes of every past job loaded. */
+    private static final NotificationListener LISTENER = (notification, handback) -> {
+        if (isFull()) {
+            wasFull = true;
+        }
+    };
+
     static {
-        POOLS.forEach(pool ->
-                pool.setCollectionUsageThreshold((long) (FULL * pool.getUsage().getMax())));
-        ((NotificationEmitter) ManagementFactory.getMemoryMXBean())
-                .addNotificationListener(
-                        (notification, handback) -> {
-                            if (isFull()) {
-                                wasFull = true;
-                            }
-                        },
-                        null,
-                        null);
+        POOLS.forEach(pool -> pool.setCollectionUsageThreshold((long) (FULL * pool.getUsage().getMax())));
     }
 
     MemoryShare(String pipeline) {
         this.pipeline = pipeline;
-        ALL.add(this);
+        synchronized (ALL) {
+            if (ALL.isEmpty()) {
+                HEAP.addNotificationListener(LISTENER, null, null);
+            }
+            ALL.add(this);
+        }
     }
 
     private static boolean isFull() {
@@ -160,6 +166,14 @@ final class MemoryShare implements AutoCloseable {
 
     @Override
     public void close() {
-        ALL.remove(this);
+        synchronized (ALL) {
+            if (ALL.remove(this) && ALL.isEmpty()) {
+                try {
+                    HEAP.removeNotificationListener(LISTENER);
+                } catch (ListenerNotFoundException e) {
+                    throw new IllegalStateException("the first share has added it", e);
+                }
+            }
+        }
     }
 }

@@ -58,6 +58,13 @@ final class Outbox {
         }
     }
 
+    /** Adds a batch that an outbox in another process has made for a shard. */
+    void addRouted(int shard, BatchStore.Held batch, boolean truncates) {
+        boolean isFirst = Arrays.stream(queues).allMatch(BatchQueue::isEmpty);
+        hasTruncation = truncates || (hasTruncation && !isFirst);
+        queues[shard].add(batch);
+    }
+
     private void addToAll(Batch batch) {
         for (int shard = 0; shard < byShard.length; shard++) {
             byShard[shard].add(batch, queues[shard]);

@@ -123,7 +123,7 @@ public final class StateParts {
      * Restores an instance.
      *
      * @param begun the epoch after which the snapshot was begun
-     * @param openSplit called with source and name when the instance is the first of a split
+     * @param openSplit called with source and name for an instance of a split
      */
     void restoreInstance(byte kind, StateInput part, long begun, BiConsumer<Integer, String> openSplit)
             throws IOException {
@@ -131,8 +131,7 @@ public final class StateParts {
         int shard = part.readInt();
         InstanceId id =
                 shard < 0 ? InstanceId.ofSplit(node(part.readUTF()), part.readUTF()) : InstanceId.ofShard(shard);
-        if (shard < 0 && node == id.source()) {
-            openSplit.accept(node, id.split());
+        if (shard < 0) { openSplit.accept(id.source(), id.split());
         }
         Instance instance = instance(node, id);
         long epoch = part.readLong();
@@ -167,7 +166,10 @@ public final class StateParts {
     }
 
     int node(String key) {
-        int node = graph.keys().indexOf(key);
+ return node(graph, key);
+ }
+
+ static int node(Graph graph, String key) { int node = graph.keys().indexOf(key);
         if (node < 0) {
             throw anotherPlan(key);
         }
@@ -182,7 +184,7 @@ public final class StateParts {
         return instance;
     }
 
-    private static MillraceException anotherPlan(String key) {
+    static MillraceException anotherPlan(String key) {
         return new MillraceException(
                 ErrorCode.DATA, "the state is that of another plan: it has '" + key + "'", null, null);
     }

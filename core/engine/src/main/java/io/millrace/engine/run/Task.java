@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 
 /** Instances of one level that send to each other directly; they run on one thread, in the order of their nodes. */
 record Task(List<Instance> instances) implements Runnable {
@@ -34,7 +35,7 @@ record Task(List<Instance> instances) implements Runnable {
     }
 
     /** Groups the instances of each level into tasks: those that are connected within the level share one. */
-    static List<List<Task>> byLevel(Graph graph, List<SortedMap<InstanceId, Instance>> instances) {
+    static List<List<Task>> byLevel(Graph graph, IntFunction<List<Instance>> instancesOf) {
         List<List<Task>> planned = new ArrayList<>();
         for (int level = 0; level < graph.levelCount(); level++) {
             int[] groups = TaskGroups.of(graph, level);
@@ -43,8 +44,7 @@ record Task(List<Instance> instances) implements Runnable {
                 if (graph.level(node.index()) == level) {
                     SortedMap<InstanceId, List<Instance>> byId =
                             byGroup.computeIfAbsent(groups[node.index()], group -> new TreeMap<>());
-                    instances.get(node.index()).forEach((id, instance) -> byId.computeIfAbsent(
-                                    id, key -> new ArrayList<>())
+                    instancesOf.apply(node.index()).forEach(instance -> byId.computeIfAbsent(instance.id(), key -> new ArrayList<>())
                             .add(instance));
                 }
             }

@@ -55,6 +55,7 @@ final class EngineRun extends StreamRun {
         this.mode = mode;
         if (mode == Mode.RANDOM) {
             evictEverything();
+ compareWithSlices(graph.nodes().size());
         }
     }
 

@@ -1,0 +1,115 @@
+package io.millrace.data;
+
+import java.io.IOException;
+import java.io.Serializable;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.flink.table.data.binary.BinaryRawValueData;
+import org.apache.flink.table.data.binary.BinarySegmentUtils;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.util.InstantiationUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A batch as bytes for another process that runs the same code: what {@link BatchPacker} writes, followed by its references in Java's
+ * serialization. Used by one thread at a time.
+ */
+public final class BatchCodec {
+    private static final int MAX_CACHED = 256;
+
+    private final ClassLoader classes;
+
+    // Most references are types, which are the same in each batch of an edge.
+    private final Map<List<Object>, byte[]> encodedTypes = new HashMap<>();
+    private final Map<ByteBuffer, List<Object>> decodedTypes = new HashMap<>();
+
+    /** A value of type RAW, whose own class is not serializable. Exactly one field is set. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record RawValue(@Nullable Object object, byte @Nullable [] bytes) implements Serializable {
+        static RawValue of(BinaryRawValueData<?> raw) {
+            return raw.getJavaObject() != null
+                    ? new RawValue(raw.getJavaObject(), null)
+                    : new RawValue(null, BinarySegmentUtils.copyToBytes(raw.getSegments(), raw.getOffset(), raw.getSizeInBytes()));
+        }
+
+        Object restore() {
+            return bytes == null ? BinaryRawValueData.fromObject(object) : BinaryRawValueData.fromBytes(bytes);
+        }
+    }
+
+    /** @param classes finds the classes of values of type RAW */
+    public BatchCodec(ClassLoader classes) {
+        this.classes = classes;
+    }
+
+    /** Writes a batch behind {@code headerBytes} bytes that the caller fills. The buffer wraps a whole array, and is at position 0. */
+    public ByteBuffer encode(int headerBytes, Batch batch) {
+        BatchPacker packed = new BatchPacker(batch);
+        byte[] references = serialize(packed.references());
+        return ByteBuffer.allocate(headerBytes + Integer.BYTES + packed.length() + references.length)
+                .position(headerBytes)
+                .putInt(packed.length())
+                .put(packed.bytes(), 0, packed.length())
+                .put(references)
+                .rewind();
+    }
+
+    /** Reads the batch that takes the rest of a buffer. */
+    public Batch decode(ByteBuffer in) {
+        byte[] packed = new byte[in.getInt()];
+        byte[] references = new byte[in.get(packed).remaining()];
+        in.get(references);
+        return BatchUnpacker.unpack(packed, references.length == 0 ? List.of() : deserialize(references));
+    }
+
+    private static boolean areTypes(List<Object> references) {
+        return references.stream()
+                .allMatch(each -> each instanceof Class<?>
+                        || (each instanceof List<?> list && list.stream().allMatch(LogicalType.class::isInstance)));
+    }
+
+    private byte[] serialize(List<Object> references) {
+        if (references.isEmpty()) {
+            return new byte[0];
+        } else if (areTypes(references) && encodedTypes.size() < MAX_CACHED) {
+            return encodedTypes.computeIfAbsent(references, BatchCodec::serializeAll);
+        }
+        return serializeAll(references);
+    }
+
+    private static byte[] serializeAll(List<Object> references) {
+        try {
+            return InstantiationUtil.serializeObject(references.stream()
+                    .map(each -> each instanceof BinaryRawValueData<?> raw ? RawValue.of(raw) : each)
+                    .toArray());
+        } catch (IOException e) {
+            throw new MillraceException(
+                    ErrorCode.DATA,
+                    "A value cannot be sent to another task: " + e,
+                    "Let the class of this RAW value implement java.io.Serializable.",
+                    e);
+        }
+    }
+
+    private List<Object> deserialize(byte[] bytes) {
+        List<Object> known = decodedTypes.get(ByteBuffer.wrap(bytes));
+        if (known != null) {
+            return known;
+        }
+        try {
+            Object[] all = InstantiationUtil.deserializeObject(bytes, classes);
+            List<Object> references = Arrays.stream(all)
+                    .map(each -> each instanceof RawValue raw ? raw.restore() : each)
+                    .toList();
+            if (areTypes(references) && decodedTypes.size() < MAX_CACHED) {
+                decodedTypes.put(ByteBuffer.wrap(bytes), references);
+            }
+            return references;
+        } catch (IOException | ClassNotFoundException e) {
+            throw new MillraceException(ErrorCode.INTERNAL, "A value from another task cannot be read: " + e, null, e);
+        }
+    }
+}

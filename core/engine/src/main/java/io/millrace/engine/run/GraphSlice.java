@@ -1,0 +1,237 @@
+package io.millrace.engine.run;
+
+import io.millrace.data.Batch;
+import io.millrace.data.BatchCodec;
+import io.millrace.dataflow.DeadLetter;
+import io.millrace.engine.epoch.Watermarks;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.spill.MemoryBudget;
+import io.millrace.state.StateInput;
+import io.millrace.state.StateOutput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The instances of one level of a graph that lie in a range of lanes. Slices that cover all levels and lanes compute, epoch by epoch,
+ * exactly what one {@link Dataflow} does, and their state consists of the same parts.
+ *
+ * <p>In each epoch, a slice first {@linkplain #receive receives} all that the slices of lower levels have sent, in the order in which
+ * each has sent it, and then {@linkplain #run runs}. A slice of level 0 has no shards: it runs the splits that are opened in it. Used by
+ * one thread at a time.
+ */
+public final class GraphSlice implements AutoCloseable {
+    private final Graph graph;
+    private final int id;
+    private final Placement placement;
+    private final Dataflow dataflow;
+    private final Instances instances;
+    private final List<Exchange> exchanges;
+    private final SliceMessages messages;
+    private final List<Dataflow.Input> inputs = new ArrayList<>();
+
+    /** Carries messages to the slice of a higher level that has a lane. */
+    @FunctionalInterface
+    public interface Channel {
+        void send(int level, int lane, byte[] message);
+    }
+
+    /**
+     * @param id differs from that of all other slices of the graph
+     * @param position where the dataflow is whose state is restored
+     */
+    public record Setup(String name, int id, int level, Lanes lanes, DataflowPosition position) {}
+
+    /** What one instance of a sink got in an epoch. */
+    public record SinkRows(GraphNode.SinkNode sink, InstanceId instance, List<Batch> batches) {}
+
+    /**
+     * A part of the state. Every slice of a level has the same parts for that level's exchanges.
+     *
+     * @param mayHaveChanged false if it is as it was when {@link #parts} was last called
+     */
+    public record Part(PartName name, boolean mayHaveChanged, Supplier<StateOutput> bytes) {}
+
+    /** The graph's sources and sinks are not used. */
+    public GraphSlice(Graph graph, Setup setup, MemoryBudget budget, BatchCodec codec) {
+        this.graph = graph.withSinks(node -> new MutedSink());
+        this.id = setup.id();
+        this.placement = new Placement(setup.level(), setup.lanes());
+        this.dataflow = new Dataflow(setup.name(), this.graph, 1, placement);
+        this.instances = dataflow.instances();
+        this.exchanges = List.copyOf(instances.exchanges());
+        this.messages = new SliceMessages(this.graph, placement, instances, dataflow.stateMemory().batches(), codec);
+        dataflow.useBudget(budget);
+        dataflow.keepRowsOf(graph.sinks().stream().map(GraphNode.SinkNode::table).collect(Collectors.toSet()));
+        restore(setup.position().toPart(graph).toInput(), name -> {
+            throw new IllegalStateException("this part has no files");
+        });
+    }
+
+    /** Takes over a part; before the first epoch. */
+    public void restore(StateInput part, Function<String, InputStream> spilledFiles) {
+        dataflow.parts().findFiles(name -> {
+            try (InputStream bytes = spilledFiles.apply(name)) {
+                return dataflow.stateMemory().folder().copy(name, bytes);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        try {
+            dataflow.restore(part.readByte(), part);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public void openSplit(int source, String split) {
+        dataflow.openSplit(source, split);
+    }
+
+    /** The splits of a source that are open here. */
+    public List<String> splits(int source) {
+        return instances.of(source).stream().map(instance -> instance.id().split()).toList();
+    }
+
+    /** Gives the next epoch rows of an open split. */
+    public void add(int source, String split, Batch rows) {
+        var unused = instances.ofSplit(source, split);
+        inputs.add(new Dataflow.Input(source, split, rows));
+    }
+
+    /** After the rows of the next epoch, the watermark of all splits of a source moves to this time. */
+    public void advanceWatermark(int source, long watermarkMillis) {
+        instances.of(source).forEach(split -> split.advanceWatermark(watermarkMillis));
+    }
+
+    public void finishSplit(int source, String split) {
+        dataflow.finishSplit(source, split);
+    }
+
+    /** No slice will get another split of this source. Every slice has to be told. */
+    public void finishSource(int source) {
+        dataflow.finishSource(source);
+    }
+
+    /** See {@link io.millrace.dataflow.EpochClock#isLoadingTables}. */
+    public void setLoadingTables(boolean isLoading) {
+        dataflow.setLoadingTables(isLoading);
+    }
+
+    /** The watermarks of the exchanges that lead to this level, by their numbers. */
+    public Map<Integer, Long> exchangeWatermarks() {
+        Map<Integer, Long> watermarks = new TreeMap<>();
+        for (int index = 0; index < exchanges.size(); index++) {
+            if (receives(exchanges.get(index))) {
+                watermarks.put(index, exchanges.get(index).watermarkMillis());
+            }
+        }
+        return watermarks;
+    }
+
+    /** Tells its senders the {@link #exchangeWatermarks} of other levels after the previous epoch, by which they recognize late rows. */
+    public void followExchanges(Map<Integer, Long> watermarks) {
+        watermarks.forEach((index, millis) -> {
+            if (!receives(exchanges.get(index))) {
+                exchanges.get(index).restoreWatermark(millis, false);
+            }
+        });
+    }
+
+    private boolean receives(Exchange exchange) {
+        return graph.level(exchange.edge().to()) == placement.level();
+    }
+
+    /** Takes a message that was sent to one of its lanes. */
+    public void receive(int lane, ByteBuffer message) {
+        messages.receive(lane, message);
+    }
+
+    /** Runs its part of an epoch. When this throws, the state is lost. */
+    public List<SinkRows> run(long epoch, long processingTimeMillis, Channel channel) {
+        messages.deliver();
+        try {
+            dataflow.runLevels(epoch, processingTimeMillis, inputs, () -> {});
+        } catch (MemoryFullException e) {
+            List<NodeCounters> counters = dataflow.counters();
+            throw MemoryShare.outgrown(counters, counters);
+        }
+        inputs.clear();
+        messages.send(id, channel);
+        dataflow.endEpoch();
+        List<SinkRows> written = new ArrayList<>();
+        for (GraphNode.SinkNode sink : graph.sinks()) {
+            for (Instance instance : instances.of(sink.index())) {
+                List<Batch> batches = new ArrayList<>();
+                OperatorOfSink operator = instance.sink();
+                if (operator != null && operator.takeStaged(batches) != null) {
+                    written.add(new SinkRows(sink, instance.id(), batches));
+                }
+            }
+        }
+        return written;
+    }
+
+    /** The rows of the last epoch that could not be computed. They do not name their events; {@link SliceInput} does that. */
+    public List<DeadLetter> takeDeadLetters() {
+        return new RejectedRows(graph).letters(takeRejected(), List.of());
+    }
+
+    List<RejectedRow> takeRejected() {
+        return dataflow.takeRejected();
+    }
+
+    /** How far event time has come at the instances of a sink that run here. */
+    public Watermarks.Summary sinkTime(int sink) {
+        Watermarks time = new Watermarks();
+        instances.running(sink).forEach(instance -> time.add(instance.outputWatermarkMillis(), instance.isIdle()));
+        return time.summary();
+    }
+
+    /** See {@link Dataflow#leftOutRows}. */
+    public Map<String, Long> leftOutRows() {
+        return dataflow.leftOutRows();
+    }
+
+    /** Of the nodes that have instances here. */
+    public List<NodeCounters> counters() {
+        return dataflow.counters().stream().filter(node -> !instances.running(node.index()).isEmpty()).toList();
+    }
+
+    public List<SplitCounters> splitCounters() {
+        return dataflow.splitCounters();
+    }
+
+    /** Its state between two epochs. The bytes have to be taken before the next one. */
+    public List<Part> parts() {
+        List<Part> parts = new ArrayList<>();
+        for (Exchange exchange : exchanges) {
+            if (receives(exchange)) {
+                parts.add(new Part(PartName.of(exchange.edge()), true, () -> dataflow.parts().ofExchange(exchange)));
+            }
+        }
+        for (GraphNode node : graph.nodes()) {
+            for (Instance instance : instances.running(node.index())) {
+                parts.add(new Part(
+                        new PartName(node.index(), instance.id(), 0),
+                        instance.takeHasRun() || instance.id().shard() < 0,
+                        () -> dataflow.parts().ofInstance(dataflow.epoch(), instance)));
+            }
+        }
+        return parts;
+    }
+
+    @Override
+    public void close() {
+        dataflow.close();
+    }
+}

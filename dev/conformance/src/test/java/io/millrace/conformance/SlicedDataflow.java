@@ -1,0 +1,166 @@
+package io.millrace.conformance;
+
+import io.millrace.data.BatchCodec;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.run.Dataflow;
+import io.millrace.engine.run.DataflowPosition;
+import io.millrace.engine.run.DataflowSnapshot;
+import io.millrace.engine.run.GraphSlice;
+import io.millrace.engine.run.InstanceId;
+import io.millrace.engine.run.Lanes;
+import io.millrace.engine.run.PartName;
+import io.millrace.spill.MemoryBudget;
+import io.millrace.spill.SpillFile;
+import io.millrace.state.StateInput;
+import io.millrace.state.StateOutput;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.flink.types.Row;
+
+/**
+ * A graph that runs as {@link GraphSlice slices}, as on a cluster. Each level is cut into random ranges of lanes, the slices of a level run in a
+ * random order, and now and then the state moves into other slices.
+ */
+final class SlicedDataflow implements AutoCloseable {
+    private static final int MAX_SLICES_OF_LEVEL = 3;
+    private static final int EPOCHS_BETWEEN_MOVES = 6;
+
+    private final Graph graph;
+    private final MemoryBudget budget;
+    private final Random random;
+    private final BatchCodec codec = new BatchCodec(SlicedDataflow.class.getClassLoader());
+    private final Set<Integer> endedSources = new TreeSet<>();
+    private final Map<String, Integer> laneOfSplit = new HashMap<>();
+    private List<Placed> slices = new ArrayList<>();
+    private DataflowPosition position;
+
+    private record Placed(int level, Lanes lanes, GraphSlice slice) {}
+
+    /** What an epoch has given: by sink, its rows in order; and the number of dead letters. */
+    record Result(Map<Integer, List<Row>> rows, int deadLetters) {}
+
+    /** Starts from the state of a dataflow of the same graph. */
+    SlicedDataflow(Graph graph, DataflowSnapshot state, MemoryBudget budget, Random random) throws IOException {
+        this.graph = graph;
+        this.budget = budget;
+        this.random = random;
+        StateInput first = state.parts().get(0).toInput();
+        first.readByte();
+        this.position = DataflowPosition.read(first);
+        restore(state.parts().subList(1, state.parts().size()));
+    }
+
+    private void restore(List<StateOutput> parts) throws IOException {
+        slices = new ArrayList<>();
+        for (int level = 0; level < graph.levelCount(); level++) {
+            SortedSet<Integer> starts = new TreeSet<>(List.of(0, Lanes.COUNT));
+            random.ints(random.nextInt(MAX_SLICES_OF_LEVEL), 1, Lanes.COUNT).forEach(starts::add);
+            for (int start : starts.headSet(Lanes.COUNT)) {
+                Lanes lanes = new Lanes(start, starts.tailSet(start + 1).first() - 1);
+                GraphSlice.Setup setup = new GraphSlice.Setup("sliced", slices.size(), level, lanes, position);
+                slices.add(new Placed(level, lanes, new GraphSlice(graph, setup, budget, codec)));
+            }
+        }
+        for (StateOutput part : parts) {
+            StateInput head = part.toInput();
+            PartName name = PartName.read(graph, head.readByte(), head);
+            InstanceId instance = name.instance();
+            for (Placed each : slices) {
+                if (each.level() == name.level(graph) && (instance == null || each.lanes().contains(laneOf(instance)))) {
+                    each.slice().restore(part.toInput(), file -> spilledFile(part, file));
+                }
+            }
+        }
+        for (Placed each : slices) {
+            endedSources.forEach(each.slice()::finishSource);
+        }
+    }
+
+    private static InputStream spilledFile(StateOutput part, String name) {
+        SpillFile file = part.files().stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
+        return new ByteArrayInputStream(StateOutput.of(file::copyTo).toBytes());
+    }
+
+    private int laneOf(InstanceId instance) {
+        return instance.shard() >= 0
+                ? instance.shard()
+                : laneOfSplit.computeIfAbsent(instance.source() + " " + instance.split(), first -> random.nextInt(Lanes.COUNT));
+    }
+
+    private GraphSlice sliceAt(int level, int lane) {
+        return slices.stream()
+                .filter(each -> each.level() == level && each.lanes().contains(lane))
+                .findFirst()
+                .orElseThrow()
+                .slice();
+    }
+
+    private GraphSlice sliceOf(int source, String split) {
+        return sliceAt(0, laneOf(InstanceId.ofSplit(source, split)));
+    }
+
+    void openSplit(int source, String split, boolean hasEnded) {
+        sliceOf(source, split).openSplit(source, split);
+        if (hasEnded) {
+            sliceOf(source, split).finishSplit(source, split);
+            endedSources.add(source);
+            slices.forEach(each -> each.slice().finishSource(source));
+        }
+    }
+
+    Result runEpoch(long epoch, long clockMillis, List<Dataflow.Input> inputs) throws IOException {
+        Map<Integer, Long> watermarks = new HashMap<>();
+        slices.forEach(each -> watermarks.putAll(each.slice().exchangeWatermarks()));
+        inputs.forEach(input -> sliceOf(input.source(), input.split()).add(input.source(), input.split(), input.rows()));
+        Collections.shuffle(slices, random);
+        slices.sort(Comparator.comparingInt(Placed::level));
+        List<GraphSlice.SinkRows> written = new ArrayList<>();
+        int deadLetters = 0;
+        for (Placed each : slices) {
+            each.slice().followExchanges(watermarks);
+            written.addAll(each.slice()
+                    .run(epoch, clockMillis, (level, lane, message) -> sliceAt(level, lane).receive(lane, ByteBuffer.wrap(message))));
+            deadLetters += each.slice().takeDeadLetters().size();
+        }
+        position = position.after(epoch - position.epoch(), clockMillis);
+        if (random.nextInt(EPOCHS_BETWEEN_MOVES) == 0) {
+            move();
+        }
+        written.sort(Comparator.comparing(GraphSlice.SinkRows::instance));
+        Map<Integer, List<Row>> rows = new TreeMap<>();
+        for (GraphSlice.SinkRows each : written) {
+            RowSink sink = (RowSink) ((GraphNode.SinkNode) graph.nodes().get(each.sink().index())).sink();
+            each.batches().forEach(batch -> rows.computeIfAbsent(each.sink().index(), first -> new ArrayList<>()).addAll(sink.convert(batch)));
+        }
+        return new Result(rows, deadLetters);
+    }
+
+    private void move() throws IOException {
+        List<StateOutput> parts = slices.stream()
+                .flatMap(each -> each.slice().parts().stream())
+                .map(part -> part.bytes().get())
+                .toList();
+        close();
+        restore(parts);
+        parts.forEach(StateOutput::release);
+    }
+
+    @Override
+    public void close() {
+        slices.forEach(each -> each.slice().close());
+    }
+}
