@@ -1,6 +1,9 @@
 package io.millrace.data;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.ObjectOutputStream;
+import java.io.OutputStream;
 import java.io.Serializable;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -32,11 +35,47 @@ public final class BatchCodec {
         static RawValue of(BinaryRawValueData<?> raw) {
             return raw.getJavaObject() != null
                     ? new RawValue(raw.getJavaObject(), null)
-                    : new RawValue(null, BinarySegmentUtils.copyToBytes(raw.getSegments(), raw.getOffset(), raw.getSizeInBytes()));
+                    : new RawValue(
+                            null,
+                            BinarySegmentUtils.copyToBytes(raw.getSegments(), raw.getOffset(), raw.getSizeInBytes()));
         }
 
-        Object restore() {
+        @SuppressWarnings("UnusedMethod") // called by serialization
+        private Object readResolve() {
             return bytes == null ? BinaryRawValueData.fromObject(object) : BinaryRawValueData.fromBytes(bytes);
+        }
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record PackedColumn(byte[] bytes, Object[] references) implements Serializable {
+        static PackedColumn of(Column column) {
+            BatchPacker packed = new BatchPacker(Batch.of(column.size(), column));
+            return new PackedColumn(
+                    Arrays.copyOf(packed.bytes(), packed.length()),
+                    packed.references().toArray());
+        }
+
+        @SuppressWarnings("UnusedMethod") // called by serialization
+        private Object readResolve() {
+            return BatchUnpacker.unpack(bytes, List.of(references)).column(0);
+        }
+    }
+
+    /** Replaces the objects that are not serializable themselves. */
+    private static final class ReferenceOutput extends ObjectOutputStream {
+        ReferenceOutput(OutputStream out) throws IOException {
+            super(out);
+            enableReplaceObject(true);
+        }
+
+        @Override
+        protected Object replaceObject(Object object) {
+            if (object instanceof BinaryRawValueData<?> raw) {
+                return RawValue.of(raw);
+            } else if (object instanceof Column column) {
+                return PackedColumn.of(column);
+            }
+            return object instanceof Portable portable ? portable.portableForm() : object;
         }
     }
 
@@ -81,10 +120,11 @@ public final class BatchCodec {
     }
 
     private static byte[] serializeAll(List<Object> references) {
-        try {
-            return InstantiationUtil.serializeObject(references.stream()
-                    .map(each -> each instanceof BinaryRawValueData<?> raw ? RawValue.of(raw) : each)
-                    .toArray());
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ObjectOutputStream out = new ReferenceOutput(bytes)) {
+            out.writeObject(references.toArray());
+            out.flush();
+            return bytes.toByteArray();
         } catch (IOException e) {
             throw new MillraceException(
                     ErrorCode.DATA,
@@ -101,9 +141,7 @@ public final class BatchCodec {
         }
         try {
             Object[] all = InstantiationUtil.deserializeObject(bytes, classes);
-            List<Object> references = Arrays.stream(all)
-                    .map(each -> each instanceof RawValue raw ? raw.restore() : each)
-                    .toList();
+            List<Object> references = List.of(all);
             if (areTypes(references) && decodedTypes.size() < MAX_CACHED) {
                 decodedTypes.put(ByteBuffer.wrap(bytes), references);
             }

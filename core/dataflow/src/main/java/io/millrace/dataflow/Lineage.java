@@ -8,4 +8,9 @@ package io.millrace.dataflow;
  *     whoever did before
  * @param id of the state that the epochs have led to
  */
-public record Lineage(String pipeline, String id) {}
+public record Lineage(String pipeline, String id) {
+    /** For the n-th INSERT into a table, from 1. Two INSERTs must not take each other for the same one that was started again. */
+    public Lineage ofInsert(int number) {
+        return number == 1 ? this : new Lineage(pipeline + "#" + number, id);
+    }
+}

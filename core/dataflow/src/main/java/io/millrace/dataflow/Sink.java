@@ -32,6 +32,14 @@ public interface Sink extends AutoCloseable {
         return false;
     }
 
+    /**
+     * Whether several processes can each deliver some rows of an epoch, exactly once, under {@linkplain #resume lineages} with names of their
+     * own. Readers may then see a part of an epoch.
+     */
+    default boolean isDivisible() {
+        return false;
+    }
+
     /** Connects; a destination that is not there or refuses is an error now and not at the first row. */
     void open() throws Exception;
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,21 @@ public interface Source extends AutoCloseable {
      *     where the table's options say
      */
     List<SourceReader> createReaders(Map<String, Long> positions) throws Exception;
+
+    /** Whether several processes can each read some of its splits; see {@link #restrictTo}. */
+    default boolean isDivisible() {
+        return false;
+    }
+
+    /**
+     * Has a {@linkplain #isDivisible divisible} source read only some splits, now and when it finds new ones. Called before {@link #recall}.
+     *
+     * <p>The {@link #notes} of such a part consist of lines. The distinct lines of several parts are the notes of these together, and a
+     * part ignores the lines of other splits. If a process has to copy the source's events into a log, the part leaves that to the server.
+     */
+    default void restrictTo(Predicate<String> splits) {
+        throw new IllegalStateException("this source is not divisible");
+    }
 
     /**
      * In place of {@link #createReaders}, for a standby: readers that give the batches which another process has read, and no others
@@ -154,6 +170,16 @@ public interface Source extends AutoCloseable {
     /** Where the splits with a {@link #logId} end now, including every event that a writer was told is safe. From any thread. */
     default Map<String, Long> latest() throws Exception {
         return Map.of();
+    }
+
+    /** The same for a source that has no readers, with an element for each log. Empty if its splits have no {@link #logId}. */
+    default List<LogEnds> logEnds() throws Exception {
+        return List.of();
+    }
+
+    /** The {@link #notes} of a state that includes all events before these {@link #logEnds}, although it got them in another way. */
+    default String notesAt(List<LogEnds> ends) {
+        return "";
     }
 
     /**

@@ -78,7 +78,9 @@ public final class RowSink implements Sink {
 
     /** The rows of a batch as it would keep them. */
     List<Row> convert(Batch batch) {
-        return IntStream.range(0, batch.size()).mapToObj(index -> row(batch, index)).toList();
+        return IntStream.range(0, batch.size())
+                .mapToObj(index -> row(batch, index))
+                .toList();
     }
 
     private Row row(Batch batch, int index) {

@@ -80,7 +80,8 @@ final class SlicedDataflow implements AutoCloseable {
             PartName name = PartName.read(graph, head.readByte(), head);
             InstanceId instance = name.instance();
             for (Placed each : slices) {
-                if (each.level() == name.level(graph) && (instance == null || each.lanes().contains(laneOf(instance)))) {
+                if (each.level() == name.level(graph)
+                        && (instance == null || each.lanes().contains(laneOf(instance)))) {
                     each.slice().restore(part.toInput(), file -> spilledFile(part, file));
                 }
             }
@@ -91,14 +92,18 @@ final class SlicedDataflow implements AutoCloseable {
     }
 
     private static InputStream spilledFile(StateOutput part, String name) {
-        SpillFile file = part.files().stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
+        SpillFile file = part.files().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow();
         return new ByteArrayInputStream(StateOutput.of(file::copyTo).toBytes());
     }
 
     private int laneOf(InstanceId instance) {
         return instance.shard() >= 0
                 ? instance.shard()
-                : laneOfSplit.computeIfAbsent(instance.source() + " " + instance.split(), first -> random.nextInt(Lanes.COUNT));
+                : laneOfSplit.computeIfAbsent(
+                        instance.source() + " " + instance.split(), first -> random.nextInt(Lanes.COUNT));
     }
 
     private GraphSlice sliceAt(int level, int lane) {
@@ -125,15 +130,16 @@ final class SlicedDataflow implements AutoCloseable {
     Result runEpoch(long epoch, long clockMillis, List<Dataflow.Input> inputs) throws IOException {
         Map<Integer, Long> watermarks = new HashMap<>();
         slices.forEach(each -> watermarks.putAll(each.slice().exchangeWatermarks()));
-        inputs.forEach(input -> sliceOf(input.source(), input.split()).add(input.source(), input.split(), input.rows()));
+        inputs.forEach(
+                input -> sliceOf(input.source(), input.split()).add(input.source(), input.split(), input.rows()));
         Collections.shuffle(slices, random);
         slices.sort(Comparator.comparingInt(Placed::level));
         List<GraphSlice.SinkRows> written = new ArrayList<>();
         int deadLetters = 0;
         for (Placed each : slices) {
             each.slice().followExchanges(watermarks);
-            written.addAll(each.slice()
-                    .run(epoch, clockMillis, (level, lane, message) -> sliceAt(level, lane).receive(lane, ByteBuffer.wrap(message))));
+            written.addAll(each.slice().run(epoch, clockMillis, (level, lane, message) -> sliceAt(level, lane)
+                    .receive(lane, ByteBuffer.wrap(message))));
             deadLetters += each.slice().takeDeadLetters().size();
         }
         position = position.after(epoch - position.epoch(), clockMillis);
@@ -143,8 +149,10 @@ final class SlicedDataflow implements AutoCloseable {
         written.sort(Comparator.comparing(GraphSlice.SinkRows::instance));
         Map<Integer, List<Row>> rows = new TreeMap<>();
         for (GraphSlice.SinkRows each : written) {
-            RowSink sink = (RowSink) ((GraphNode.SinkNode) graph.nodes().get(each.sink().index())).sink();
-            each.batches().forEach(batch -> rows.computeIfAbsent(each.sink().index(), first -> new ArrayList<>()).addAll(sink.convert(batch)));
+            RowSink sink = (RowSink)
+                    ((GraphNode.SinkNode) graph.nodes().get(each.sink().index())).sink();
+            each.batches().forEach(batch -> rows.computeIfAbsent(each.sink().index(), first -> new ArrayList<>())
+                    .addAll(sink.convert(batch)));
         }
         return new Result(rows, deadLetters);
     }

@@ -54,7 +54,7 @@ public final class SteppedDataflow implements AutoCloseable {
     private Dataflow newDataflow() {
         Dataflow created = new Dataflow(name, graph, workers);
         created.useBudget(budget);
- created.keepRowsOf(graph.sinks().stream().map(GraphNode.SinkNode::table).collect(Collectors.toSet()));
+        created.keepRowsOf(graph.sinks().stream().map(GraphNode.SinkNode::table).collect(Collectors.toSet()));
         return created;
     }
 
@@ -127,14 +127,21 @@ public final class SteppedDataflow implements AutoCloseable {
         }
     }
 
-    private void compare(SlicedDataflow slices, long clockMillis, List<Dataflow.Input> inputs, List<Dataflow.Staged> staged) throws IOException {
+    private void compare(
+            SlicedDataflow slices, long clockMillis, List<Dataflow.Input> inputs, List<Dataflow.Staged> staged)
+            throws IOException {
         splits.forEach(split -> slices.openSplit(split.source, split.name, split.hasEnded));
         Map<Integer, List<Row>> expected = new TreeMap<>();
         for (Dataflow.Staged each : staged) {
             RowSink sink = (RowSink) each.sink().sink();
-            expected.put(each.sink().index(), each.rows().stream().flatMap(batch -> sink.convert(batch).stream()).toList());
+            expected.put(
+                    each.sink().index(),
+                    each.rows().stream()
+                            .flatMap(batch -> sink.convert(batch).stream())
+                            .toList());
         }
-        SlicedDataflow.Result whole = new SlicedDataflow.Result(expected, dataflow.takeDeadLetters(inputs).size());
+        SlicedDataflow.Result whole = new SlicedDataflow.Result(
+                expected, dataflow.takeDeadLetters(inputs).size());
         SlicedDataflow.Result inSlices = slices.runEpoch(epoch, clockMillis, inputs);
         if (!inSlices.equals(whole)) {
             throw new IllegalStateException("Epoch " + epoch + " gives " + whole + ", but in slices " + inSlices);
@@ -172,8 +179,11 @@ public final class SteppedDataflow implements AutoCloseable {
     }
 
     @Override
-    public void close() { dataflow.close();
- if (sliced != null) { sliced.close(); }
+    public void close() {
+        dataflow.close();
+        if (sliced != null) {
+            sliced.close();
+        }
     }
 
     /** Takes what a source of the plan gives when it is read. */

@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -14,9 +15,12 @@ import org.apache.kafka.common.TopicPartition;
 final class Assignment {
     private final Set<TopicPartition> known = new HashSet<>();
     private final List<List<TopicPartition>> handedOut = new ArrayList<>();
+    private final Predicate<TopicPartition> isRead;
     private int next;
 
-    Assignment(int readers) {
+    /** @param isRead false for the partitions of other processes */
+    Assignment(int readers, Predicate<TopicPartition> isRead) {
+        this.isRead = isRead;
         for (int i = 0; i < readers; i++) {
             handedOut.add(new ArrayList<>());
         }
@@ -25,7 +29,7 @@ final class Assignment {
     /** Gives out those of the partitions that have not been given out yet. */
     synchronized void offer(Collection<TopicPartition> partitions) {
         for (TopicPartition partition : partitions) {
-            if (known.add(partition)) {
+            if (isRead.test(partition) && known.add(partition)) {
                 handedOut.get(next).add(partition);
                 next = (next + 1) % handedOut.size();
             }

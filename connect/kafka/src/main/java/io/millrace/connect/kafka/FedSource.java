@@ -7,6 +7,7 @@ import io.millrace.dataflow.ChangedInputException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.LastEvent;
+import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.SourceReader;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,7 @@ final class FedSource implements DecodingSource {
     private boolean tracksTransactions;
     private boolean holdsVersions;
     private @Nullable Boolean leavesFeed;
+    private @Nullable Predicate<String> restriction;
     private volatile @Nullable TransactionLog transactions;
     private @Nullable RunningFeed feed;
 
@@ -70,6 +73,9 @@ final class FedSource implements DecodingSource {
             return known;
         }
         Found next = lookup.find(registers, tracksTransactions, holdsVersions);
+        if (restriction != null) {
+            next.topic().restrictTo(restriction);
+        }
         if (recalled != null) {
             next.topic().recall(recalled);
         }
@@ -85,7 +91,7 @@ final class FedSource implements DecodingSource {
     @Override
     public List<SourceReader> createReaders(Map<String, Long> positions) throws Exception {
         if (leavesFeedToAnother()) {
-            return topic.createReaders(positions);
+            return find(false).topic().createReaders(positions);
         }
         Found own = find(true);
         requireSameTopic(own, positions);
@@ -104,10 +110,11 @@ final class FedSource implements DecodingSource {
         return readers;
     }
 
-    /** Whether this is a query's source, and another process runs the feed. Asked once. */
+    /** Whether another process runs the feed: this is a part of a job, or a query's source. Asked once. */
     private boolean leavesFeedToAnother() throws InterruptedException {
         if (leavesFeed == null) {
-            leavesFeed = FeedPresence.isGuest() && find(false).presence().runsElsewhere();
+            leavesFeed = restriction != null
+                    || (FeedPresence.isGuest() && find(false).presence().runsElsewhere());
         }
         return leavesFeed;
     }
@@ -121,6 +128,21 @@ final class FedSource implements DecodingSource {
                                 + ", which has the events of another source");
             }
         }
+    }
+
+    @Override
+    public boolean isDivisible() {
+        return true;
+    }
+
+    @Override
+    public void restrictTo(Predicate<String> splits) {
+        restriction = splits;
+    }
+
+    @Override
+    public List<LogEnds> logEnds() throws Exception {
+        return find(false).topic().logEnds();
     }
 
     @Override
@@ -199,7 +221,7 @@ final class FedSource implements DecodingSource {
         synchronized (this) {
             own = found;
         }
-        if (own != null) {
+        if (own != null && restriction == null) {
             own.subscription().commit(positions);
         }
     }

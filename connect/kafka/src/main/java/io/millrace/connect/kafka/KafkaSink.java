@@ -93,6 +93,12 @@ final class KafkaSink implements Sink {
         return false;
     }
 
+    /** A fixed partitioner numbers the writers of one process. */
+    @Override
+    public boolean isDivisible() {
+        return usesTransactions() && target.partitionWriters() == 0;
+    }
+
     String bootstrapServers() {
         return properties.bootstrapServers();
     }

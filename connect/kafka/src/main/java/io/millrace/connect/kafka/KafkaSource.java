@@ -7,6 +7,7 @@ import io.millrace.dataflow.ChangedInputException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.LastEvent;
+import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.SourceReader;
@@ -26,10 +27,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -69,6 +72,12 @@ final class KafkaSource implements DecodingSource {
 
     private final @Nullable EventTraces traces;
     private boolean isFollowing;
+
+    /** Null unless it reads only some partitions. */
+    private @Nullable Predicate<String> restriction;
+
+    private boolean hasRun;
+    private volatile int partitionsAtStart;
     /** The topic if it is a served table, and empty otherwise. */
     private String location = "";
 
@@ -137,7 +146,9 @@ final class KafkaSource implements DecodingSource {
             requireDiscovery(discovers);
         }
         StartingSplits starting = new StartingSplits(
-                positions, recalled, topicIds, request.table().name());
+                positions, recalled, hasRun, topicIds, request.table().name());
+        partitionsAtStart = partitions.size();
+        partitions = partitions.stream().filter(this::reads).toList();
         requireUnreplaced(starting.recreatedTopics(partitions));
         incompleteTopics.addAll(starting.goneTopicsWithEvents(partitions));
         List<PartitionSplit> splits = splits(partitions, starting, retries);
@@ -145,7 +156,7 @@ final class KafkaSource implements DecodingSource {
             splits.forEach(split -> split.onNewEvents(this::checkKeys));
         }
         int count = readerCount(splits.size());
-        Assignment assignment = new Assignment(count);
+        Assignment assignment = new Assignment(count, this::reads);
         assignment.offer(partitions);
         Map<TopicPartition, PartitionSplit> byPartition = new HashMap<>();
         splits.forEach(split -> byPartition.put(split.partition(), split));
@@ -168,6 +179,20 @@ final class KafkaSource implements DecodingSource {
             groupOffsets = new GroupOffsets(scan.properties(), groupId);
         }
         return all;
+    }
+
+    @Override
+    public boolean isDivisible() {
+        return true;
+    }
+
+    @Override
+    public void restrictTo(Predicate<String> splits) {
+        restriction = splits;
+    }
+
+    private boolean reads(TopicPartition partition) {
+        return restriction == null || restriction.test(PartitionSplit.nameOf(partition));
     }
 
     private void checkKeys(Events events) {
@@ -193,8 +218,8 @@ final class KafkaSource implements DecodingSource {
     @Override
     public void allowTruncations() {
         allowsTruncations = true;
-        decodersFor =
-                decodersFor.andThen(plain -> () -> plain.get().applyingTruncations(() -> splitsByName.size() <= 1));
+        decodersFor = decodersFor.andThen(plain ->
+                () -> plain.get().applyingTruncations(() -> Math.max(partitionsAtStart, splitsByName.size()) <= 1));
         decoders = decodersFor.apply(request);
     }
 
@@ -255,6 +280,42 @@ final class KafkaSource implements DecodingSource {
         return ends;
     }
 
+    @Override
+    public List<LogEnds> logEnds() throws InterruptedException {
+        if (!scan.range().isEndless(request)) {
+            return List.of();
+        }
+        BrokerRetries retries =
+                BrokerRetries.atStart(scan.properties(), request.table().name());
+        List<LogEnds> all = new ArrayList<>();
+        try (TopicDirectory topics = new TopicDirectory(scan.properties(), retries)) {
+            scan.setUp().run(topics);
+            for (TopicDescription topic : topics.topics(scan.topics()).values()) {
+                Map<String, Long> ends = new HashMap<>();
+                topics.ends(TopicDirectory.partitions(List.of(topic)))
+                        .forEach((partition, end) -> ends.put(PartitionSplit.nameOf(partition), end));
+                all.add(new LogEnds(topic.topicId().toString(), ends));
+            }
+        }
+        return all;
+    }
+
+    @Override
+    public String notesAt(List<LogEnds> ends) {
+        Map<String, SplitNotes.Note> notes = new TreeMap<>();
+        for (LogEnds log : ends) {
+            log.positions()
+                    .forEach((split, end) -> notes.put(
+                            split,
+                            new SplitNotes.Note(
+                                    Uuid.fromString(log.logId()),
+                                    end,
+                                    Long.MAX_VALUE,
+                                    PartitionCoverage.assumedUpTo(end))));
+        }
+        return SplitNotes.write(notes, Set.of());
+    }
+
     private void requireDiscovery(boolean discovers) {
         if (!discovers) {
             throw new MillraceException(
@@ -304,12 +365,17 @@ final class KafkaSource implements DecodingSource {
     @Override
     public String notes(Map<String, Long> positions) {
         return SplitNotes.write(splitsByName.values(), topicIds, incompleteTopics)
-                + SplitNotes.writeMovedKeys(movedKeys.topics());
+                + SplitNotes.writeMovedKeys(movedKeys.topics())
+                + (restriction == null ? "" : SplitNotes.HAS_RUN + "\n");
     }
 
     @Override
     public void recall(String notes) {
         recalled = SplitNotes.read(notes);
+        hasRun = !recalled.isEmpty() || notes.lines().anyMatch(SplitNotes.HAS_RUN::equals);
+        if (restriction != null) {
+            recalled.keySet().removeIf(restriction.negate());
+        }
         movedKeys.report(SplitNotes.topicsWithMovedKeys(notes));
         incompleteTopics.clear();
         incompleteTopics.addAll(SplitNotes.incompleteTopics(notes));

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class SplitNotes {
+    /** The line by which a part of a source knows that it has run, even if it had no partition. */
+    static final String HAS_RUN = "+";
+
     private static final String COVERAGE = "read=";
     private static final String INCOMPLETE = "!";
     private static final String MOVED_KEYS = "~";
@@ -95,7 +98,7 @@ final class SplitNotes {
     static Map<String, Note> read(String text) {
         Map<String, Note> notes = new TreeMap<>();
         text.lines()
-                .filter(line -> !line.startsWith(INCOMPLETE) && !line.startsWith(MOVED_KEYS))
+                .filter(line -> !line.startsWith(INCOMPLETE) && !line.startsWith(MOVED_KEYS) && !line.equals(HAS_RUN))
                 .forEach(line -> {
                     String[] words = line.split(" ");
                     notes.put(words[0], Note.parse(words));

@@ -27,6 +27,7 @@ final class StartingSplits {
     private final Map<String, SplitNotes.Note> notes;
     private final Map<String, Uuid> topicIds;
     private final String table;
+    private final boolean hasRun;
 
     /**
      * @param positions where to go on, by split; empty at a first start
@@ -34,7 +35,12 @@ final class StartingSplits {
      * @param topicIds the topics that are there now
      */
     StartingSplits(
-            Map<String, Long> positions, Map<String, SplitNotes.Note> notes, Map<String, Uuid> topicIds, String table) {
+            Map<String, Long> positions,
+            Map<String, SplitNotes.Note> notes,
+            boolean hasRun,
+            Map<String, Uuid> topicIds,
+            String table) {
+        this.hasRun = hasRun;
         this.positions = positions;
         this.notes = notes;
         this.topicIds = topicIds;
@@ -57,7 +63,7 @@ final class StartingSplits {
         String name = PartitionSplit.nameOf(partition);
         SplitNotes.Note note = notes.get(name);
         if (note == null) {
-            return positions.containsKey(name) ? Kind.KNOWN : notes.isEmpty() ? Kind.FIRST : Kind.ADDED;
+            return positions.containsKey(name) ? Kind.KNOWN : hasRun ? Kind.ADDED : Kind.FIRST;
         }
         Uuid now = topicIds.get(partition.topic());
         return note.topicId() == null || note.topicId().equals(now) ? Kind.KNOWN : Kind.RENEWED;

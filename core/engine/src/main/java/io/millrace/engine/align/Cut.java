@@ -45,6 +45,14 @@ public final class Cut {
         this.tick = tick;
     }
 
+    /** One that belongs to no timeline; see {@link #limits} and {@link #tableSources}. */
+    public static Cut of(Map<SplitName, Long> limits, Set<Integer> tableSources) {
+        Cut cut = new Cut(0);
+        cut.limits.putAll(limits);
+        cut.tableSources.addAll(tableSources);
+        return cut;
+    }
+
     void limit(SplitState split, long end) {
         limits.put(split.name(), end);
         rows += Math.max(0, end - split.position());

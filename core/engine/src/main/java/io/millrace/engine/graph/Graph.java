@@ -92,7 +92,13 @@ public final class Graph {
             others.set(
                     node.index(),
                     new GraphNode.SourceNode(
-                            node.index(), node.planNodeId(), node.name(), node.table(), sourceOf.apply(node), node.alignment(), node.isBounded()));
+                            node.index(),
+                            node.planNodeId(),
+                            node.name(),
+                            node.table(),
+                            sourceOf.apply(node),
+                            node.alignment(),
+                            node.isBounded()));
         }
         return new Graph(others, onError, leftOutRules);
     }

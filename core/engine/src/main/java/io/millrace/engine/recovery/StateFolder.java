@@ -91,7 +91,7 @@ public final class StateFolder implements AutoCloseable {
         }
         this.isNew = !files.names().contains(LINEAGE);
         if (isNew) {
-            writeId();
+            writeId(files, UUID.randomUUID().toString());
         }
         this.lineage = new Lineage(pipeline, readId());
     }
@@ -132,6 +132,12 @@ public final class StateFolder implements AutoCloseable {
                             e)
                     .with("path", folder);
         }
+    }
+
+    /** Makes a folder for a state that has its lineage already. */
+    static StateFolder create(Path folder, Lineage lineage) throws IOException {
+        writeId(FilesOnDisk.in(folder), lineage.id());
+        return open(folder, lineage.pipeline());
     }
 
     /** Whether a folder, which may be in use or missing, has state to resume from. */
@@ -198,9 +204,9 @@ public final class StateFolder implements AutoCloseable {
         }
     }
 
-    private void writeId() throws IOException {
+    private static void writeId(StateFiles files, String id) throws IOException {
         try (StateFiles.Growing about = files.create(LINEAGE + NEW)) {
-            about.write((FORMAT + "\n" + UUID.randomUUID() + "\n").getBytes(StandardCharsets.UTF_8));
+            about.write((FORMAT + "\n" + id + "\n").getBytes(StandardCharsets.UTF_8));
             about.sync();
         }
         files.rename(LINEAGE + NEW, LINEAGE);

@@ -3,11 +3,11 @@ package io.millrace.engine.run;
 import java.util.List;
 
 /** Releases resources so that one that fails does not leave the others open. */
-final class CloseSteps {
+public final class CloseSteps {
     private CloseSteps() {}
 
     /** Runs all steps in order, and then throws the first failure. */
-    static void runAll(List<Runnable> steps) {
+    public static void runAll(List<Runnable> steps) {
         Throwable first = null;
         for (Runnable step : steps) {
             try {

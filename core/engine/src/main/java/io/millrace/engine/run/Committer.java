@@ -2,9 +2,7 @@ package io.millrace.engine.run;
 
 import io.millrace.base.Job;
 import io.millrace.base.Scheduler;
-import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
-import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.DeadLetters;
 import io.millrace.dataflow.Sink;
@@ -15,7 +13,6 @@ import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
-import io.millrace.plan.OnError;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -403,26 +400,10 @@ final class Committer {
 
     private void bury(List<DeadLetter> letters) throws Exception {
         if (!letters.isEmpty()) {
-            if (graph.onError() == OnError.FAIL) {
-                throw failure(letters.get(0));
-            }
+            FailedEvents.check(graph, letters);
             deadLetters.accept(letters);
             deadLetterCount.addAndGet(letters.size());
         }
-    }
-
-    private static MillraceException failure(DeadLetter letter) {
-        MillraceException failure = new MillraceException(
-                        ErrorCode.DATA,
-                        letter.reason(),
-                        "Correct the event or the SQL, or send such events to the dead-letter topic: SET '"
-                                + OnError.OPTION.key() + "' = 'dead-letter'.",
-                        null)
-                .with("from", letter.origin());
-        if (letter.partition() >= 0) {
-            failure.with("partition", letter.partition());
-        }
-        return letter.offset() < 0 ? failure : failure.with("offset", letter.offset());
     }
 
     /** Completes the epochs at the head that are acknowledged; whether there were any. */

@@ -17,7 +17,8 @@ import java.util.List;
 public record DataflowPosition(long epoch, long clockMillis, String randomKey) {
     /** Of a dataflow that has never run. */
     public static DataflowPosition initial() {
-        return new DataflowPosition(0, Long.MIN_VALUE, HexFormat.of().formatHex(RandomKey.create().bytes()));
+        return new DataflowPosition(
+                0, Long.MIN_VALUE, HexFormat.of().formatHex(RandomKey.create().bytes()));
     }
 
     /** Reads a part of kind {@link PartKinds#DATAFLOW}, behind its first byte. Sources say again that they have ended. */

@@ -43,7 +43,7 @@ public final class DeliveryCheck {
         long last = gathers ? progress.epoch() : progress.arrived();
         for (int i = 0; i < sinks.size(); i++) {
             GraphNode.SinkNode node = sinks.get(i);
-            Lineage lineage = LastingState.writerLineage(new Lineage(pipeline, progress.lineage()), i + 1);
+            Lineage lineage = new Lineage(pipeline, progress.lineage()).ofInsert(i + 1);
             OptionalLong remembered = TableCalls.write(node.table(), () -> {
                 node.sink().open();
                 return node.sink().resume(lineage);

@@ -64,13 +64,14 @@ final class Exchange {
     void refreshSenders() {
         if (areSendersStale) {
             senders = sendersById.values().toArray(Sender[]::new);
- outboxes = Arrays.stream(senders).map(Sender::outbox).toArray(Outbox[]::new);
+            outboxes = Arrays.stream(senders).map(Sender::outbox).toArray(Outbox[]::new);
             areSendersStale = false;
         }
     }
 
     boolean hasRowsFor(int shard) {
-        for (Outbox outbox : outboxes) { if (outbox.hasRowsFor(shard)) {
+        for (Outbox outbox : outboxes) {
+            if (outbox.hasRowsFor(shard)) {
                 return true;
             }
         }
@@ -83,7 +84,8 @@ final class Exchange {
 
     long rowsFor(int shard) {
         long rows = 0;
-        for (Outbox outbox : outboxes) { rows += outbox.rowsFor(shard);
+        for (Outbox outbox : outboxes) {
+            rows += outbox.rowsFor(shard);
         }
         return rows;
     }
@@ -92,13 +94,15 @@ final class Exchange {
     void drain(int shard, Consumer<Batch> receiver) {
         Parcel parcel = arrived[shard];
         Consumer<Batch> collector = batch -> parcel.add(batch, receiver);
-        for (Outbox outbox : outboxes) { outbox.drain(shard, collector);
+        for (Outbox outbox : outboxes) {
+            outbox.drain(shard, collector);
         }
         parcel.finish(receiver);
     }
 
     void clear(int shard) {
-        for (Outbox outbox : outboxes) { outbox.clear(shard);
+        for (Outbox outbox : outboxes) {
+            outbox.clear(shard);
         }
     }
 
@@ -122,7 +126,8 @@ final class Exchange {
     private void addLocalTime() {
         combined.reset();
         for (Sender sender : senders) {
-            combined.add(sender.instance().outputWatermarkMillis(), sender.instance().isIdle());
+            combined.add(
+                    sender.instance().outputWatermarkMillis(), sender.instance().isIdle());
         }
     }
 
@@ -136,7 +141,8 @@ final class Exchange {
     void drainBySender(int shard, BiConsumer<InstanceId, Batch> receiver) {
         for (Sender sender : senders) {
             if (sender.outbox().hasRowsFor(shard)) {
-                sender.outbox().drain(shard, batch -> receiver.accept(sender.instance().id(), batch));
+                sender.outbox()
+                        .drain(shard, batch -> receiver.accept(sender.instance().id(), batch));
             }
         }
     }

@@ -69,9 +69,11 @@ public final class GraphSlice implements AutoCloseable {
         this.dataflow = new Dataflow(setup.name(), this.graph, 1, placement);
         this.instances = dataflow.instances();
         this.exchanges = List.copyOf(instances.exchanges());
-        this.messages = new SliceMessages(this.graph, placement, instances, dataflow.stateMemory().batches(), codec);
+        this.messages = new SliceMessages(
+                this.graph, placement, instances, dataflow.stateMemory().batches(), codec);
         dataflow.useBudget(budget);
-        dataflow.keepRowsOf(graph.sinks().stream().map(GraphNode.SinkNode::table).collect(Collectors.toSet()));
+        dataflow.keepRowsOf(
+                graph.sinks().stream().map(GraphNode.SinkNode::table).collect(Collectors.toSet()));
         restore(setup.position().toPart(graph).toInput(), name -> {
             throw new IllegalStateException("this part has no files");
         });
@@ -95,11 +97,6 @@ public final class GraphSlice implements AutoCloseable {
 
     public void openSplit(int source, String split) {
         dataflow.openSplit(source, split);
-    }
-
-    /** The splits of a source that are open here. */
-    public List<String> splits(int source) {
-        return instances.of(source).stream().map(instance -> instance.id().split()).toList();
     }
 
     /** Gives the next epoch rows of an open split. */
@@ -204,7 +201,9 @@ public final class GraphSlice implements AutoCloseable {
 
     /** Of the nodes that have instances here. */
     public List<NodeCounters> counters() {
-        return dataflow.counters().stream().filter(node -> !instances.running(node.index()).isEmpty()).toList();
+        return dataflow.counters().stream()
+                .filter(node -> !instances.running(node.index()).isEmpty())
+                .toList();
     }
 
     public List<SplitCounters> splitCounters() {
@@ -216,7 +215,8 @@ public final class GraphSlice implements AutoCloseable {
         List<Part> parts = new ArrayList<>();
         for (Exchange exchange : exchanges) {
             if (receives(exchange)) {
-                parts.add(new Part(PartName.of(exchange.edge()), true, () -> dataflow.parts().ofExchange(exchange)));
+                parts.add(new Part(PartName.of(exchange.edge()), true, () -> dataflow.parts()
+                        .ofExchange(exchange)));
             }
         }
         for (GraphNode node : graph.nodes()) {

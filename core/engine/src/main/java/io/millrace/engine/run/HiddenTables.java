@@ -107,7 +107,7 @@ final class HiddenTables {
         VersionedSink.Reader rows = null;
         int number = 0;
         for (VersionedSink sink : table.sinks()) {
-            var writer = LastingState.writerLineage(folder.lineage(), ++number);
+            var writer = folder.lineage().ofInsert(++number);
             VersionedSink.LegacyCopy copy = TableCalls.write(table.name(), () -> sink.legacyCopy(writer));
             if (copy != null) {
                 epoch = Math.max(epoch, copy.epoch());

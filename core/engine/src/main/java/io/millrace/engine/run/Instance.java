@@ -253,8 +253,9 @@ final class Instance implements OperatorContext, Output {
                     || watermark != watermarkMillis
                     || isIdleNow != isInputIdle
                     || isTimerDue();
-            if (due) { hasRun = true;
- watermarkMillis = watermark;
+            if (due) {
+                hasRun = true;
+                watermarkMillis = watermark;
                 endRound();
                 finishOutboxes();
                 rowsOutBeforeEpoch = rowsOut;

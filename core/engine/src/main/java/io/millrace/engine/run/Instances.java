@@ -44,8 +44,8 @@ final class Instances {
     }
 
     Instances(Graph graph, Placement placement, Factory factory, BatchStore store) {
- this.graph = graph;
- this.placement = placement;
+        this.graph = graph;
+        this.placement = placement;
         this.factory = factory;
         for (GraphNode node : graph.nodes()) {
             byNode.add(new TreeMap<>());
@@ -69,7 +69,9 @@ final class Instances {
 
     /** Those of a node that run here. */
     List<Instance> running(int node) {
-        return of(node).stream().filter(instance -> placement.runs(graph, node, instance.id())).toList();
+        return of(node).stream()
+                .filter(instance -> placement.runs(graph, node, instance.id()))
+                .toList();
     }
 
     Collection<Exchange> exchanges() {
@@ -84,7 +86,9 @@ final class Instances {
     void addShards() {
         for (GraphNode node : graph.nodes()) {
             for (int shard = 0; shard < shardCount(node); shard++) {
-                if (placement.hasShard(shard)) { add(node.index(), InstanceId.ofShard(shard)); }
+                if (placement.hasShard(shard)) {
+                    add(node.index(), InstanceId.ofShard(shard));
+                }
             }
         }
     }
@@ -153,7 +157,8 @@ final class Instances {
         for (GraphEdge edge : graph.outputs(node)) {
             if (edge.isForward()) {
                 add(edge.to(), id);
-            } else if (placement.runs(graph, node, id)) { exchangeOf(edge).addSender(instance);
+            } else if (placement.runs(graph, node, id)) {
+                exchangeOf(edge).addSender(instance);
             }
         }
         for (GraphEdge edge : existingReceivers) {

@@ -132,7 +132,7 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
                 continue;
             }
             int number = writers.merge(node.table(), 1, Integer::sum);
-            Lineage lineage = writerLineage(settings.folder().lineage(), number);
+            Lineage lineage = settings.folder().lineage().ofInsert(number);
             TableCalls.write(node.table(), () -> node.sink().resume(lineage))
                     .ifPresent(epoch -> remembered.put(node.index(), epoch));
         }
@@ -232,11 +232,6 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
                 LostInput.mark(settings.folder());
             }
         }
-    }
-
-    /** Two INSERTs into one table must not take each other for the same one that was started again. */
-    static Lineage writerLineage(Lineage lineage, int number) {
-        return number == 1 ? lineage : new Lineage(lineage.pipeline() + "#" + number, lineage.id());
     }
 
     private void restore(SavedState from) {

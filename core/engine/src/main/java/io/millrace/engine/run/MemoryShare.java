@@ -61,7 +61,8 @@ final class MemoryShare implements AutoCloseable {
     };
 
     static {
-        POOLS.forEach(pool -> pool.setCollectionUsageThreshold((long) (FULL * pool.getUsage().getMax())));
+        POOLS.forEach(pool ->
+                pool.setCollectionUsageThreshold((long) (FULL * pool.getUsage().getMax())));
     }
 
     MemoryShare(String pipeline) {

@@ -29,7 +29,9 @@ public record PartName(int node, @Nullable InstanceId instance, int place) {
         int shard = part.readInt();
         return new PartName(
                 node,
-                shard < 0 ? InstanceId.ofSplit(StateParts.node(graph, part.readUTF()), part.readUTF()) : InstanceId.ofShard(shard),
+                shard < 0
+                        ? InstanceId.ofSplit(StateParts.node(graph, part.readUTF()), part.readUTF())
+                        : InstanceId.ofShard(shard),
                 0);
     }
 

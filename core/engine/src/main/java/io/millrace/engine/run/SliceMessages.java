@@ -92,13 +92,19 @@ final class SliceMessages {
             receiver.drainInbox((batch, input) -> channel.send(
                     graph.level(node),
                     receiver.id().shard(),
-                    codec.encode(1 + 2 * Integer.BYTES, batch).put(FORWARD_ROWS).putInt(node).putInt(input).array()));
+                    codec.encode(1 + 2 * Integer.BYTES, batch)
+                            .put(FORWARD_ROWS)
+                            .putInt(node)
+                            .putInt(input)
+                            .array()));
         }
         forwardSenders.replaceAll((sender, sent) -> {
-            Watermarks.Summary time = new Watermarks.Summary(sender.outputWatermarkMillis(), 1, sender.isIdle() ? 1 : 0);
+            Watermarks.Summary time =
+                    new Watermarks.Summary(sender.outputWatermarkMillis(), 1, sender.isIdle() ? 1 : 0);
             if (!time.equals(sent)) {
                 byte[] message = timeMessage(FORWARD_TIME, sender.node().index(), sliceId, time);
-                levelsAbove(sender.node().index()).forEach(level -> channel.send(level, sender.id().shard(), message));
+                levelsAbove(sender.node().index())
+                        .forEach(level -> channel.send(level, sender.id().shard(), message));
             }
             return time;
         });
@@ -112,7 +118,8 @@ final class SliceMessages {
         sentTimes[index] = time;
         for (int lane = 0; lane < Lanes.COUNT; lane++) {
             int shard = lane;
-            exchange.drainBySender(shard, (sender, batch) -> channel.send(level, shard, rowsMessage(index, sender, batch)));
+            exchange.drainBySender(
+                    shard, (sender, batch) -> channel.send(level, shard, rowsMessage(index, sender, batch)));
             if (timeMessage != null) {
                 channel.send(level, shard, timeMessage);
             }
@@ -149,9 +156,13 @@ final class SliceMessages {
             case EXCHANGE_ROWS -> receiveRows(target, lane, in);
             case FORWARD_ROWS -> shard(target, lane).enqueue(in.getInt(), store.hold(codec.decode(in)));
             case EXCHANGE_TIME -> {
-                Map<Integer, Watermarks.Summary> bySlice = receivedTimes.computeIfAbsent(target, first -> new HashMap<>());
+                Map<Integer, Watermarks.Summary> bySlice =
+                        receivedTimes.computeIfAbsent(target, first -> new HashMap<>());
                 bySlice.put(in.getInt(), readTime(in));
-                exchanges.get(target).receiveTime(bySlice.values().stream().reduce(Watermarks.Summary.NONE, Watermarks.Summary::plus));
+                exchanges
+                        .get(target)
+                        .receiveTime(
+                                bySlice.values().stream().reduce(Watermarks.Summary.NONE, Watermarks.Summary::plus));
             }
             case FORWARD_TIME -> {
                 Watermarks.Summary time = readTime(in.position(in.position() + Integer.BYTES));
@@ -181,7 +192,8 @@ final class SliceMessages {
     /** All messages of the epoch have arrived: gives the exchanges their rows, in the order of the senders' names. */
     void deliver() {
         received.sort(Comparator.comparing(Received::sender));
-        received.forEach(rows -> exchanges.get(rows.exchange()).receive(rows.shard(), rows.batch(), rows.hasTruncation()));
+        received.forEach(
+                rows -> exchanges.get(rows.exchange()).receive(rows.shard(), rows.batch(), rows.hasTruncation()));
         received.clear();
     }
 }

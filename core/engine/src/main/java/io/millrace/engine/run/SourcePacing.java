@@ -25,10 +25,15 @@ final class SourcePacing {
     /** Of the loop: when queued rows last had their turn. */
     private long turnNanos = System.nanoTime();
 
-    SourcePacing(Pacer pacer, Graph graph, PipelineSettings settings) {
+    /** For sources that never wait. */
+    SourcePacing(Pacer pacer, int fullEpochRows) {
         this.account = pacer.account();
         this.gate = pacer.gate();
-        this.fullEpochRows = settings.maxEpochRows();
+        this.fullEpochRows = fullEpochRows;
+    }
+
+    SourcePacing(Pacer pacer, Graph graph, PipelineSettings settings) {
+        this(pacer, settings.maxEpochRows());
         Alignment place = settings.alignment();
         for (GraphNode.SourceNode node : graph.sources()) {
             if (!node.isBounded() && (place == null || !place.servedTopics().containsKey(node.table()))) {

@@ -19,10 +19,10 @@ import java.util.TreeMap;
  * <p>Follows Flink's {@code SourceCoordinator}: a group is where its slowest source is, a source where its slowest split that
  * is not idle is. Sources without a watermark yet, or with idle splits only, hold nobody up.
  */
-final class SplitAlignment {
+public final class SplitAlignment {
     private final Map<Integer, WatermarkAlignment> bySource = new TreeMap<>();
 
-    SplitAlignment(Graph graph) {
+    public SplitAlignment(Graph graph) {
         for (GraphNode.SourceNode source : graph.sources()) {
             if (source.alignment() != null) {
                 bySource.put(source.index(), source.alignment());
@@ -31,12 +31,12 @@ final class SplitAlignment {
     }
 
     /** Whether any source is aligned. */
-    boolean isAsked() {
+    public boolean isAsked() {
         return !bySource.isEmpty();
     }
 
     /** @param splits all splits, as they are after an epoch */
-    Set<SplitName> splitsAhead(List<SplitCounters> splits) {
+    public Set<SplitName> splitsAhead(List<SplitCounters> splits) {
         Map<String, Long> slowest = new HashMap<>();
         bySource.forEach((source, alignment) -> {
             Watermarks ofSource = new Watermarks();

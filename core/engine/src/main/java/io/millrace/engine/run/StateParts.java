@@ -131,7 +131,8 @@ public final class StateParts {
         int shard = part.readInt();
         InstanceId id =
                 shard < 0 ? InstanceId.ofSplit(node(part.readUTF()), part.readUTF()) : InstanceId.ofShard(shard);
-        if (shard < 0) { openSplit.accept(id.source(), id.split());
+        if (shard < 0) {
+            openSplit.accept(id.source(), id.split());
         }
         Instance instance = instance(node, id);
         long epoch = part.readLong();
@@ -166,10 +167,11 @@ public final class StateParts {
     }
 
     int node(String key) {
- return node(graph, key);
- }
+        return node(graph, key);
+    }
 
- static int node(Graph graph, String key) { int node = graph.keys().indexOf(key);
+    static int node(Graph graph, String key) {
+        int node = graph.keys().indexOf(key);
         if (node < 0) {
             throw anotherPlan(key);
         }

@@ -8,14 +8,14 @@ import io.millrace.engine.graph.GraphNode;
 import java.util.concurrent.Callable;
 
 /** Calls of the sources and sinks of tables. Whatever goes wrong there names the table. */
-final class TableCalls {
+public final class TableCalls {
     private TableCalls() {}
 
-    static <T> T read(String table, Callable<T> call) {
+    public static <T> T read(String table, Callable<T> call) {
         return run(table, "read", ErrorCode.UNAVAILABLE, call);
     }
 
-    static <T> T write(String table, Callable<T> call) {
+    public static <T> T write(String table, Callable<T> call) {
         return run(table, "written", ErrorCode.UNAVAILABLE, call);
     }
 

@@ -4,7 +4,7 @@ import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
 import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
-import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.graph.LoadedTables;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,17 +33,9 @@ final class TableLoading {
     TableLoading(Graph graph, SourceFeeds feeds, CatchUp catchUp) {
         this.feeds = feeds;
         this.catchUp = catchUp;
-        for (GraphNode node : graph.nodes()) {
-            if (node instanceof GraphNode.OperatorNode join
-                    && join.factory().unwrapped().waitsForTable()) {
-                tables.addAll(graph.upstream(join.index(), edge -> edge.to() != join.index() || edge.input() == 1));
-                events.addAll(graph.upstream(join.index(), edge -> true));
-            }
-        }
-        List<Integer> sources = graph.sources().stream().map(GraphNode::index).toList();
-        tables.retainAll(sources);
-        events.retainAll(sources);
-        events.removeAll(tables);
+        LoadedTables sources = LoadedTables.of(graph);
+        tables.addAll(sources.tables());
+        events.addAll(sources.events());
     }
 
     static boolean isMarked(EpochRecord epoch) {

@@ -43,7 +43,7 @@ record VersionedTable(String name, List<GraphNode.SinkNode> nodes, Lineage linea
     List<Long> lastEpochs(String id) {
         List<Long> epochs = new ArrayList<>();
         for (VersionedSink sink : sinks()) {
-            Lineage writer = LastingState.writerLineage(new Lineage(lineage.pipeline(), id), epochs.size() + 1);
+            Lineage writer = new Lineage(lineage.pipeline(), id).ofInsert(epochs.size() + 1);
             epochs.add(TableCalls.write(name, () -> sink.lastEpoch(writer)));
         }
         return epochs;
@@ -53,7 +53,7 @@ record VersionedTable(String name, List<GraphNode.SinkNode> nodes, Lineage linea
     void fence() {
         int number = 0;
         for (VersionedSink sink : sinks()) {
-            Lineage writer = LastingState.writerLineage(lineage, ++number);
+            Lineage writer = lineage.ofInsert(++number);
             var unused = TableCalls.write(name, () -> sink.resume(writer));
         }
     }

@@ -11,6 +11,7 @@ import io.millrace.spill.RecordWriter;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.io.Serializable;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.flink.table.data.DecimalData;
@@ -32,7 +33,8 @@ final class CovarianceAccumulators extends Accumulators {
 
     private @Nullable Sums[] sums = {};
 
-    private record Sums(long count, ExactSum x, ExactSum y, ExactSum xx, ExactSum yy, ExactSum xy) {
+    private record Sums(long count, ExactSum x, ExactSum y, ExactSum xx, ExactSum yy, ExactSum xy)
+            implements Serializable {
         static final Sums NONE = new Sums(0, ExactSum.ZERO, ExactSum.ZERO, ExactSum.ZERO, ExactSum.ZERO, ExactSum.ZERO);
 
         static Sums of(ExactSum x, ExactSum y) {

@@ -2,13 +2,15 @@ package io.millrace.operators.aggregate;
 
 import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
+import java.io.Serializable;
 import java.math.BigInteger;
 
 /**
  * A sum without rounding or overflow: {@code mantissa * 2^exponent}, and how many of its terms were not finite. Equal sums are equal
  * records, whatever the order of their terms. The counts are negative in a partial sum that retracts such terms.
  */
-record ExactSum(BigInteger mantissa, int exponent, long nans, long positiveInfinities, long negativeInfinities) {
+record ExactSum(BigInteger mantissa, int exponent, long nans, long positiveInfinities, long negativeInfinities)
+        implements Serializable {
     static final ExactSum ZERO = of(0);
 
     /** The count of a term that no retraction is to remove. */

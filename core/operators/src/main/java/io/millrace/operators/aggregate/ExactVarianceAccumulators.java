@@ -10,6 +10,7 @@ import io.millrace.state.ColumnSerializer;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.io.Serializable;
 import java.util.Arrays;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.logical.ArrayType;
@@ -33,7 +34,7 @@ final class ExactVarianceAccumulators extends Accumulators {
     private final LogicalType argumentType;
     private @Nullable Moments[] moments = {};
 
-    private record Moments(long count, ExactSum sum, ExactSum squares) {
+    private record Moments(long count, ExactSum sum, ExactSum squares) implements Serializable {
         static final Moments NONE = new Moments(0, ExactSum.ZERO, ExactSum.ZERO);
 
         Moments plus(Moments other) {

@@ -3,6 +3,7 @@ package io.millrace.operators.aggregate;
 import io.millrace.data.Column;
 import io.millrace.data.ColumnBuilder;
 import io.millrace.data.ObjectColumn;
+import io.millrace.data.Portable;
 import io.millrace.data.Values;
 import io.millrace.expression.user.AggregateFunctionCall;
 import io.millrace.expression.user.FunctionRuntime;
@@ -15,6 +16,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.VarCharType;
@@ -22,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Functions given as objects, those of users among them: the general path, a row at a time. A group's accumulator is the
- * function's own object, made when the first row comes. Between a local and a global aggregate it travels as it is, in the
- * process only; in a snapshot it is written as Flink's serializer for the accumulator's type writes it.
+ * function's own object, made when the first row comes. Between a local and a global aggregate it travels as it is within a
+ * process; to another process and in a snapshot it is written as Flink's serializer for the accumulator's type writes it.
  */
 final class FunctionAccumulators extends Accumulators {
     private static final int ASSUMED_ACCUMULATOR_BYTES = 128;
@@ -36,6 +38,24 @@ final class FunctionAccumulators extends Accumulators {
     private final LogicalType accumulatorType;
     private final LogicalType resultType;
     private @Nullable Object[] accumulators = {};
+
+    /** An accumulator on its way to the next phase. */
+    private final class Partial implements Portable {
+        private final Object accumulator;
+
+        Partial(Object accumulator) {
+            this.accumulator = accumulator;
+        }
+
+        @Override
+        public byte[] portableForm() {
+            ColumnBuilder internal = ColumnBuilder.of(accumulatorType);
+            internal.appendInternal(function.toInternal(accumulator));
+            RecordWriter record = new RecordWriter();
+            codec(accumulatorType).write(new Column[] {internal.build()}, 0, record);
+            return record.finish();
+        }
+    }
 
     FunctionAccumulators(
             ObjectAggregate aggregate,
@@ -89,8 +109,13 @@ final class FunctionAccumulators extends Accumulators {
         ObjectColumn column = (ObjectColumn) others[0];
         for (int row = 0; row < count; row++) {
             Object other = column.get(row);
-            if (other != null) {
-                function.merge(accumulator(slots[row]), other);
+            if (other instanceof Partial partial) {
+                function.merge(accumulator(slots[row]), partial.accumulator);
+            } else if (other instanceof byte[] record) {
+                Column internal = codec(accumulatorType).read(new RecordReader[] {new RecordReader(record)}, 1)[0];
+                function.merge(
+                        accumulator(slots[row]),
+                        function.toExternal(Objects.requireNonNull(Values.get(internal, accumulatorType, 0))));
             }
         }
     }
@@ -128,7 +153,8 @@ final class FunctionAccumulators extends Accumulators {
     Column[] accumulatorColumns(int[] slots, int count) {
         @Nullable Object[] gathered = new @Nullable Object[count];
         for (int i = 0; i < count; i++) {
-            gathered[i] = accumulators[slots[i]];
+            Object accumulator = accumulators[slots[i]];
+            gathered[i] = accumulator == null ? null : new Partial(accumulator);
         }
         return new Column[] {new ObjectColumn(gathered, count)};
     }

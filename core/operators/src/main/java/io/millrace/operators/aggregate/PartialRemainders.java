@@ -3,6 +3,7 @@ package io.millrace.operators.aggregate;
 import io.millrace.data.Batch;
 import io.millrace.data.Column;
 import io.millrace.data.ObjectColumn;
+import java.io.Serializable;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param byColumn by the position of a sum among the accumulator columns
  */
-record PartialRemainders(Map<Integer, ExactSum> byColumn) {
+record PartialRemainders(Map<Integer, ExactSum> byColumn) implements Serializable {
     /** The columns with one more, if there are sums; it is null in rows without a remainder. */
     static Column[] append(Column[] columns, Accumulators[] accumulators, int[] slots, int count) {
         @Nullable PartialRemainders[] rows = null;

@@ -1,5 +1,9 @@
 package io.millrace.operators.aggregate;
 
+import io.millrace.data.ObjectColumn;
+import io.millrace.data.Portable;
+import java.io.Serializable;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -7,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The values of one group, for functions that must keep them all: as Flink's internal data structures, each with a number
  * of occurrences, which is below zero for values that were taken back before they came.
  */
-abstract class ValueBag {
+abstract class ValueBag implements Portable {
     /** What stands between the values of LISTAGG. */
     String delimiter = ",";
 
@@ -37,5 +41,16 @@ abstract class ValueBag {
                 retract(values.get(i));
             }
         }
+    }
+
+    /** What {@link #listTo} gives, as one value. */
+    record Listing(ObjectColumn values, List<Long> occurrences, String delimiter) implements Serializable {}
+
+    @Override
+    public Listing portableForm() {
+        List<@Nullable Object> values = new ArrayList<>();
+        List<Long> occurrences = new ArrayList<>();
+        listTo(values, occurrences);
+        return new Listing(new ObjectColumn(values.toArray(), values.size()), occurrences, delimiter);
     }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Functions that keep all values of a group in a {@link ValueBag}: the general path, a value at a time. The accumulator is
- * one column, in Flink a structured value; here it holds the bags themselves, which travel in the process only.
+ * one column, in Flink a structured value; here it holds the bags themselves, or their listings if they come from another process.
  */
 final class ValuesAccumulators extends Accumulators {
     private static final int ASSUMED_BAG_BYTES = 128;
@@ -145,16 +145,12 @@ final class ValuesAccumulators extends Accumulators {
     @Override
     void merge(Column[] accumulators, int[] slots, int count) {
         ObjectColumn others = (ObjectColumn) accumulators[0];
-        List<@Nullable Object> values = new ArrayList<>();
-        List<Long> occurrences = new ArrayList<>();
         for (int row = 0; row < count; row++) {
-            if (others.get(row) instanceof ValueBag other) {
-                values.clear();
-                occurrences.clear();
-                other.listTo(values, occurrences);
+            Object value = others.get(row);
+            if ((value instanceof ValueBag local ? local.portableForm() : value) instanceof ValueBag.Listing other) {
                 ValueBag bag = bag(slots[row]);
-                bag.delimiter = other.delimiter;
-                addAll(bag, values, occurrences);
+                bag.delimiter = other.delimiter();
+                addAll(bag, Arrays.asList(other.values().values()), other.occurrences());
             }
         }
     }

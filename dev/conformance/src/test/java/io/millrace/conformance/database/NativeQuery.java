@@ -145,7 +145,7 @@ final class NativeQuery {
             this.largestEpoch = Math.max(LARGEST_EPOCH, IntStream.of(sizes).sum() / 10);
             if (cut == Cut.RANDOM) {
                 evictEverything();
- compareWithSlices(seed);
+                compareWithSlices(seed);
             }
         }
 

@@ -55,7 +55,7 @@ final class EngineRun extends StreamRun {
         this.mode = mode;
         if (mode == Mode.RANDOM) {
             evictEverything();
- compareWithSlices(graph.nodes().size());
+            compareWithSlices(graph.nodes().size());
         }
     }
 

@@ -1,0 +1,27 @@
+package io.millrace.engine.job;
+
+/** The names of the blobs in a lane. Those of a pipeline begin with its index in the job. */
+final class BlobNames {
+    /** Followed by an epoch: output that may not have been delivered. */
+    static final String OUTPUT = "output/";
+
+    /** The tail's record of the checkpoint. */
+    static final String CHECKPOINT = "checkpoint";
+
+    private BlobNames() {}
+
+    /** Followed by a {@link io.millrace.engine.run.PartName}: a part of a snapshot, as a state folder has it. */
+    static String parts(int pipeline) {
+        return pipeline + "/part/";
+    }
+
+    /** Followed by the name of a spilled file. */
+    static String files(int pipeline) {
+        return pipeline + "/file/";
+    }
+
+    /** The {@link io.millrace.engine.recovery.Frontier} of a source's splits in the lane, as JSON. */
+    static String source(int pipeline, int source) {
+        return pipeline + "/source/" + source;
+    }
+}

@@ -1,0 +1,213 @@
+package io.millrace.engine.job;
+
+import io.millrace.data.Limits;
+import io.millrace.engine.run.Lanes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first task of a job, and its only source. It begins a round when the {@link Tail} has seen the end of the one before, so one epoch is in
+ * flight at a time, and each epoch can depend on what the last one has reported.
+ *
+ * <p>The host calls {@link #poll} and {@link #state} on one thread, and places the tail in the same process.
+ */
+public final class Conductor implements AutoCloseable {
+    /** As the result of {@link #poll}: there is nothing to do until it wakes the host. */
+    public static final long IDLE = Long.MAX_VALUE;
+
+    /** As the result of {@link #poll}: the job has ended. */
+    public static final long ENDED = -1;
+
+    private static final long MAX_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Epochs follow each other so fast that the fullest queue of a source is about half full. */
+    private static final long TARGET_ROWS = Limits.SOURCE_QUEUE_ROWS / 2;
+
+    private static final Map<String, Conductor> OF_PROCESS = new ConcurrentHashMap<>();
+
+    private final String id = UUID.randomUUID().toString();
+    private final JobPlan plan;
+    private final JobLog log;
+    private final boolean exports;
+    private final Runnable wake;
+    private final List<PipelineFeedback> pipelines = new ArrayList<>();
+
+    // From the tail.
+    private volatile @Nullable Report report;
+    private volatile boolean needsWholeCheckpoint;
+    private volatile boolean hasFinished;
+
+    private State state;
+    private @Nullable Tick inFlight;
+    private @Nullable InputCut cut;
+    private boolean isReady;
+    private boolean isWhole = true;
+    private boolean hasSentLast;
+    private long begunNanos = System.nanoTime();
+    private long periodNanos;
+    private long lastGapNanos = MAX_PERIOD_NANOS;
+
+    /**
+     * What it keeps in a checkpoint.
+     *
+     * @param epoch the last one that has begun, and which the checkpoint includes
+     * @param imported how many chunks of the initial state it has sent
+     */
+    public record State(long epoch, long clockMillis, long imported) {
+        public static State initial(JobPlan plan) {
+            return new State(
+                    0,
+                    IntStream.range(0, plan.size())
+                            .mapToLong(index -> plan.pipeline(index).position().clockMillis())
+                            .max()
+                            .orElseThrow(),
+                    0);
+        }
+    }
+
+    /**
+     * @param log closed with this
+     * @param exports whether the job only hands its state back
+     * @param wake has the host call {@link #poll} soon; from any thread
+     */
+    public Conductor(JobPlan plan, JobLog log, State restored, boolean exports, Runnable wake) {
+        this.plan = plan;
+        this.log = log;
+        this.state = restored;
+        this.exports = exports;
+        this.wake = wake;
+        for (int index = 0; index < plan.size(); index++) {
+            pipelines.add(new PipelineFeedback(plan, index, pipelines));
+        }
+        OF_PROCESS.put(id, this);
+    }
+
+    static Conductor find(String id) {
+        Conductor found = OF_PROCESS.get(id);
+        if (found == null) {
+            throw new IllegalStateException("The first and the last task of the job have to run in the same process.");
+        }
+        return found;
+    }
+
+    public State state() {
+        return state;
+    }
+
+    /**
+     * Sends frames to stage 0, if any are due.
+     *
+     * @return the nanoseconds after which it is to be called again, {@link #IDLE} or {@link #ENDED}
+     */
+    public long poll(Consumer<byte[]> out) {
+        Report ended = report;
+        if (hasFinished) {
+            return ENDED;
+        } else if (inFlight != null && ended == null) {
+            return IDLE;
+        } else if (inFlight != null && ended != null) {
+            take(inFlight, ended);
+        }
+        if (!exports && state.imported() < log.importCount()) {
+            importSome(out);
+            return 0;
+        }
+        long leftNanos = periodNanos - (System.nanoTime() - begunNanos);
+        if (hasSentLast || leftNanos > 0) {
+            return hasSentLast ? IDLE : leftNanos;
+        }
+        begin(nextTick(), out);
+        return IDLE;
+    }
+
+    private void take(Tick tick, Report ended) {
+        inFlight = null;
+        report = null;
+        isReady = ended.input().isReady();
+        isWhole = ended.input().isWhole();
+        for (int index = 0; index < plan.size(); index++) {
+            pipelines.get(index).take(ended.of(index));
+        }
+        long rows = tick.kind() == Tick.Kind.RUN ? ended.input().mostRows() : 0;
+        periodNanos = rows == 0 ? MAX_PERIOD_NANOS : Math.min(MAX_PERIOD_NANOS, lastGapNanos * TARGET_ROWS / rows);
+    }
+
+    private void importSome(Consumer<byte[]> out) {
+        Frames frames = new Frames(out, false);
+        List<byte[]> chunks = log.readImport(state.imported());
+        for (byte[] bytes : chunks) {
+            StateChunk chunk = StateChunk.decode(ByteBuffer.wrap(bytes));
+            frames.send(chunk.lane(), Message.of(Message.Type.STATE, chunk.stage(), 0, bytes));
+        }
+        frames.flush();
+        state = new State(state.epoch(), state.clockMillis(), state.imported() + chunks.size());
+    }
+
+    private Tick nextTick() {
+        // Under a steady backlog, checkpoints might otherwise always fall within a cut, and nothing would be delivered.
+        if (!exports && plan.isGated() && (cut == null || (isWhole && !needsWholeCheckpoint))) {
+            cut = log.newestCut();
+        }
+        if (exports || !isReady || (plan.isGated() && cut == null)) {
+            hasSentLast = exports;
+            return new Tick(
+                    id,
+                    exports ? Tick.Kind.EXPORT : Tick.Kind.START,
+                    state.epoch(),
+                    state.clockMillis(),
+                    Map.of(),
+                    null,
+                    false);
+        }
+        state = new State(
+                state.epoch() + 1, Math.max(state.clockMillis(), System.currentTimeMillis()), state.imported());
+        Map<Integer, Tick.ForPipeline> next = new HashMap<>();
+        for (int index = 0; index < plan.size(); index++) {
+            next.put(index, pipelines.get(index).next());
+        }
+        next.values().removeIf(Tick.ForPipeline.NOTHING::equals);
+        hasSentLast = pipelines.stream().allMatch(PipelineFeedback::haveAllEnded);
+        return new Tick(id, Tick.Kind.RUN, state.epoch(), state.clockMillis(), next, cut, hasSentLast);
+    }
+
+    private void begin(Tick tick, Consumer<byte[]> out) {
+        long now = System.nanoTime();
+        lastGapNanos = Math.min(MAX_PERIOD_NANOS, now - begunNanos);
+        begunNanos = now;
+        inFlight = tick;
+        Frames frames = new Frames(out, false);
+        Message message = Message.of(Message.Type.TICK, 0, 0, Message.json(tick));
+        Lanes.ALL.forEach(lane -> frames.send(lane, message));
+        frames.endRound(Lanes.ALL);
+    }
+
+    void roundEnded(Report merged) {
+        report = merged;
+        wake.run();
+    }
+
+    void checkpointTaken(boolean wasWhole) {
+        needsWholeCheckpoint = !wasWhole;
+    }
+
+    /** All output has been delivered, or all state exported. */
+    void finish() {
+        hasFinished = true;
+        wake.run();
+    }
+
+    @Override
+    public void close() {
+        OF_PROCESS.remove(id);
+        log.close();
+    }
+}

@@ -1,0 +1,252 @@
+package io.millrace.engine.job;
+
+import io.millrace.data.BatchCodec;
+import io.millrace.dataflow.Source;
+import io.millrace.engine.epoch.Watermarks;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.recovery.Frontier;
+import io.millrace.engine.run.CloseSteps;
+import io.millrace.engine.run.GraphSlice;
+import io.millrace.engine.run.SliceInput;
+import io.millrace.engine.run.SplitAlignment;
+import io.millrace.engine.run.SplitCounters;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The slice of one pipeline in one task of a stage, with its input, its output and its state. */
+final class HostedSlice implements AutoCloseable {
+    private final Stage.Context context;
+    private final JobPlan plan;
+    private final int pipeline;
+    private final GraphSlice slice;
+    private final SliceState state;
+    private final SliceOutput output;
+    private final LinkedInput linked;
+    private final boolean reportsSplits;
+    private final Map<Integer, Long> reportedWatermarks = new HashMap<>();
+    private final Set<Integer> ownSources = new TreeSet<>();
+
+    /** By checkpoint that is not known to be complete. */
+    private final NavigableMap<Long, Map<Integer, Frontier>> uncommitted = new TreeMap<>();
+
+    private Map<Integer, Frontier> frontiers = Map.of();
+
+    /** Null except in stage 0. */
+    private @Nullable SliceInput input;
+
+    /** @param start the first round, which says where the restored state is */
+    HostedSlice(Stage.Context context, int pipeline, Tick start) {
+        this.context = context;
+        this.plan = context.plan();
+        this.pipeline = pipeline;
+        int level = plan.levelIn(pipeline, context.stage());
+        BatchCodec codec = plan.newCodec();
+        JobPipeline own = plan.pipeline(pipeline);
+        GraphSlice.Setup setup = new GraphSlice.Setup(
+                own.name(),
+                context.sliceId(),
+                level,
+                context.lanes(),
+                own.position().after(start.epoch(), start.clockMillis()));
+        this.slice = new GraphSlice(plan.graph(pipeline), setup, context.budget(), codec);
+        this.state = new SliceState(plan, pipeline, context.blobs());
+        this.output = new SliceOutput(context, pipeline, codec);
+        this.reportsSplits = level == 0 && new SplitAlignment(plan.graph(pipeline)).isAsked();
+        this.linked = new LinkedInput(
+                plan.links().stream()
+                        .filter(link -> link.reader() == pipeline
+                                && plan.stageOf(pipeline, 0) == context.stage()
+                                && context.lanes().contains(plan.laneOfSource(pipeline, link.source())))
+                        .toList(),
+                codec);
+    }
+
+    /** Restores the state, and starts to read. */
+    void open(Tick start, Runnable onInput) throws IOException {
+        state.restore(slice);
+        if (context.stage() != 0) {
+            return;
+        }
+        Map<Integer, Source> sources = new TreeMap<>();
+        Map<Integer, Frontier> from = new TreeMap<>();
+        for (GraphNode.SourceNode node : plan.externalSources(pipeline)) {
+            int index = node.index();
+            if (plan.isDivided(pipeline, index) || context.lanes().contains(plan.laneOfSource(pipeline, index))) {
+                Source source = plan.createSource(node);
+                sources.put(index, source);
+                if (plan.isDivided(pipeline, index)) {
+                    source.restrictTo(split -> context.lanes().contains(plan.laneOfSplit(pipeline, index, split)));
+                }
+                Optional.ofNullable(state.frontierOf(index)).ifPresent(frontier -> from.put(index, frontier));
+            }
+        }
+        ownSources.addAll(sources.keySet());
+        long downtimeMillis = from.isEmpty() ? 0 : Math.max(1, System.currentTimeMillis() - start.clockMillis());
+        boolean isCutAnywhere = plan.isGated()
+                || IntStream.range(0, plan.size())
+                                .map(each -> plan.externalSources(each).size())
+                                .sum()
+                        > 1;
+        JobPipeline own = plan.pipeline(pipeline);
+        input = new SliceInput(
+                plan.graph(pipeline),
+                sources,
+                new SliceInput.Setup(own.name(), from, own.skips(), isCutAnywhere, downtimeMillis, onInput));
+    }
+
+    int pipeline() {
+        return pipeline;
+    }
+
+    GraphSlice slice() {
+        return slice;
+    }
+
+    @Nullable
+    SliceInput input() {
+        return input;
+    }
+
+    void receive(int lane, Message message) {
+        switch (message.type()) {
+            case SLICE -> slice.receive(lane, message.body());
+            case LINK_ROWS -> linked.receiveRows(message.body());
+            case LINK_TIME -> linked.receiveTime(message.body());
+            default -> throw new IllegalStateException("a slice takes no message of type " + message.type());
+        }
+    }
+
+    /** Takes what any round says. */
+    void follow(Tick tick) {
+        Tick.ForPipeline own = tick.of(pipeline);
+        own.endedSources().forEach(slice::finishSource);
+        slice.setLoadingTables(own.isLoadingTables());
+        slice.followExchanges(own.exchangeWatermarks());
+        if (input != null) {
+            input.holdBack(own.heldSplits(), own.heldSources());
+        }
+    }
+
+    /** Runs an epoch, whose rows from outside it has been given. */
+    void run(Tick tick) {
+        linked.feed(slice, tick.of(pipeline).endedSources());
+        List<GraphSlice.SinkRows> written = slice.run(
+                plan.pipeline(pipeline).position().epoch() + tick.epoch(),
+                tick.clockMillis(),
+                (level, lane, body) -> context.frames()
+                        .send(lane, Message.of(Message.Type.SLICE, plan.stageOf(pipeline, level), pipeline, body)));
+        output.sendDeadLetters(tick.epoch(), input == null ? slice.takeDeadLetters() : input.takeDeadLetters(slice));
+        written.forEach(rows -> output.send(tick.epoch(), rows));
+        output.sendTimes(slice);
+    }
+
+    Report.OfPipeline report(Tick tick) {
+        Map<Integer, Long> moved = new HashMap<>();
+        if (context.lanes().contains(0)) {
+            slice.exchangeWatermarks().forEach((exchange, millis) -> {
+                if (millis
+                        != reportedWatermarks
+                                .getOrDefault(exchange, Watermarks.UNKNOWN)
+                                .longValue()) {
+                    moved.put(exchange, millis);
+                }
+            });
+            reportedWatermarks.putAll(moved);
+        }
+        if (input == null) {
+            return new Report.OfPipeline(Set.of(), Set.of(), moved, reportsSplits ? slice.splitCounters() : List.of());
+        }
+        Set<Integer> unread = tick.kind() == Tick.Kind.RUN ? input.unreadSources() : ownSources;
+        return new Report.OfPipeline(
+                input.openSources(), unread, moved, reportsSplits ? slice.splitCounters() : List.of());
+    }
+
+    /** Sends the tail its part of a checkpoint. */
+    void beforeCheckpoint() {
+        output.flush();
+        frontiers = input == null ? Map.of() : input.frontiers();
+        byte[] json = Message.json(progress());
+        context.sendToTail(
+                Message.Type.PROGRESS,
+                pipeline,
+                ByteBuffer.allocate(Integer.BYTES + json.length)
+                        .putInt(context.sliceId())
+                        .put(json)
+                        .array());
+    }
+
+    private PipelineProgress progress() {
+        Map<Integer, Watermarks.Summary> times = new TreeMap<>();
+        plan.graph(pipeline).sinks().forEach(sink -> times.put(sink.index(), slice.sinkTime(sink.index())));
+        SliceInput own = input;
+        List<Source> sources =
+                own == null ? List.of() : ownSources.stream().map(own::source).toList();
+        return new PipelineProgress(
+                slice.counters(),
+                splits(),
+                slice.leftOutRows(),
+                times,
+                output.deadLetters(),
+                sources.stream()
+                        .map(Source::waitingFor)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null),
+                sources.stream()
+                        .map(Source::problem)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null));
+    }
+
+    private List<PipelineProgress.Split> splits() {
+        SliceInput own = input;
+        Map<Integer, Map<String, Long>> lags = new HashMap<>();
+        List<PipelineProgress.Split> splits = new ArrayList<>();
+        for (SplitCounters split : slice.splitCounters()) {
+            splits.add(
+                    own == null
+                            ? new PipelineProgress.Split(split, null, 0, 0L)
+                            : new PipelineProgress.Split(
+                                    split,
+                                    own.source(split.source()).logId(split.split()),
+                                    frontiers
+                                            .getOrDefault(split.source(), Frontier.UNREAD)
+                                            .positions()
+                                            .getOrDefault(split.split(), 0L),
+                                    lags.computeIfAbsent(split.source(), own::lag)
+                                            .get(split.split())));
+        }
+        return splits;
+    }
+
+    void checkpoint(long id) throws IOException {
+        state.save(slice, frontiers);
+        uncommitted.put(id, frontiers);
+    }
+
+    void checkpointCompleted(long id) {
+        Map.Entry<Long, Map<Integer, Frontier>> newest = uncommitted.floorEntry(id);
+        if (newest != null && input != null) {
+            input.commit(newest.getValue());
+        }
+        uncommitted.headMap(id, true).clear();
+    }
+
+    @Override
+    public void close() {
+        CloseSteps.runAll(input == null ? List.of(slice::close) : List.of(input::close, slice::close));
+    }
+}

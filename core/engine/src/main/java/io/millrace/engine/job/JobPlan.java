@@ -1,0 +1,231 @@
+package io.millrace.engine.job;
+
+import io.millrace.data.BatchCodec;
+import io.millrace.dataflow.Connectors;
+import io.millrace.dataflow.Sink;
+import io.millrace.dataflow.Source;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.run.InstanceId;
+import io.millrace.engine.run.Lanes;
+import io.millrace.engine.run.PartName;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The compiled pipelines of a job, and where their instances run. Immutable; the tasks of a process share it.
+ *
+ * <p>An epoch passes through <em>stages</em>, and then the tail. All splits that are read from outside run in stage 0. A pipeline that
+ * {@linkplain TableLink reads tables of the job} begins in the stage behind their sinks, and each of its levels is a further stage.
+ */
+public final class JobPlan {
+    private final List<JobPipeline> pipelines;
+    private final List<Graph> graphs = new ArrayList<>();
+    private final List<TableLink> links = new ArrayList<>();
+    private final int[] firstStages;
+    private final ClassLoader classes;
+
+    /**
+     * @param pipelines each after those whose tables it reads
+     * @param classes finds the classes of user-defined functions
+     */
+    public JobPlan(List<JobPipeline> pipelines, Connectors connectors, ClassLoader classes) {
+        this.pipelines = List.copyOf(pipelines);
+        this.classes = classes;
+        this.firstStages = new int[pipelines.size()];
+        for (int reader = 0; reader < pipelines.size(); reader++) {
+            graphs.add(pipelines.get(reader).compiler().apply(new TemplateConnectors(connectors)));
+            for (GraphNode.SourceNode source : graph(reader).sources()) {
+                link(reader, source);
+            }
+        }
+    }
+
+    private void link(int reader, GraphNode.SourceNode source) {
+        String topic = pipeline(reader).tables().read().get(source.table());
+        if (topic == null || !(source.source() instanceof TemplateConnectors.SourceTemplate template)) {
+            return;
+        }
+        for (int writer = 0; writer < reader; writer++) {
+            Map<String, String> written = pipeline(writer).tables().written();
+            List<GraphNode.SinkNode> sinks = graph(writer).sinks().stream()
+                    .filter(sink -> topic.equals(written.get(sink.table())))
+                    .toList();
+            Map<Integer, List<Integer>> columns = sinks.isEmpty() ? null : TableLink.match(sinks, template.request());
+            if (columns != null) {
+                links.add(new TableLink(
+                        writer,
+                        reader,
+                        source.index(),
+                        topic,
+                        template.request().producedType(),
+                        columns));
+                for (GraphNode.SinkNode sink : sinks) {
+                    firstStages[reader] = Math.max(
+                            firstStages[reader],
+                            firstStages[writer] + graph(writer).level(sink.index()) + 1);
+                }
+                return;
+            }
+        }
+    }
+
+    public int size() {
+        return pipelines.size();
+    }
+
+    public JobPipeline pipeline(int index) {
+        return pipelines.get(index);
+    }
+
+    /** Its sources and sinks cannot be used. */
+    public Graph graph(int pipeline) {
+        return graphs.get(pipeline);
+    }
+
+    BatchCodec newCodec() {
+        return new BatchCodec(classes);
+    }
+
+    /** Also the number of the tail. */
+    public int stageCount() {
+        return IntStream.range(0, size())
+                .map(index -> firstStages[index] + graph(index).levelCount())
+                .max()
+                .orElse(1);
+    }
+
+    /** Where a pipeline's shards of a level run; for level 0, its linked sources. */
+    int stageOf(int pipeline, int level) {
+        return firstStages[pipeline] + level;
+    }
+
+    /** The level of a pipeline's slices in a stage; -1 if it has none there. */
+    int levelIn(int pipeline, int stage) {
+        int level = stage - firstStages[pipeline];
+        if (stage == 0) {
+            return externalSources(pipeline).isEmpty() ? -1 : 0;
+        }
+        return level < 0 || level >= graph(pipeline).levelCount() ? -1 : level;
+    }
+
+    /** What runs in a stage, for people. */
+    public String describe(int stage) {
+        Set<String> parts = new LinkedHashSet<>();
+        for (int index = 0; index < size(); index++) {
+            int level = levelIn(index, stage);
+            if (level == 0 && stage == 0) {
+                externalSources(index).forEach(source -> parts.add("read " + source.table()));
+            } else if (level == 0) {
+                parts.add(pipeline(index).name() + ": input");
+            } else if (level > 0) {
+                Graph graph = graph(index);
+                parts.add(graph.nodes().stream()
+                        .filter(node -> graph.level(node.index()) == level
+                                && node.inputs().stream().anyMatch(edge -> !edge.isForward()))
+                        .map(GraphNode::name)
+                        .distinct()
+                        .collect(Collectors.joining(", ", pipeline(index).name() + ": ", "")));
+            }
+        }
+        return String.join("; ", parts);
+    }
+
+    List<TableLink> links() {
+        return links;
+    }
+
+    @Nullable
+    TableLink linkTo(int reader, int source) {
+        return links.stream()
+                .filter(link -> link.reader() == reader && link.source() == source)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** The sources of a pipeline that are not linked. */
+    public List<GraphNode.SourceNode> externalSources(int pipeline) {
+        return graph(pipeline).sources().stream()
+                .filter(source -> linkTo(pipeline, source.index()) == null)
+                .toList();
+    }
+
+    /** Those of them that are read only up to an {@link InputCut}. */
+    public List<GraphNode.SourceNode> gatedSources(int pipeline) {
+        return externalSources(pipeline).stream()
+                .filter(source -> pipeline(pipeline).tables().gated().contains(source.table()))
+                .toList();
+    }
+
+    public boolean isGated() {
+        return IntStream.range(0, size()).anyMatch(index -> !gatedSources(index).isEmpty());
+    }
+
+    /** A source that the caller may read, and has to close. */
+    public Source createSource(GraphNode.SourceNode node) {
+        return node.source() instanceof TemplateConnectors.SourceTemplate template ? template.create() : node.source();
+    }
+
+    Sink createSink(GraphNode.SinkNode node) {
+        return ((TemplateConnectors.SinkTemplate) node.sink()).create();
+    }
+
+    /** Whether the splits of a source are in several lanes. */
+    boolean isDivided(int pipeline, int source) {
+        return ((GraphNode.SourceNode) graph(pipeline).nodes().get(source))
+                        .source()
+                        .isDivisible()
+                && linkTo(pipeline, source) == null;
+    }
+
+    /** The lane of a source that is not divided. */
+    int laneOfSource(int pipeline, int source) {
+        return Lanes.spread(pipeline + source);
+    }
+
+    /** All readers of a partition have it in the same lane, so that one task can keep them at the same offset. */
+    int laneOfSplit(int pipeline, int source, String split) {
+        if (!isDivided(pipeline, source)) {
+            return laneOfSource(pipeline, source);
+        }
+        int dash = split.lastIndexOf('-');
+        String number = split.substring(dash + 1);
+        boolean isNumbered = dash >= 0
+                && !number.isEmpty()
+                && number.length() < 10
+                && number.chars().allMatch(Character::isDigit);
+        return Lanes.spread(
+                isNumbered ? split.substring(0, dash).hashCode() + Integer.parseInt(number) : split.hashCode());
+    }
+
+    int laneOf(int pipeline, InstanceId instance) {
+        return instance.shard() >= 0 ? instance.shard() : laneOfSplit(pipeline, instance.source(), instance.split());
+    }
+
+    int stageOfSource(int pipeline, int source) {
+        return linkTo(pipeline, source) == null ? 0 : firstStages[pipeline];
+    }
+
+    int stageOf(int pipeline, PartName part) {
+        InstanceId instance = part.instance();
+        return instance != null && instance.shard() < 0
+                ? stageOfSource(pipeline, instance.source())
+                : stageOf(pipeline, part.level(graph(pipeline)));
+    }
+
+    /**
+     * Whether each lane delivers its own rows to a sink, rather than the tail all of them. A key of inserted rows may come in any lane, and
+     * only the tail knows whether a checkpoint ends within a cut.
+     */
+    boolean isDivided(GraphNode.SinkNode sink) {
+        return sink.sink().isDivisible()
+                && (sink.rows().key().isEmpty() || !sink.rows().isInsertOnly())
+                && !isGated();
+    }
+}

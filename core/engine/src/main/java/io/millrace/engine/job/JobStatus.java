@@ -1,0 +1,44 @@
+package io.millrace.engine.job;
+
+import io.millrace.dataflow.LogEnds;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a job publishes after each checkpoint.
+ *
+ * @param checkpoint the number of the last one that is complete; 0 if the job has completed none since it was restored
+ * @param pipelines by name
+ * @param waitingFor the destination that keeps the job from delivering; null if none does
+ * @param point null until the job has delivered anything
+ */
+public record JobStatus(
+        long checkpoint,
+        long atMillis,
+        Map<String, PipelineProgress> pipelines,
+        @Nullable String waitingFor,
+        @Nullable Point point) {
+    /**
+     * What all tables of the job include, once the tail has delivered a checkpoint.
+     *
+     * @param epoch counted by the job
+     * @param hasCaughtUp whether it includes all input that was there when the tasks started
+     * @param isAligned whether all readers of a partition were at the same offset
+     * @param hasEnded whether all sources have
+     * @param cut the id of the {@link InputCut} that it includes; null if the job is not gated
+     * @param offsets how far the other partitions are included, by {@link io.millrace.engine.align.SplitState#keyOf key}
+     * @param tables by topic; only those whose sinks can tell where their rows end
+     * @param refusedRows by pipeline and table, how many rows the destinations of the tail have refused
+     */
+    public record Point(
+            long epoch,
+            boolean hasCaughtUp,
+            boolean isAligned,
+            boolean hasEnded,
+            @Nullable String cut,
+            Map<String, Long> offsets,
+            Map<String, Table> tables,
+            Map<String, Map<String, Long>> refusedRows) {}
+
+    public record Table(LogEnds ends, long watermarkMillis) {}
+}

@@ -1,0 +1,62 @@
+package io.millrace.engine.job;
+
+import io.millrace.engine.run.Lanes;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One task of a stage, or the tail. It runs a round when every lane of the stage before has ended that round for each of its own lanes.
+ *
+ * <p>All calls come from one thread. The host takes aligned checkpoints whose barriers start at the {@link Conductor}, so each lies between
+ * two rounds: it calls {@link #beforeCheckpoint}, passes the barrier on behind the frames of that call, calls {@link #checkpoint}, and then
+ * stores the {@link BlobStore}. After any failure it restarts all tasks from the last complete checkpoint.
+ */
+public abstract sealed class JobTask implements AutoCloseable permits Stage, Tail {
+    private final int roundWeight;
+    private int weight;
+    private @Nullable Tick tick;
+
+    /** @param lanes how many get the end of each round */
+    JobTask(int lanes) {
+        this.roundWeight = lanes * Lanes.COUNT;
+    }
+
+    public final void receive(byte[] frame) throws Exception {
+        int lane = Frames.laneOf(frame);
+        for (Message message : Frames.read(frame)) {
+            if (message.type() != Message.Type.TICK) {
+                accept(lane, message);
+            } else if (tick == null) {
+                tick = Message.parse(message.body(), Tick.class);
+            }
+        }
+        weight += Frames.weightOf(frame);
+        if (weight == roundWeight) {
+            Tick current = Objects.requireNonNull(tick, "a round has no tick");
+            weight = 0;
+            tick = null;
+            run(current);
+        }
+    }
+
+    abstract void accept(int lane, Message message) throws Exception;
+
+    abstract void run(Tick current) throws Exception;
+
+    /** Sends what belongs into the checkpoint of a later task. */
+    public void beforeCheckpoint() throws Exception {
+        if (weight != 0) {
+            throw new IllegalStateException(
+                    "A checkpoint falls into an epoch. The job needs aligned, exactly-once checkpoints.");
+        }
+    }
+
+    /** Brings the store up to date. */
+    public abstract void checkpoint(long id) throws Exception;
+
+    /** A checkpoint and all before it are durable, so their output may be delivered. A call may be left out. */
+    public abstract void checkpointCompleted(long id) throws Exception;
+
+    @Override
+    public abstract void close();
+}

@@ -1,0 +1,59 @@
+package io.millrace.engine.job;
+
+import io.millrace.base.Json;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+
+/**
+ * What one task sends another, within a {@linkplain Frames frame}. Tasks pass on the messages for later stages unread.
+ *
+ * @param stage that of the receiver
+ * @param pipeline its index in the job, if the message is about one
+ */
+record Message(Type type, int stage, int pipeline, ByteBuffer body) {
+    enum Type {
+        /** A {@link Tick} as JSON. */
+        TICK,
+        /** From one {@link io.millrace.engine.run.GraphSlice} to another. */
+        SLICE,
+        /** See {@link LinkedInput}. */
+        LINK_ROWS,
+        LINK_TIME,
+        /** A {@link StateChunk}. */
+        STATE,
+        /** A {@link Report} as JSON. */
+        REPORT,
+        /** See {@link PendingOutput}. */
+        OUTPUT,
+        /** The id of a slice (int), and its {@link PipelineProgress} as JSON. */
+        PROGRESS
+    }
+
+    static Message of(Type type, int stage, int pipeline, byte[] body) {
+        return new Message(type, stage, pipeline, ByteBuffer.wrap(body));
+    }
+
+    static byte[] json(Object value) {
+        try {
+            return Json.mapper().writeValueAsBytes(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Reads the rest of a buffer. */
+    static <T> T parse(ByteBuffer json, Class<T> type) {
+        try {
+            return Json.mapper().readValue(rest(json), type);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static byte[] rest(ByteBuffer in) {
+        byte[] bytes = new byte[in.remaining()];
+        in.get(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,82 @@
+package io.millrace.engine.job;
+
+import io.millrace.engine.run.SplitCounters;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What one task of a stage tells the tail and the {@link Conductor} at the end of a round.
+ *
+ * @param pipelines by index; only those for which there is something to say
+ */
+record Report(Input input, Map<Integer, OfPipeline> pipelines) {
+    /**
+     * @param isReady whether all its readers have opened their splits
+     * @param isWhole whether the gated sources have reached the tick's cut
+     * @param isAligned whether all readers of a partition are at the same offset
+     * @param mostRows the most that one source has given in this epoch
+     */
+    record Input(boolean isReady, boolean isWhole, boolean isAligned, long mostRows) {
+        static final Input NONE = new Input(true, true, true, 0);
+
+        Input and(Input other) {
+            return new Input(
+                    isReady && other.isReady,
+                    isWhole && other.isWhole,
+                    isAligned && other.isAligned,
+                    Math.max(mostRows, other.mostRows));
+        }
+    }
+
+    /**
+     * @param openSources those of which more may come in this task
+     * @param unreadSources those of which it has yet to take all that was there at its start
+     * @param exchangeWatermarks those that have changed
+     * @param splits only of a pipeline whose sources align their watermarks
+     */
+    record OfPipeline(
+            Set<Integer> openSources,
+            Set<Integer> unreadSources,
+            Map<Integer, Long> exchangeWatermarks,
+            List<SplitCounters> splits) {
+        static final OfPipeline NOTHING = new OfPipeline(Set.of(), Set.of(), Map.of(), List.of());
+
+        OfPipeline and(OfPipeline other) {
+            Map<Integer, Long> watermarks = new HashMap<>(exchangeWatermarks);
+            watermarks.putAll(other.exchangeWatermarks);
+            return new OfPipeline(
+                    union(openSources, other.openSources),
+                    union(unreadSources, other.unreadSources),
+                    watermarks,
+                    Stream.concat(splits.stream(), other.splits.stream()).toList());
+        }
+
+        private static Set<Integer> union(Set<Integer> one, Set<Integer> other) {
+            Set<Integer> both = new HashSet<>(one);
+            both.addAll(other);
+            return both;
+        }
+    }
+
+    static Report merge(List<Report> reports) {
+        Input input = Input.NONE;
+        Map<Integer, OfPipeline> pipelines = new HashMap<>();
+        for (Report report : reports) {
+            input = input.and(report.input);
+            report.pipelines.forEach((index, own) -> pipelines.merge(index, own, OfPipeline::and));
+        }
+        return new Report(input, pipelines);
+    }
+
+    OfPipeline of(int pipeline) {
+        return pipelines.getOrDefault(pipeline, OfPipeline.NOTHING);
+    }
+
+    boolean hasReadInitialInput() {
+        return pipelines.values().stream().allMatch(own -> own.unreadSources().isEmpty());
+    }
+}

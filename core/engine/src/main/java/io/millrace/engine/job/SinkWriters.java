@@ -1,0 +1,260 @@
+package io.millrace.engine.job;
+
+import io.millrace.data.BatchCodec;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.dataflow.DeadLetter;
+import io.millrace.dataflow.DeadLetters;
+import io.millrace.dataflow.Lineage;
+import io.millrace.dataflow.LogEnds;
+import io.millrace.dataflow.Sink;
+import io.millrace.dataflow.SinkWriter;
+import io.millrace.dataflow.StagedOutput;
+import io.millrace.engine.epoch.Watermarks;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.run.CloseSteps;
+import io.millrace.engine.run.FailedEvents;
+import io.millrace.engine.run.TableCalls;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Some sinks of one pipeline, under one name: those of the tail have the pipeline's, as in the server, and those of a lane one of their own.
+ * Each checkpoint is one commit, with the number of its last epoch. Used by the {@link DeliveryThread}, except for {@link #close}.
+ */
+final class SinkWriters implements AutoCloseable {
+    private static final long LOOK_MILLIS = 100;
+    private static final int LOOKS_BETWEEN_REPORTS = 30;
+
+    private final JobPipeline pipeline;
+    private final int index;
+    private final Graph graph;
+    private final Lineage lineage;
+    private final BatchCodec codec;
+    private final DeadLetters deadLetters;
+    private final Map<Integer, Writer> writers = new TreeMap<>();
+    private final List<CompletableFuture<Void>> commits = new ArrayList<>();
+
+    private static final class Writer {
+        final GraphNode.SinkNode node;
+        final Sink sink;
+
+        @Nullable
+        SinkWriter encoder;
+
+        /** The last epoch of the job that the destination has. */
+        long delivered;
+
+        long watermarkMillis = Watermarks.UNKNOWN;
+        boolean tracksEnds;
+
+        Writer(GraphNode.SinkNode node, Sink sink) {
+            this.node = node;
+            this.sink = sink;
+        }
+    }
+
+    /** Told what a delivery has been waiting for. */
+    @FunctionalInterface
+    interface Waiting {
+        void report(String destination) throws InterruptedException;
+    }
+
+    /** @param suffix of the name under which it writes */
+    SinkWriters(JobPlan plan, int index, Predicate<GraphNode.SinkNode> isOwn, String suffix) {
+        this.pipeline = plan.pipeline(index);
+        this.index = index;
+        this.graph = plan.graph(index);
+        this.lineage = new Lineage(pipeline.name() + suffix, pipeline.lineage().id());
+        this.codec = plan.newCodec();
+        this.deadLetters = pipeline.deadLetters().get();
+        graph.sinks().stream()
+                .filter(isOwn)
+                .forEach(node -> writers.put(node.index(), new Writer(node, plan.createSink(node))));
+    }
+
+    /**
+     * Takes the destinations over from whoever wrote them before.
+     *
+     * @param restoredEpoch the job's last epoch in the state that it has started from
+     * @param arrived the last one that is known to be at the destinations that do not remember
+     */
+    void open(long restoredEpoch, long arrived) {
+        List<Sink> leaders = new ArrayList<>();
+        for (Writer writer : writers.values()) {
+            if (leaders.stream().noneMatch(writer.sink::join)) {
+                leaders.add(writer.sink);
+            }
+        }
+        writers.values().forEach(writer -> call(writer, writer.sink::open));
+        for (Writer writer : writers.values()) {
+            Lineage own = lineage.ofInsert(graph.sinksOf(writer.node.table()).indexOf(writer.node) + 1);
+            OptionalLong remembered = TableCalls.write(writer.node.table(), () -> writer.sink.resume(own));
+            writer.delivered = remembered.isPresent()
+                    ? remembered.getAsLong() - pipeline.position().epoch()
+                    : arrived;
+            requireNotAhead("table " + writer.node.table(), writer.delivered, restoredEpoch);
+            writer.tracksEnds = pipeline.tables().written().containsKey(writer.node.table())
+                    && TableCalls.write(writer.node.table(), writer.sink::trackEnds);
+        }
+    }
+
+    /** A job does not repeat its epochs with the same input, so an older state would lose or repeat rows. */
+    static void requireNotAhead(String destination, long delivered, long restoredEpoch) {
+        if (delivered > restoredEpoch) {
+            throw new MillraceException(
+                    ErrorCode.DATA,
+                    "The job has started from a state of epoch " + restoredEpoch + ", but " + destination
+                            + " already has epoch " + delivered,
+                    "Start it from its newest checkpoint, or rebuild it with 'millrace deploy --begin-anew'.",
+                    null);
+        }
+    }
+
+    /** Hands its sinks what they lack of some entries; {@link #await} has to follow. */
+    void commit(
+            List<PendingOutput.Entry> entries,
+            long epoch,
+            long clockMillis,
+            Map<Integer, Watermarks.Summary> times,
+            boolean hasEnded) {
+        for (Writer writer : writers.values()) {
+            for (PendingOutput.Entry entry : entries) {
+                if (entry.pipeline() == index
+                        && entry.sink() == writer.node.index()
+                        && entry.epoch() > writer.delivered) {
+                    encoder(writer).write(codec.decode(entry.content()));
+                }
+            }
+            StagedOutput staged = writer.encoder == null ? null : writer.encoder.stage();
+            if (staged != null) {
+                commits.add(TableCalls.write(
+                        writer.node.table(),
+                        () -> writer.sink.commit(pipeline.position().epoch() + epoch, List.of(staged))));
+            }
+            writer.delivered = Math.max(writer.delivered, epoch);
+        }
+        for (Writer writer : writers.values()) {
+            Watermarks time = new Watermarks();
+            time.add(times.getOrDefault(writer.node.index(), Watermarks.Summary.NONE));
+            writer.watermarkMillis =
+                    hasEnded ? Watermarks.END_OF_INPUT : time.combined(writer.watermarkMillis, () -> false);
+            call(writer, () -> writer.sink.advanceTime(writer.watermarkMillis, clockMillis));
+        }
+    }
+
+    private static SinkWriter encoder(Writer writer) {
+        SinkWriter encoder = writer.encoder == null ? writer.sink.createWriter() : writer.encoder;
+        writer.encoder = encoder;
+        return encoder;
+    }
+
+    /** Waits until the destinations have all that was committed. Returns, by table, how many rows they have refused. */
+    Map<String, Long> await(Waiting waiting) throws Exception {
+        CompletableFuture<Void> all = CompletableFuture.allOf(commits.toArray(CompletableFuture<?>[]::new));
+        commits.clear();
+        for (int looks = 1; !isDone(all); looks++) {
+            if (looks % LOOKS_BETWEEN_REPORTS == 0) {
+                waiting.report(writers.values().stream()
+                        .map(writer -> writer.sink.waitingFor())
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse("the sinks of " + pipeline.name() + " to acknowledge rows"));
+            }
+        }
+        Map<String, Long> refused = new TreeMap<>();
+        for (Writer writer : writers.values()) {
+            List<DeadLetter> letters = writer.sink.takeRefused();
+            if (!letters.isEmpty()) {
+                FailedEvents.check(graph, letters);
+                deadLetters.accept(letters);
+                refused.merge(writer.node.table(), (long) letters.size(), Long::sum);
+            }
+        }
+        return refused;
+    }
+
+    private boolean isDone(CompletableFuture<Void> all) throws Exception {
+        for (Writer writer : writers.values()) {
+            if (!all.isDone() && writer.sink.gathers()) {
+                call(writer, writer.sink::deliverGathered);
+            }
+        }
+        try {
+            all.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof Exception cause ? cause : e;
+        }
+    }
+
+    /** Makes the pipeline's dead letters among some entries durable, unless their epoch has arrived. */
+    void sendDeadLetters(List<PendingOutput.Entry> entries, long arrived) throws Exception {
+        long delivered =
+                writers.values().stream().mapToLong(writer -> writer.delivered).reduce(arrived, Math::max);
+        for (PendingOutput.Entry entry : entries) {
+            if (entry.pipeline() == index && entry.sink() == PendingOutput.DEAD_LETTERS && entry.epoch() > delivered) {
+                deadLetters.accept(List.of(Message.parse(entry.content(), DeadLetter[].class)));
+            }
+        }
+    }
+
+    /** Adds, by topic, where its served tables end after an epoch that is delivered. */
+    void addTables(long epoch, Map<String, JobStatus.Table> tables) {
+        for (Writer writer : writers.values()) {
+            LogEnds ends = writer.tracksEnds
+                    ? writer.sink.endsAfter(pipeline.position().epoch() + epoch)
+                    : null;
+            if (ends != null) {
+                tables.merge(
+                        pipeline.tables().written().get(writer.node.table()),
+                        new JobStatus.Table(ends, writer.watermarkMillis),
+                        (one, other) -> new JobStatus.Table(
+                                one.ends().max(other.ends()),
+                                Math.min(one.watermarkMillis(), other.watermarkMillis())));
+            }
+        }
+    }
+
+    /** See {@link Sink#caughtUp}. */
+    void caughtUp() {
+        writers.values().forEach(writer -> call(writer, writer.sink::caughtUp));
+    }
+
+    /** See {@link Sink#finish}. */
+    void finish() {
+        writers.values().forEach(writer -> call(writer, writer.sink::finish));
+    }
+
+    private static void call(Writer writer, DeliveryThread.Work work) {
+        TableCalls.write(writer.node.table(), () -> {
+            work.run();
+            return true;
+        });
+    }
+
+    @Override
+    public void close() {
+        List<Runnable> steps = new ArrayList<>();
+        for (Writer writer : writers.values()) {
+            Optional.ofNullable(writer.encoder).ifPresent(encoder -> steps.add(encoder::close));
+            steps.add(writer.sink::close);
+        }
+        steps.add(deadLetters::close);
+        CloseSteps.runAll(steps);
+    }
+}

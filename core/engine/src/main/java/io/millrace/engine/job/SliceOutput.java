@@ -1,0 +1,113 @@
+package io.millrace.engine.job;
+
+import io.millrace.data.Batch;
+import io.millrace.data.BatchCodec;
+import io.millrace.dataflow.DeadLetter;
+import io.millrace.engine.epoch.Watermarks;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.run.FailedEvents;
+import io.millrace.engine.run.GraphSlice;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Where the rows go that the sinks of one slice get: to the pipelines that read them, and to whoever delivers them. */
+final class SliceOutput {
+    /** The changes of one table may take this fraction of the budget before they are sent to the tail. */
+    private static final int FOLDED_DIVISOR = 32;
+
+    private static final long MIN_FOLDED_BYTES = 1 << 20;
+
+    private final Stage.Context context;
+    private final JobPlan plan;
+    private final int pipeline;
+    private final BatchCodec codec;
+    private final List<TableLink> links;
+    private final Map<Integer, LastChanges> folded = new TreeMap<>();
+    private final Map<Integer, Watermarks.Summary> sentTimes = new HashMap<>();
+    private long deadLetters;
+
+    SliceOutput(Stage.Context context, int pipeline, BatchCodec codec) {
+        this.context = context;
+        this.plan = context.plan();
+        this.pipeline = pipeline;
+        this.codec = codec;
+        this.links =
+                plan.links().stream().filter(link -> link.writer() == pipeline).toList();
+        long maxBytes = Math.max(MIN_FOLDED_BYTES, context.budget().limitBytes() / FOLDED_DIVISOR);
+        for (GraphNode.SinkNode sink : plan.graph(pipeline).sinks()) {
+            if (plan.pipeline(pipeline).tables().folded().contains(sink.table())) {
+                folded.put(sink.index(), new LastChanges(sink.rows(), maxBytes));
+            }
+        }
+    }
+
+    void send(long epoch, GraphSlice.SinkRows rows) {
+        int sink = rows.sink().index();
+        int lane = plan.laneOf(pipeline, rows.instance());
+        LastChanges changes = folded.get(sink);
+        for (Batch batch : rows.batches()) {
+            for (TableLink link : links) {
+                if (link.columnsBySink().containsKey(sink)) {
+                    sendToReader(link, Message.Type.LINK_ROWS, LinkedInput.rows(link, rows, batch, codec));
+                }
+            }
+            if (plan.isDivided(rows.sink())) {
+                context.deliveries().add(lane, PendingOutput.rows(pipeline, sink, epoch, batch, codec));
+            } else if (changes == null) {
+                sendToTail(PendingOutput.rows(pipeline, sink, epoch, batch, codec));
+            } else if (!changes.add(epoch, batch)) {
+                flush(sink, changes);
+            }
+        }
+    }
+
+    /** Tells the readers of its tables how far event time has come. */
+    void sendTimes(GraphSlice slice) {
+        Map<Integer, Watermarks.Summary> times = new HashMap<>();
+        for (TableLink link : links) {
+            for (int sink : link.columnsBySink().keySet()) {
+                Watermarks.Summary time = times.computeIfAbsent(sink, slice::sinkTime);
+                if (!time.equals(sentTimes.getOrDefault(sink, Watermarks.Summary.NONE))) {
+                    sendToReader(link, Message.Type.LINK_TIME, LinkedInput.time(link, sink, context.sliceId(), time));
+                }
+            }
+        }
+        sentTimes.putAll(times);
+    }
+
+    void sendDeadLetters(long epoch, List<DeadLetter> letters) {
+        FailedEvents.check(plan.graph(pipeline), letters);
+        if (!letters.isEmpty()) {
+            deadLetters += letters.size();
+            sendToTail(PendingOutput.deadLetters(pipeline, epoch, letters));
+        }
+    }
+
+    long deadLetters() {
+        return deadLetters;
+    }
+
+    /** Sends the tail what it has kept back. */
+    void flush() {
+        folded.forEach(this::flush);
+    }
+
+    private void flush(int sink, LastChanges changes) {
+        changes.take()
+                .forEach(change ->
+                        sendToTail(PendingOutput.rows(pipeline, sink, change.epoch(), change.batch(), codec)));
+    }
+
+    private void sendToReader(TableLink link, Message.Type type, byte[] body) {
+        context.frames()
+                .send(
+                        plan.laneOfSource(link.reader(), link.source()),
+                        Message.of(type, plan.stageOf(link.reader(), 0), link.reader(), body));
+    }
+
+    private void sendToTail(byte[] entry) {
+        context.sendToTail(Message.Type.OUTPUT, pipeline, entry);
+    }
+}

@@ -1,0 +1,183 @@
+package io.millrace.engine.job;
+
+import io.millrace.engine.run.CloseSteps;
+import io.millrace.engine.run.Lanes;
+import io.millrace.spill.MemoryBudget;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One task of a stage: for a range of lanes, a slice of each pipeline that has instances in that stage. */
+public final class Stage extends JobTask {
+    private final JobPlan plan;
+    private final int stage;
+    private final Lanes lanes;
+    private final MemoryBudget budget;
+    private final Frames frames;
+    private final Map<Integer, Blobs> blobs = new TreeMap<>();
+    private final Map<Integer, HostedSlice> slices = new TreeMap<>();
+    private final StageInput input = new StageInput();
+
+    // Null until the first round; before it, the blobs may still be imported.
+    private @Nullable LaneDeliveries deliveries;
+    private @Nullable Tick last;
+
+    /** Whether the slices have run an epoch, and so know more than the blobs. */
+    private boolean hasRun;
+
+    /** What the slices of a task share. */
+    record Context(
+            JobPlan plan,
+            int stage,
+            Lanes lanes,
+            MemoryBudget budget,
+            Frames frames,
+            Map<Integer, Blobs> blobs,
+            LaneDeliveries deliveries) {
+        /** Differs from that of the pipeline's slices in all other tasks. */
+        int sliceId() {
+            return stage * Lanes.COUNT + lanes.first();
+        }
+
+        /** By way of its own lanes, which are usually in the same slot in the later stages. */
+        void sendToTail(Message.Type type, int pipeline, byte[] body) {
+            frames.send(lanes.first(), Message.of(type, plan.stageCount(), pipeline, body));
+        }
+    }
+
+    /** @param out takes the frames for the next stage */
+    public Stage(JobPlan plan, int stage, Lanes lanes, BlobStore store, MemoryBudget budget, Consumer<byte[]> out)
+            throws IOException {
+        super(lanes.count());
+        this.plan = plan;
+        this.stage = stage;
+        this.lanes = lanes;
+        this.budget = budget;
+        this.frames = new Frames(out, stage == plan.stageCount() - 1);
+        for (int lane : lanes) {
+            blobs.put(lane, new Blobs(store, lane));
+        }
+    }
+
+    @Override
+    void accept(int lane, Message message) {
+        if (message.stage() > stage) {
+            frames.send(lane, message);
+        } else if (message.type() == Message.Type.STATE) {
+            Objects.requireNonNull(blobs.get(lane)).add(StateChunk.decode(message.body()));
+        } else {
+            Objects.requireNonNull(slices.get(message.pipeline()), "slice").receive(lane, message);
+        }
+    }
+
+    @Override
+    void run(Tick tick) throws Exception {
+        LaneDeliveries own = deliveries == null ? start(tick) : deliveries;
+        own.check();
+        last = tick;
+        slices.values().forEach(slice -> slice.follow(tick));
+        Report.Input taken =
+                switch (tick.kind()) {
+                    case START -> input.probe(slices.values());
+                    case RUN -> runEpoch(tick);
+                    case EXPORT -> export(own);
+                };
+        Map<Integer, Report.OfPipeline> reports = new HashMap<>();
+        slices.forEach((pipeline, slice) -> reports.put(pipeline, slice.report(tick)));
+        reports.values().removeIf(Report.OfPipeline.NOTHING::equals);
+        if (!reports.isEmpty() || !taken.equals(Report.Input.NONE)) {
+            frames.send(
+                    lanes.first(),
+                    Message.of(Message.Type.REPORT, plan.stageCount(), 0, Message.json(new Report(taken, reports))));
+        }
+        Message forwarded = Message.of(Message.Type.TICK, stage + 1, 0, Message.json(tick));
+        for (int lane : stage + 1 == plan.stageCount() ? new Lanes(lanes.first(), lanes.first()) : lanes) {
+            frames.send(lane, forwarded);
+        }
+        frames.endRound(lanes);
+    }
+
+    private LaneDeliveries start(Tick tick) throws IOException {
+        LaneDeliveries own = new LaneDeliveries(plan, stage, blobs, tick);
+        deliveries = own;
+        Context context = new Context(plan, stage, lanes, budget, frames, blobs, own);
+        for (int pipeline = 0; tick.kind() == Tick.Kind.START && pipeline < plan.size(); pipeline++) {
+            if (plan.levelIn(pipeline, stage) >= 0) {
+                HostedSlice slice = new HostedSlice(context, pipeline, tick);
+                slices.put(pipeline, slice);
+                slice.open(tick, input::signal);
+            }
+        }
+        return own;
+    }
+
+    private Report.Input runEpoch(Tick tick) throws InterruptedException {
+        hasRun = true;
+        Report.Input taken = stage == 0 ? input.feed(slices.values(), tick) : Report.Input.NONE;
+        slices.values().forEach(slice -> slice.run(tick));
+        return taken;
+    }
+
+    private Report.Input export(LaneDeliveries own) throws Exception {
+        own.await();
+        for (Map.Entry<Integer, Blobs> each : blobs.entrySet()) {
+            int lane = each.getKey();
+            for (String name : each.getValue().names("")) {
+                try (InputStream in = each.getValue().open(name);
+                        OutputStream out = StateChunk.divide((bytes, index) -> frames.send(
+                                lane,
+                                Message.of(
+                                        Message.Type.STATE,
+                                        plan.stageCount(),
+                                        0,
+                                        new StateChunk(stage, lane, name, index, bytes).encode())))) {
+                    in.transferTo(out);
+                }
+            }
+        }
+        return Report.Input.NONE;
+    }
+
+    @Override
+    public void beforeCheckpoint() throws Exception {
+        super.beforeCheckpoint();
+        slices.values().forEach(HostedSlice::beforeCheckpoint);
+        frames.flush();
+    }
+
+    @Override
+    public void checkpoint(long id) throws Exception {
+        if (deliveries == null || last == null) {
+            return;
+        }
+        deliveries.checkpoint(id, last);
+        for (HostedSlice slice : hasRun ? slices.values() : List.<HostedSlice>of()) {
+            slice.checkpoint(id);
+        }
+    }
+
+    @Override
+    public void checkpointCompleted(long id) {
+        if (deliveries != null) {
+            deliveries.checkpointCompleted(id);
+        }
+        slices.values().forEach(slice -> slice.checkpointCompleted(id));
+    }
+
+    @Override
+    public void close() {
+        List<Runnable> steps = new ArrayList<>();
+        slices.values().forEach(slice -> steps.add(slice::close));
+        Optional.ofNullable(deliveries).ifPresent(own -> steps.add(own::close));
+        CloseSteps.runAll(steps);
+    }
+}

@@ -1,0 +1,173 @@
+package io.millrace.engine.job;
+
+import io.millrace.base.FileTrees;
+import io.millrace.base.Json;
+import io.millrace.dataflow.LogEnds;
+import io.millrace.dataflow.Source;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.recovery.Frontier;
+import io.millrace.engine.recovery.SettledState;
+import io.millrace.engine.run.DataflowPosition;
+import io.millrace.engine.run.GraphSlice;
+import io.millrace.engine.run.Lanes;
+import io.millrace.engine.run.PartName;
+import io.millrace.engine.run.TableCalls;
+import io.millrace.spill.MemoryBudget;
+import io.millrace.state.StateInput;
+import io.millrace.state.StateOutput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the {@link StateChunk}s that a job hands back, and turns them into state folders. */
+public final class StateExport implements AutoCloseable {
+    private final JobPlan plan;
+    private final Path spool;
+
+    /** By name and lane, the file of each blob. */
+    private final NavigableMap<String, Map<Integer, Path>> files = new TreeMap<>();
+
+    private int fileCount;
+    private @Nullable TailCheckpoint end;
+
+    /** @param spool a new directory on the file system of the state folders; deleted on close */
+    public StateExport(JobPlan plan, Path spool) throws IOException {
+        this.plan = plan;
+        this.spool = spool;
+        FileTrees.delete(spool);
+        Files.createDirectories(spool);
+    }
+
+    public void add(byte[] bytes) throws IOException {
+        StateChunk chunk = StateChunk.decode(ByteBuffer.wrap(bytes));
+        if (chunk.blob().equals(BlobNames.CHECKPOINT)) {
+            end = Json.mapper().readValue(chunk.bytes(), TailCheckpoint.class);
+            return;
+        }
+        Path file = files.computeIfAbsent(chunk.blob(), first -> new TreeMap<>())
+                .computeIfAbsent(chunk.lane(), first -> spool.resolve(String.valueOf(fileCount++)));
+        Files.write(
+                file, chunk.bytes(), chunk.index() == 0 ? StandardOpenOption.CREATE_NEW : StandardOpenOption.APPEND);
+    }
+
+    /** Whether the last chunk has come. */
+    public boolean isComplete() {
+        return end != null;
+    }
+
+    /** False if the job has never completed an epoch, so that the state which it was to start from is still right. */
+    public boolean hasRun() {
+        return Objects.requireNonNull(end).epoch() > 0;
+    }
+
+    /** Writes the state folder of one pipeline. The job must have ended, since this asks where its tables do. */
+    public void write(int pipeline, Path target) throws IOException {
+        JobPipeline own = plan.pipeline(pipeline);
+        Graph graph = plan.graph(pipeline);
+        DataflowPosition position =
+                own.position().after(Objects.requireNonNull(end).epoch(), end.clockMillis());
+        SortedMap<PartName, Supplier<StateOutput>> parts = new TreeMap<>(snapshotOrder(graph));
+        for (Path file : firstCopies(BlobNames.parts(pipeline)).values()) {
+            try (InputStream bytes = Files.newInputStream(file)) {
+                StateInput in = new StateInput(bytes);
+                parts.put(PartName.read(graph, in.readByte(), in), () -> StateOutput.of(out -> Files.copy(file, out)));
+            }
+        }
+        Map<Integer, Frontier> sources = new TreeMap<>();
+        for (GraphNode.SourceNode node : graph.sources()) {
+            sources.put(
+                    node.index(),
+                    plan.linkTo(pipeline, node.index()) == null ? stored(pipeline, node.index()) : atEnd(node));
+        }
+        addLinkedSplits(pipeline, position, sources, parts);
+        List<Supplier<StateOutput>> all = new ArrayList<>(List.of(() -> position.toPart(graph)));
+        all.addAll(parts.values());
+        SettledState.write(
+                target,
+                new SettledState.Content(
+                        own.lineage(),
+                        graph.keys(),
+                        position.epoch(),
+                        sources,
+                        all,
+                        firstCopies(BlobNames.files(pipeline)),
+                        own.skips()));
+    }
+
+    /** Splits first, then level by level, and an exchange before its receivers. */
+    private static Comparator<PartName> snapshotOrder(Graph graph) {
+        return Comparator.<PartName>comparingInt(name -> name.level(graph))
+                .thenComparingInt(PartName::node)
+                .thenComparing(PartName::instance, Comparator.nullsFirst(Comparator.naturalOrder()))
+                .thenComparingInt(PartName::place);
+    }
+
+    /** The blobs whose names have a prefix, by the rest of the name. */
+    private Map<String, Path> firstCopies(String prefix) {
+        Map<String, Path> found = new TreeMap<>();
+        files.subMap(prefix, prefix + Character.MAX_VALUE)
+                .forEach((name, byLane) -> found.put(
+                        name.substring(prefix.length()),
+                        byLane.values().iterator().next()));
+        return found;
+    }
+
+    private Frontier stored(int pipeline, int source) throws IOException {
+        List<Frontier> parts = new ArrayList<>();
+        for (Path file :
+                files.getOrDefault(BlobNames.source(pipeline, source), Map.of()).values()) {
+            parts.add(Json.mapper().readValue(file.toFile(), Frontier.class));
+        }
+        return SliceState.merge(parts);
+    }
+
+    /** A linked source has had all rows of its table. */
+    private Frontier atEnd(GraphNode.SourceNode node) {
+        try (Source source = plan.createSource(node)) {
+            List<LogEnds> ends = TableCalls.read(node.table(), source::logEnds);
+            Map<String, Long> positions = new TreeMap<>();
+            ends.forEach(log -> positions.putAll(log.positions()));
+            return new Frontier(positions, Map.of(), source.notesAt(ends));
+        }
+    }
+
+    /** A job gives a linked source all rows in one split, but every partition with a position needs its instances. */
+    private void addLinkedSplits(
+            int pipeline,
+            DataflowPosition position,
+            Map<Integer, Frontier> sources,
+            Map<PartName, Supplier<StateOutput>> parts) {
+        GraphSlice.Setup setup = new GraphSlice.Setup(plan.pipeline(pipeline).name(), 0, 0, Lanes.ALL, position);
+        try (GraphSlice empty =
+                new GraphSlice(plan.graph(pipeline), setup, MemoryBudget.ofProcess(), plan.newCodec())) {
+            sources.forEach((source, frontier) -> {
+                if (plan.linkTo(pipeline, source) != null) {
+                    frontier.positions().keySet().forEach(split -> empty.openSplit(source, split));
+                }
+            });
+            for (GraphSlice.Part part : empty.parts()) {
+                StateOutput bytes = part.bytes().get();
+                parts.putIfAbsent(part.name(), () -> bytes);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        FileTrees.deleteQuietly(spool);
+    }
+}

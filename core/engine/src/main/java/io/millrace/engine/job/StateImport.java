@@ -1,0 +1,181 @@
+package io.millrace.engine.job;
+
+import io.millrace.dataflow.Sink;
+import io.millrace.dataflow.Source;
+import io.millrace.dataflow.VersionedSink;
+import io.millrace.engine.align.Cut;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.recovery.Frontier;
+import io.millrace.engine.recovery.PartKinds;
+import io.millrace.engine.recovery.SettledState;
+import io.millrace.engine.run.DataflowPosition;
+import io.millrace.engine.run.InstanceId;
+import io.millrace.engine.run.Lanes;
+import io.millrace.engine.run.PartName;
+import io.millrace.engine.run.SliceInput;
+import io.millrace.engine.run.StateParts;
+import io.millrace.spill.ColdStore;
+import io.millrace.spill.LengthPrefixed;
+import io.millrace.spill.SpillFile;
+import io.millrace.spill.SpillFolder;
+import io.millrace.state.StateInput;
+import io.millrace.state.StateOutput;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the state of a stopped pipeline into the {@link StateChunk}s that a job starts from. */
+public final class StateImport {
+    private static final long LOOK_MILLIS = 10;
+    private static final long READ_LIMIT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final JobPlan plan;
+    private final int pipeline;
+    private final Graph graph;
+    private final SettledState state;
+
+    public StateImport(JobPlan plan, int pipeline, SettledState state) {
+        this.plan = plan;
+        this.pipeline = pipeline;
+        this.graph = plan.graph(pipeline);
+        this.state = state;
+    }
+
+    /** Why the job could not continue from this state, as a clause; null if it could. It asks the sinks and the linked sources. */
+    public @Nullable String obstacle() throws Exception {
+        String own = state.obstacle();
+        if (own != null) {
+            return own;
+        }
+        for (GraphNode.SinkNode node : graph.sinks()) {
+            if (graph.sinksOf(node.table()).get(0).index() == node.index() && isHidden(node)) {
+                return "readers do not see its version of " + node.table() + " yet";
+            }
+        }
+        for (TableLink link : plan.links()) {
+            if (link.reader() == pipeline && hasUnreadRows(link)) {
+                return "it has not read all of "
+                        + ((GraphNode.SourceNode) graph.nodes().get(link.source())).table();
+            }
+        }
+        return null;
+    }
+
+    private boolean isHidden(GraphNode.SinkNode node) throws Exception {
+        try (Sink sink = plan.createSink(node)) {
+            if (!(sink instanceof VersionedSink table)) {
+                return false;
+            }
+            table.open();
+            long unshown = state.transition().unshownThrough(node.table());
+            return !state.lineage().id().equals(table.owner(state.lineage()))
+                    || (unshown >= 0 && table.lastEpoch(state.lineage()) <= unshown);
+        }
+    }
+
+    /** In the job, such a source no longer reads its topic. */
+    private boolean hasUnreadRows(TableLink link) throws InterruptedException {
+        Source source = plan.createSource((GraphNode.SourceNode) graph.nodes().get(link.source()));
+        Frontier from = state.sources().getOrDefault(link.source(), Frontier.UNREAD);
+        SliceInput.Setup setup = new SliceInput.Setup(
+                state.lineage().pipeline(),
+                Map.of(link.source(), from),
+                state.transition().skips(),
+                false,
+                0,
+                () -> {});
+        long deadline = System.nanoTime() + READ_LIMIT_NANOS;
+        try (SliceInput input = new SliceInput(graph, Map.of(link.source(), source), setup)) {
+            while (System.nanoTime() - deadline < 0) {
+                if (input.ahead() != null) {
+                    var unused = input.take(Cut.of(Map.of(), Set.of()));
+                    if (input.discard()) {
+                        return true;
+                    } else if (input.unreadSources().isEmpty()) {
+                        return false;
+                    }
+                }
+                TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            }
+        }
+        return true;
+    }
+
+    /** Hands over the chunks, and returns where the state is. */
+    public DataflowPosition write(Consumer<byte[]> chunks) throws IOException {
+        for (GraphNode.SourceNode node : plan.externalSources(pipeline)) {
+            Frontier frontier = state.sources().get(node.index());
+            for (int lane : Lanes.ALL) {
+                Frontier own =
+                        frontier == null ? null : SliceState.inLane(plan, pipeline, node.index(), frontier, lane);
+                if (own != null) {
+                    try (OutputStream out = blob(0, lane, BlobNames.source(pipeline, node.index()), chunks)) {
+                        out.write(Message.json(own));
+                    }
+                }
+            }
+        }
+        List<DataflowPosition> position = new ArrayList<>();
+        try (SpillFolder spill = new SpillFolder()) {
+            state.read((kind, part) -> {
+                if (kind == PartKinds.DATAFLOW) {
+                    position.add(DataflowPosition.read(part));
+                } else {
+                    write(kind, part, spill, chunks);
+                }
+            });
+        }
+        return position.get(0);
+    }
+
+    private void write(byte kind, StateInput rest, SpillFolder spill, Consumer<byte[]> chunks) throws IOException {
+        StateOutput part = StateOutput.of(out -> {
+            out.writeByte(kind);
+            rest.transferTo(out);
+        });
+        StateInput in = part.toInput();
+        PartName name = PartName.read(graph, in.readByte(), in);
+        InstanceId instance = name.instance();
+        int stage = plan.stageOf(pipeline, name);
+        Lanes lanes = instance == null
+                ? Lanes.ALL
+                : new Lanes(plan.laneOf(pipeline, instance), plan.laneOf(pipeline, instance));
+        for (int lane : lanes) {
+            try (OutputStream out = blob(stage, lane, BlobNames.parts(pipeline) + name, chunks)) {
+                part.toInput().transferTo(out);
+            }
+        }
+        if (PartKinds.isSpilled(kind)) {
+            in.skipBytes(StateParts.INSTANCE_HEADER_BYTES);
+            if (PartKinds.isCounting(kind)) {
+                var unused = LengthPrefixed.read(in);
+            }
+            List<SpillFile> files = new ArrayList<>();
+            try (ColdStore store = ColdStore.in(spill)) {
+                store.restore(in, file -> {
+                    files.add(state.openSpilled(file, spill));
+                    return files.get(files.size() - 1);
+                });
+                for (SpillFile file : files) {
+                    try (OutputStream out =
+                            blob(stage, lanes.first(), BlobNames.files(pipeline) + file.name(), chunks)) {
+                        file.copyTo(out);
+                    }
+                }
+            }
+        }
+        part.release();
+    }
+
+    private static OutputStream blob(int stage, int lane, String name, Consumer<byte[]> chunks) {
+        return StateChunk.divide(
+                (bytes, index) -> chunks.accept(new StateChunk(stage, lane, name, index, bytes).encode()));
+    }
+}

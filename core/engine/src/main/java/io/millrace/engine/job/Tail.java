@@ -1,0 +1,146 @@
+package io.millrace.engine.job;
+
+import io.millrace.base.Json;
+import io.millrace.engine.run.CloseSteps;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last task of a job, which has lane 0. It tells the {@link Conductor}, in the same process, when a round has ended. It also delivers the
+ * dead letters and all sinks that are not divided, so that the served tables of a job change together.
+ */
+public final class Tail extends JobTask {
+    private final JobLog log;
+    private final Blobs blobs;
+    private final PendingOutput pending;
+    private final DeliveryThread thread = new DeliveryThread("millrace-deliver");
+    private final TailDeliveries deliveries;
+    private final List<Report> reports = new ArrayList<>();
+
+    /** By pipeline and slice. */
+    private final Map<Integer, Map<Integer, PipelineProgress>> progress = new TreeMap<>();
+
+    /** Those that are not known to be complete, by id. */
+    private final NavigableMap<Long, TailCheckpoint> checkpoints = new TreeMap<>();
+
+    private TailCheckpoint current = TailCheckpoint.INITIAL;
+    private long submittedEpoch;
+    private boolean hasRun;
+
+    /** Null until the first round. */
+    private @Nullable Conductor conductor;
+
+    /** @param log closed with this */
+    public Tail(JobPlan plan, BlobStore store, JobLog log) throws IOException {
+        super(1);
+        this.log = log;
+        this.blobs = new Blobs(store, 0);
+        this.pending = new PendingOutput(blobs);
+        this.deliveries = new TailDeliveries(plan, log);
+        if (blobs.has(BlobNames.CHECKPOINT)) {
+            try (InputStream json = blobs.open(BlobNames.CHECKPOINT)) {
+                current = Json.mapper().readValue(json, TailCheckpoint.class);
+            }
+        }
+    }
+
+    @Override
+    void accept(int lane, Message message) throws InterruptedException {
+        ByteBuffer body = message.body();
+        switch (message.type()) {
+            case REPORT -> reports.add(Message.parse(body, Report.class));
+            case OUTPUT -> pending.add(Message.rest(body));
+            case PROGRESS ->
+                progress.computeIfAbsent(message.pipeline(), first -> new TreeMap<>())
+                        .put(body.getInt(), Message.parse(body, PipelineProgress.class));
+            case STATE -> log.export(Message.rest(body));
+            default -> throw new IllegalStateException("the tail takes no message of type " + message.type());
+        }
+    }
+
+    @Override
+    void run(Tick tick) throws Exception {
+        Conductor own = conductor == null ? start(tick) : conductor;
+        thread.check();
+        Report report = Report.merge(reports);
+        reports.clear();
+        if (tick.kind() == Tick.Kind.RUN) {
+            hasRun = true;
+            current = current.after(tick, report);
+        } else if (tick.kind() == Tick.Kind.EXPORT) {
+            log.export(new StateChunk(0, 0, BlobNames.CHECKPOINT, 0, Message.json(current.with(Map.of()))).encode());
+            own.finish();
+        }
+        own.roundEnded(report);
+    }
+
+    /** Takes over the sinks, and delivers what the restored checkpoint has. Before an export, that includes a part of a cut. */
+    private Conductor start(Tick tick) throws Exception {
+        Conductor own = Conductor.find(tick.conductor());
+        conductor = own;
+        TailCheckpoint restored = current;
+        thread.submit(() -> deliveries.open(restored.epoch()));
+        if (restored.epoch() > 0 && (restored.isWhole() || tick.kind() == Tick.Kind.EXPORT)) {
+            deliver(0, restored);
+        }
+        thread.await();
+        return own;
+    }
+
+    private void deliver(long id, TailCheckpoint checkpoint) {
+        submittedEpoch = checkpoint.epoch();
+        List<PendingOutput.Entry> entries = pending.through(checkpoint.epoch());
+        thread.submit(() -> deliveries.deliver(id, checkpoint, entries));
+    }
+
+    /** It waits for the deliveries that have begun, so that a slow sink holds the job back. */
+    @Override
+    public void checkpoint(long id) throws Exception {
+        if (conductor == null) {
+            return;
+        }
+        thread.await();
+        pending.drop(submittedEpoch);
+        pending.seal(current.epoch());
+        Map<Integer, PipelineProgress> merged = new TreeMap<>();
+        progress.forEach((pipeline, slices) -> merged.put(
+                pipeline, slices.values().stream().reduce(PipelineProgress.NOTHING, PipelineProgress::plus)));
+        TailCheckpoint checkpoint = current.with(merged);
+        if (hasRun) {
+            blobs.put(BlobNames.CHECKPOINT, Message.json(checkpoint));
+        }
+        checkpoints.put(id, checkpoint);
+        conductor.checkpointTaken(checkpoint.isWhole());
+    }
+
+    @Override
+    public void checkpointCompleted(long id) {
+        Map.Entry<Long, TailCheckpoint> newest = checkpoints.floorEntry(id);
+        Conductor own = conductor;
+        if (newest == null || own == null) {
+            return;
+        }
+        checkpoints.headMap(id, true).clear();
+        TailCheckpoint checkpoint = newest.getValue();
+        if (checkpoint.isWhole() && checkpoint.epoch() > submittedEpoch) {
+            deliver(id, checkpoint);
+        } else {
+            thread.submit(() -> deliveries.publish(id, checkpoint, null));
+        }
+        if (checkpoint.hasEnded()) {
+            thread.submit(own::finish);
+        }
+    }
+
+    @Override
+    public void close() {
+        CloseSteps.runAll(List.of(thread::close, deliveries::close, pending::close, log::close));
+    }
+}

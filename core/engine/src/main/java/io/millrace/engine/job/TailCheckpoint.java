@@ -1,0 +1,47 @@
+package io.millrace.engine.job;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the tail stores in a checkpoint, besides the output.
+ *
+ * @param epoch the job's last one
+ * @param isWhole false within an {@link InputCut}; the output then waits for a later checkpoint
+ * @param pipelines by index
+ * @see JobStatus.Point
+ */
+record TailCheckpoint(
+        long epoch,
+        long clockMillis,
+        boolean isWhole,
+        boolean hasCaughtUp,
+        boolean isAligned,
+        boolean hasEnded,
+        @Nullable String cut,
+        Map<Integer, PipelineProgress> pipelines) {
+    static final TailCheckpoint INITIAL =
+            new TailCheckpoint(0, Long.MIN_VALUE, true, false, true, false, null, Map.of());
+
+    TailCheckpoint after(Tick tick, Report report) {
+        InputCut taken = tick.cut();
+        boolean isNowWhole = report.input().isWhole();
+        return new TailCheckpoint(
+                tick.epoch(),
+                tick.clockMillis(),
+                isNowWhole,
+                isNowWhole && report.hasReadInitialInput(),
+                report.input().isAligned(),
+                tick.isLast(),
+                taken == null ? null : taken.id(),
+                pipelines);
+    }
+
+    TailCheckpoint with(Map<Integer, PipelineProgress> progress) {
+        return new TailCheckpoint(epoch, clockMillis, isWhole, hasCaughtUp, isAligned, hasEnded, cut, progress);
+    }
+
+    PipelineProgress of(int pipeline) {
+        return pipelines.getOrDefault(pipeline, PipelineProgress.NOTHING);
+    }
+}

@@ -1,0 +1,48 @@
+package io.millrace.engine.job;
+
+import io.millrace.engine.epoch.SplitName;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the {@link Conductor} tells every task at the beginning of a round.
+ *
+ * @param conductor identifies it within its process
+ * @param epoch counted by the job; a round that runs no epoch has the last one that has run
+ * @param pipelines by index; only those for which there is something to say
+ * @param isLast whether all sources have ended
+ */
+record Tick(
+        String conductor,
+        Kind kind,
+        long epoch,
+        long clockMillis,
+        Map<Integer, ForPipeline> pipelines,
+        @Nullable InputCut cut,
+        boolean isLast) {
+    enum Kind {
+        /** Tasks load their state and start their readers. Repeated until all splits are open. */
+        START,
+        RUN,
+        /** Tasks deliver what is pending, and send their state to the tail. */
+        EXPORT
+    }
+
+    /**
+     * @param endedSources those that have ended in all tasks since the last tick
+     * @param exchangeWatermarks those that have changed since the last tick
+     */
+    record ForPipeline(
+            Set<Integer> endedSources,
+            boolean isLoadingTables,
+            Set<Integer> heldSources,
+            Set<SplitName> heldSplits,
+            Map<Integer, Long> exchangeWatermarks) {
+        static final ForPipeline NOTHING = new ForPipeline(Set.of(), false, Set.of(), Set.of(), Map.of());
+    }
+
+    ForPipeline of(int pipeline) {
+        return pipelines.getOrDefault(pipeline, ForPipeline.NOTHING);
+    }
+}
