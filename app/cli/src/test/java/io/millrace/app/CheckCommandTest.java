@@ -106,7 +106,7 @@ class CheckCommandTest {
                         CREATE TABLE copies (x INT) WITH ('connector' = 'jdbc', 'url' = 'jdbc:postgresql://localhost/d', 'table-name' = 'c');
                         INSERT INTO copies SELECT x FROM t;""");
 
-        CommandRun run = project.run("check", "--for", "flink");
+        CommandRun run = project.run("check", "--for", "flink", "--engine=flink");
 
         assertThat(run.out().lines())
                 .satisfiesExactly(
@@ -117,6 +117,11 @@ class CheckCommandTest {
                         line -> assertThat(line).contains("e.sql:2:1: warning", "(localhost)"),
                         line -> assertThat(line).contains("e.sql:2:1: warning", "copies can get rows twice"));
         assertThat(run.exitCode()).isEqualTo(2);
+
+        CommandRun natively = project.run("check", "--for", "flink");
+
+        assertThat(natively.out().lines()).singleElement().asString().contains("e.sql:2:1: warning", "(localhost)");
+        assertThat(natively.exitCode()).isZero();
     }
 
     @Test
@@ -126,7 +131,7 @@ class CheckCommandTest {
                 .with(
                         "b.sql",
                         "CREATE MATERIALIZED VIEW b AS SELECT x FROM t QUALIFY ROW_NUMBER() OVER (ORDER BY x) <= 3;")
-                .run("check", "--for", "flink");
+                .run("check", "--for", "flink", "--engine=flink");
 
         assertThat(run.out().lines().filter(line -> line.contains(": error: ")))
                 .as(run.out())

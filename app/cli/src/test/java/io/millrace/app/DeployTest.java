@@ -89,7 +89,7 @@ class DeployTest {
                 EmbeddedBroker other = broker()) {
             String brokers = broker.bootstrapServers();
             replay(broker, 0);
-            assertThat(run("deploy", file, "--to", flink.place(), "--broker", brokers))
+            assertThat(run("deploy", file, "--engine=flink", "--to", flink.place(), "--broker", brokers))
                     .contains("retail runs on the Flink cluster at http://127.0.0.1:");
             Await.until(
                     "orders come through",
@@ -140,7 +140,14 @@ class DeployTest {
         try (EmbeddedBroker broker = broker()) {
             String brokers = broker.bootstrapServers();
             run("send", "checkouts", order.formatted(1, 1999), order.formatted(2, 500), "--broker", brokers);
-            run("deploy", folder.resolve("daily_sales.sql").toString(), "--to", flink.place(), "--broker", brokers);
+            run(
+                    "deploy",
+                    folder.resolve("daily_sales.sql").toString(),
+                    "--engine=flink",
+                    "--to",
+                    flink.place(),
+                    "--broker",
+                    brokers);
             Await.until(
                     "both orders are counted",
                     () -> TopicContents.allEvents(brokers, "millrace.served.daily_sales")
@@ -173,7 +180,7 @@ class DeployTest {
         try (EmbeddedBroker broker = broker()) {
             String brokers = broker.bootstrapServers();
             run("send", "tides", "{\"port\": ", "{\"port\": \"Brest\", \"level\": 7}", "--broker", brokers);
-            run("deploy", file, "--to", flink.place(), "--broker", brokers);
+            run("deploy", file, "--engine=flink", "--to", flink.place(), "--broker", brokers);
             Await.until("the alert comes", () -> !alerts.isEmpty());
             assertThat(alerts).containsExactly("{\"port\":\"Brest\",\"level\":7}");
             assertThat(run("read", "millrace.dead-letters", "--json", "--broker", brokers))
@@ -219,7 +226,7 @@ class DeployTest {
                     brokers, "Brest", "1", "Cork", "20", "Brest", "\"n/a\"", "Hull", "300", "Hull", null, "Cork",
                     "4000");
             run("send", "checkouts", "{\"cents\": 100, \"qty\": 2}", "--broker", brokers);
-            run("deploy", file, "--to", flink.place(), "--broker", brokers);
+            run("deploy", file, "--engine=flink", "--to", flink.place(), "--broker", brokers);
             awaitRow(brokers, "takings", "\"cents\":100");
             awaitRow(brokers, "levels", "\"level\":4001");
 
@@ -290,8 +297,9 @@ class DeployTest {
             RunningFolder.until(
                     "there are rows", () -> table.call().at("/rows/0/n").asInt() > 0);
 
-            assertThat(run("deploy", copy, "--to", flink.place())).contains("It continues where it stopped here");
-            run("deploy", total, "--to", flink.place());
+            assertThat(run("deploy", copy, "--engine=flink", "--to", flink.place()))
+                    .contains("It continues where it stopped here");
+            run("deploy", total, "--engine=flink", "--to", flink.place());
             assertThat(table.call().path("state").asText()).isEqualTo("catching-up");
             assertThat(run("deploy", copy, "--to", "here")).contains("from where the job has stopped");
             int back = sent.get();
@@ -322,7 +330,8 @@ class DeployTest {
             RunningFolder.until(
                     "it is rebuilt from what is left",
                     () -> table.call().at("/rows/0/n").asInt() == sent.get() - 1);
-            assertThat(CommandRun.of("deploy", total, "--to", flink.place()).err())
+            assertThat(CommandRun.of("deploy", total, "--engine=flink", "--to", flink.place())
+                            .err())
                     .contains("If total runs on the cluster", "rows would be lost");
         } finally {
             clock.shutdownNow();

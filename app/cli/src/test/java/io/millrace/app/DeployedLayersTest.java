@@ -56,7 +56,7 @@ class DeployedLayersTest {
         String paid = view("paid", "SELECT id, shop, cents FROM orders WHERE cents > 0");
         String shops = view("shops", "SELECT shop, COUNT(*) AS n, SUM(cents) AS cents FROM paid GROUP BY shop");
         String total = view("total", "SELECT SUM(n) AS n, SUM(cents) AS cents FROM shops");
-        run("check", folder.toString(), "--for", "flink");
+        run("check", folder.toString(), "--for", "flink", "--engine=flink");
 
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
         try (FlinkProcesses flink = FlinkProcesses.start(state);
@@ -67,14 +67,14 @@ class DeployedLayersTest {
             awaitResults(up);
             Future<?> traffic = clock.scheduleWithFixedDelay(() -> sendAndObserve(up), 0, 200, TimeUnit.MILLISECONDS);
 
-            run("deploy", shops, "--to", flink.place());
+            run("deploy", shops, "--engine=flink", "--to", flink.place());
             JsonNode above = up.get("/api/tables/total");
             assertThat(above.path("state").asText()).isEqualTo("catching-up");
             assertThat(above.path("warnings").toString()).contains("rebuilds its results on a Flink cluster");
             awaitResults(up);
 
-            run("deploy", total, "--to", flink.place());
-            run("deploy", paid, "--to", flink.place());
+            run("deploy", total, "--engine=flink", "--to", flink.place());
+            run("deploy", paid, "--engine=flink", "--to", flink.place());
             awaitResults(up);
 
             flink.replaceTaskManager();
@@ -83,7 +83,7 @@ class DeployedLayersTest {
             // The middle layer is rebuilt on the cluster below a layer that runs there too.
             run("deploy", shops, "--to", "here");
             awaitResults(up);
-            run("deploy", shops, "--to", flink.place());
+            run("deploy", shops, "--engine=flink", "--to", flink.place());
             awaitResults(up);
 
             for (String file : List.of(total, shops)) {
@@ -117,7 +117,7 @@ class DeployedLayersTest {
                 RunningFolder.until("total is right", () -> sum(up.get("/api/tables/total"), "n") == sent);
                 run("stop", "total", "-C", folder.toString());
                 send(up, 100);
-                run("deploy", shops, "--to", flink.place(), "--broker", brokers);
+                run("deploy", shops, "--engine=flink", "--to", flink.place(), "--broker", brokers);
                 RunningFolder.until("shops is rebuilt", () -> isCurrent(up.get("/api/tables/shops")));
             }
             try (RunningFolder up = new RunningFolder(folder, 2, "--broker", brokers, "--engine=flink")) {

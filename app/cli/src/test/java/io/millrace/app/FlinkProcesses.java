@@ -115,6 +115,16 @@ final class FlinkProcesses implements AutoCloseable {
         taskManager = taskManagers.call();
     }
 
+    /** Kills both processes, and starts them again. The cluster has forgotten its jobs then. */
+    void restart() throws Exception {
+        taskManager.kill();
+        jobManager.kill();
+        jobManager.start();
+        taskManager.close();
+        taskManager = taskManagers.call();
+        Await.until("the cluster has slots", () -> ask("/overview").contains("\"slots-available\":4"));
+    }
+
     /** What the cluster answers. */
     String ask(String path) throws Exception {
         URI address = URI.create("http://127.0.0.1:" + jobManager.port() + path);

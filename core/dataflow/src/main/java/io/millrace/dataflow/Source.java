@@ -172,6 +172,23 @@ public interface Source extends AutoCloseable {
         return Map.of();
     }
 
+    /** The process that copies a source's events into a log, as the server runs it for a job. */
+    interface Ingestion {
+        /** Whether the log may be read yet. Throws what the copying has failed with. */
+        boolean isReadable() throws Exception;
+
+        /** The job's sinks have all events before these positions. */
+        void delivered(Map<String, Long> positions);
+    }
+
+    /**
+     * In place of {@link #createReaders}: starts what the {@linkplain #restrictTo parts} of this source leave to the server, until this is
+     * closed. Null if they leave nothing.
+     */
+    default @Nullable Ingestion ingest(Map<String, Long> positions) throws Exception {
+        return null;
+    }
+
     /** The same for a source that has no readers, with an element for each log. Empty if its splits have no {@link #logId}. */
     default List<LogEnds> logEnds() throws Exception {
         return List.of();

@@ -32,6 +32,7 @@ public final class NativePipeline implements AutoCloseable {
     private final Job job;
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile Runnable onEnd = () -> {};
+    private volatile long stopTimeoutMillis = STOP_TIMEOUT_MILLIS;
     private boolean hasStarted;
     private volatile State state = State.RUNNING;
     private volatile @Nullable MillraceException failure;
@@ -240,10 +241,16 @@ public final class NativePipeline implements AutoCloseable {
         return timeoutMillis <= 0 ? ended.getCount() == 0 : ended.await(timeoutMillis, TimeUnit.MILLISECONDS);
     }
 
+    /** Has {@link #stop} write a last snapshot of any size, and wait for it. */
+    public void settleOnStop() {
+        stopTimeoutMillis = Long.MAX_VALUE;
+        loop.settleOnStop();
+    }
+
     /** Stops reading, delivers what was read by a running epoch, and closes everything; within five seconds. */
     public void stop() throws InterruptedException {
         loop.requestStop();
-        if (ended.getCount() > 0 && !await(STOP_TIMEOUT_MILLIS)) {
+        if (ended.getCount() > 0 && !await(stopTimeoutMillis)) {
             // The destination does not take what is on its way: give up waiting for it.
             job.interrupt();
             var unused = await(GIVE_UP_TIMEOUT_MILLIS);

@@ -24,9 +24,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Random;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.flink.types.Row;
@@ -67,7 +67,7 @@ final class SlicedDataflow implements AutoCloseable {
     private void restore(List<StateOutput> parts) throws IOException {
         slices = new ArrayList<>();
         for (int level = 0; level < graph.levelCount(); level++) {
-            SortedSet<Integer> starts = new TreeSet<>(List.of(0, Lanes.COUNT));
+            NavigableSet<Integer> starts = new TreeSet<>(List.of(0, Lanes.COUNT));
             random.ints(random.nextInt(MAX_SLICES_OF_LEVEL), 1, Lanes.COUNT).forEach(starts::add);
             for (int start : starts.headSet(Lanes.COUNT)) {
                 Lanes lanes = new Lanes(start, starts.tailSet(start + 1).first() - 1);

@@ -52,8 +52,13 @@ public final class BrokerLogins {
                 login.put(name, properties.getProperty(name).strip());
             }
         }
-        BY_ADDRESS.put(address.strip(), login);
+        add(address.strip(), login);
         return address.strip();
+    }
+
+    /** Takes a login as {@link #written} has given it in another process. */
+    public static void add(String brokers, Map<String, String> login) {
+        BY_ADDRESS.put(brokers, login);
     }
 
     /** Whether a setting of a client says how it comes in. */

@@ -23,6 +23,12 @@ public final class InternalTopics {
     /** Compacted: alerts, silences, acknowledgements and the outbox of notifications. */
     public static final String ALERTS = "millrace.alerts";
 
+    /** Compacted: for each job on a cluster, its last status and where it may end its epochs. */
+    public static final String JOBS = "millrace.jobs";
+
+    /** Starts the topics in which state moves to a cluster or back. */
+    public static final String TRANSFER_PREFIX = "millrace.transfer.";
+
     /** Compacted: the schema registry's store, under the name and in the format of Confluent's registry. */
     public static final String SCHEMAS = "_schemas";
 
@@ -58,9 +64,9 @@ public final class InternalTopics {
 
     private InternalTopics() {}
 
-    /** Whether a topic is left out of listings and of topic patterns, because it only serves to switch between versions. */
+    /** Whether a topic is left out of listings and of topic patterns, because it only serves to switch between versions or to move state. */
     public static boolean isHidden(String topic) {
-        return topic.startsWith(VERSION_PREFIX) || topic.equals(VERSIONS);
+        return topic.startsWith(VERSION_PREFIX) || topic.equals(VERSIONS) || topic.startsWith(TRANSFER_PREFIX);
     }
 
     /** Whether a topic has the default name of a served table or a feed. The embedded broker compacts these only behind their readers. */

@@ -7,6 +7,7 @@ import io.millrace.app.check.OfflineProject;
 import io.millrace.app.control.BrokerCheck;
 import io.millrace.app.control.BrokerLoginOption;
 import io.millrace.app.deploy.ClusterCheck;
+import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.app.sqltest.TestProject;
@@ -50,6 +51,12 @@ final class CheckCommand implements Callable<Integer> {
     private @Nullable String target;
 
     @Option(
+            names = "--engine",
+            paramLabel = "ENGINE",
+            description = "With --for flink: as for millrace deploy. 'flink' checks all files as Flink SQL.")
+    private EngineChoice engine = EngineChoice.AUTO;
+
+    @Option(
             names = "--broker",
             paramLabel = "HOST:PORT",
             description =
@@ -70,7 +77,10 @@ final class CheckCommand implements Callable<Integer> {
             OfflineProject project = opened.project();
             List<Diagnostic> found = new ArrayList<>(project.check());
             if (target != null && found.stream().noneMatch(Diagnostic::isError)) {
-                found.addAll(project.checkAsJobs(new ClusterCheck(runtime.traits())::of));
+                ClusterCheck check = new ClusterCheck(runtime);
+                found.addAll(project.checkAsJobs(
+                        engine == EngineChoice.FLINK ? (scripts, position) -> Optional.empty() : check::ofHosted,
+                        check::of));
             }
             TestSuite tests = new TestSuite(options.folder(), opened.variables(), "");
             if (!tests.isEmpty() && found.stream().noneMatch(Diagnostic::isError)) {

@@ -6,8 +6,10 @@ import io.millrace.app.control.BrokerLoginOption;
 import io.millrace.app.deploy.DeployedPipelines;
 import io.millrace.app.deploy.FlinkDeployer;
 import io.millrace.app.deploy.HandOver;
+import io.millrace.app.deploy.JobDeployer;
 import io.millrace.app.deploy.KubernetesFiles;
 import io.millrace.app.pipeline.Addresses;
+import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.service.FolderClaim;
@@ -15,13 +17,19 @@ import io.millrace.app.service.Journal;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedScript;
+import io.millrace.planner.SqlError;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.catalog.StandaloneScript;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -29,13 +37,14 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 
-/** {@code millrace deploy}: the same SQL file on a Flink cluster. */
+/** {@code millrace deploy}: the same SQL on a Flink cluster. */
 @Command(
         name = "deploy",
         description = {
-            "Run a SQL file on a Flink cluster. Its served tables, alerts and dead letters stay in Kafka.",
-            "If you deploy a changed file again, it resumes from a savepoint. See also: millrace status, logs, stop, start."
+            "Run SQL files, or the folder of a project, as one job on a Flink cluster. Their state moves with them.",
+            "Served tables, alerts and dead letters stay in Kafka. Deploy again to apply an edit or another parallelism. See also: millrace status, logs, stop, start."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -54,6 +63,14 @@ final class DeployCommand implements Callable<Integer> {
                     "flink://HOST:PORT, the address of the cluster's REST API. Default: the cluster where it already runs."
                             + " 'here' stops the job and returns it to millrace up. 'kubernetes' submits nothing, and writes a manifest for the Flink Kubernetes Operator.")
     private @Nullable String place;
+
+    @Option(
+            names = "--engine",
+            paramLabel = "ENGINE",
+            description =
+                    "'native' runs Millrace's operators in Flink's tasks, and keeps their state. 'flink' runs the file as Flink SQL."
+                            + " Default: auto, which keeps the engine of a deployed file, and else is native where that is possible.")
+    private EngineChoice engine = EngineChoice.AUTO;
 
     @Option(
             names = "--broker",
@@ -75,7 +92,7 @@ final class DeployCommand implements Callable<Integer> {
     @Option(
             names = "--parallelism",
             paramLabel = "N",
-            description = "Flink's parallelism of the job. Default: the cluster's.")
+            description = "Flink's parallelism of the job; on the native engine at most 16. Default: the cluster's.")
     private @Nullable Integer parallelism;
 
     @Option(
@@ -115,58 +132,156 @@ final class DeployCommand implements Callable<Integer> {
                             + " folder /opt/flink/usrlib of the image.")
     private @Nullable String jarUri;
 
+    /** Null unless the native engine was considered, and cannot be used. */
+    private @Nullable String flinkSqlReason;
+
     @Override
     public Integer call() throws Exception {
         Terminal terminal = new Terminal();
-        Path file = script.files().get(0).toAbsolutePath().normalize();
-        Path folder = StandaloneScript.projectOf(file);
-        String name = folder.equals(file.getParent())
-                ? RunCommand.nameOf(file)
-                : ProjectFiles.relative(folder, file.resolveSibling(RunCommand.nameOf(file)))
-                        .replace('/', '.');
-        String brokers = login.brokers(broker).orElseGet(() -> defaultBroker(folder, name));
+        Path first = script.files().get(0).toAbsolutePath().normalize();
+        boolean isProject = Files.isDirectory(first);
+        if (isProject && (script.files().size() > 1 || engine == EngineChoice.FLINK || KUBERNETES.equals(place))) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "A project is deployed by itself, to a Flink cluster, on the native engine",
+                    "Name its SQL files instead.",
+                    null);
+        } else if (!KUBERNETES.equals(place)
+                && !HERE.equals(place)
+                && (output != null || image != null || jarUri != null)) {
+            throw new MillraceException(
+                    ErrorCode.USAGE, "--output, --image and --jar-uri are for --to kubernetes", null, null);
+        }
+        Path folder = isProject ? first : StandaloneScript.projectOf(first);
+        String name = isProject ? Objects.toString(folder.getFileName(), "project") : nameIn(folder, first);
+        String brokers = login.brokers(broker).orElseGet(() -> defaultBroker(folder, isProject ? null : name));
         Addresses addresses = new Addresses(brokers, registry == null ? FolderClaim.registry(folder) : registry);
-        Map<String, String> places =
-                Map.of(LogOptions.VARIABLE, addresses.log(), LogOptions.REGISTRY_VARIABLE, addresses.registry());
-        try (Journal journal = new Journal(FolderClaim.journalToWrite(folder), java.util.List::of);
+        try (Journal journal = new Journal(FolderClaim.journalToWrite(folder), List::of);
                 PipelineRuntime runtime = PipelineRuntime.create(brokers, terminal)) {
             Consumer<String> notices = text -> {
                 terminal.say(text);
                 journal.write(name, text);
             };
             FlinkDeployer deployer = new FlinkDeployer(folder, runtime.userClasses(), notices);
-            Supplier<PlannedScript> planner = () -> StandaloneScript.plan(script.read(places), runtime::plan);
-            Supplier<HandOver> handOver = () -> new HandOver(
-                    folder, name, script.variables(places), addresses, runtime, harm -> agrees(harm, notices));
-            if (HERE.equals(place)) {
-                deployer.takeBack(name, () -> Files.exists(file) ? planner.get() : null, isAnew, handOver.get());
+            JobDeployer jobs = new JobDeployer(
+                    target(folder, name, isProject, addresses), runtime, notices, harm -> agrees(harm, notices));
+            boolean isRequired =
+                    isProject || engine == EngineChoice.NATIVE || (jobs.place() != null && !KUBERNETES.equals(place));
+            boolean mayBeHosted =
+                    engine != EngineChoice.FLINK && !KUBERNETES.equals(place) && (isRequired || !deployer.has(name));
+            if (HERE.equals(place) && jobs.place() != null) {
+                jobs.takeBack(isAnew);
                 AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, HERE));
-                return 0;
-            }
-            boolean isFile = KUBERNETES.equals(place);
-            if (!isFile && (output != null || image != null || jarUri != null)) {
+            } else if (isRequired && !mayBeHosted) {
                 throw new MillraceException(
-                        ErrorCode.USAGE, "--output, --image and --jar-uri are for --to kubernetes", null, null);
-            }
-            URI cluster = isFile ? null : cluster(deployer.placeOf(name));
-            PlannedScript planned = planner.get();
-            deployer.warnOfDifferences(planned);
-            FlinkDeployer.Wishes wishes = new FlinkDeployer.Wishes(brokers, savepoints, parallelism, isAnew);
-            if (cluster == null) {
-                deployer.weakerGuarantees(planned)
-                        .forEach(weaker -> terminal.say("Warning: on Flink, " + weaker + "."));
-                KubernetesFiles files = new KubernetesFiles(runtime.userClasses(), harm -> agrees(harm, notices));
-                write(name, planned, files, wishes, terminal);
-            } else {
-                deployer.deploy(name, planned, cluster, wishes, handOver.get());
-                AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, cluster.toString()));
+                        ErrorCode.USAGE,
+                        KUBERNETES.equals(place)
+                                ? "--to kubernetes writes only jobs of Flink SQL"
+                                : name + " is deployed on the native engine",
+                        KUBERNETES.equals(place)
+                                ? "Leave out --engine, or deploy to a session cluster with --to flink://HOST:PORT."
+                                : "Move it back first, with --to here.",
+                        null);
+            } else if (HERE.equals(place) || !mayBeHosted || !deployHosted(folder, name, jobs, isRequired, addresses)) {
+                deployAsFlinkSql(folder, name, deployer, addresses, runtime, notices);
             }
         }
         return 0;
     }
 
+    private static String nameIn(Path folder, Path file) {
+        return folder.equals(file.getParent())
+                ? RunCommand.nameOf(file)
+                : ProjectFiles.relative(folder, file.resolveSibling(RunCommand.nameOf(file)))
+                        .replace('/', '.');
+    }
+
+    private static Map<String, String> places(Addresses addresses) {
+        return Map.of(LogOptions.VARIABLE, addresses.log(), LogOptions.REGISTRY_VARIABLE, addresses.registry());
+    }
+
+    /** The files with the variables and folders that {@code millrace up} has, so that they get the plans of their state. */
+    private JobDeployer.Target target(Path folder, String name, boolean isProject, Addresses addresses) {
+        ParseResult up = ServiceSettings.parsed(folder);
+        List<String> runFolders = new ArrayList<>(up.matchedOptionValue("--run-folders", List.<String>of()));
+        Set<String> files = new TreeSet<>();
+        for (Path each : isProject ? List.<Path>of() : script.files()) {
+            Path file = each.toAbsolutePath().normalize();
+            files.add(nameIn(folder, file));
+            if (file.startsWith(folder) && !folder.equals(file.getParent())) {
+                runFolders.add(ProjectFiles.relative(folder, file.resolveSibling("")));
+            }
+        }
+        Map<String, String> variables =
+                ProjectOptions.variables(folder, up, places(addresses), script.givenVariables());
+        return new JobDeployer.Target(folder, name, files, variables, runFolders, addresses);
+    }
+
+    /** Returns false if the files have to run as Flink SQL. */
+    private boolean deployHosted(Path folder, String name, JobDeployer jobs, boolean isRequired, Addresses addresses)
+            throws Exception {
+        URI cluster = cluster(jobs.place());
+        String obstacle;
+        try {
+            obstacle = jobs.obstacle(cluster);
+        } catch (SqlError e) {
+            if (isRequired) {
+                throw e;
+            }
+            obstacle = "it cannot be planned with the other files of " + folder + " (" + e.getMessage() + ")";
+        }
+        if (obstacle == null) {
+            jobs.deploy(cluster, new FlinkDeployer.Wishes(addresses.log(), savepoints, parallelism, isAnew));
+            AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, cluster.toString()));
+        } else if (isRequired) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    name + " cannot run on the native engine on a cluster, because " + obstacle,
+                    "Deploy such a file by itself, with --engine flink.",
+                    null);
+        } else {
+            flinkSqlReason = obstacle;
+        }
+        return obstacle == null;
+    }
+
+    private void deployAsFlinkSql(
+            Path folder,
+            String name,
+            FlinkDeployer deployer,
+            Addresses addresses,
+            PipelineRuntime runtime,
+            Consumer<String> notices)
+            throws IOException {
+        Terminal terminal = new Terminal();
+        Supplier<PlannedScript> planner = () -> StandaloneScript.plan(script.read(places(addresses)), runtime::plan);
+        Supplier<HandOver> handOver = () -> new HandOver(
+                folder, name, script.variables(places(addresses)), addresses, runtime, harm -> agrees(harm, notices));
+        if (HERE.equals(place)) {
+            deployer.takeBack(
+                    name, () -> Files.exists(script.files().get(0)) ? planner.get() : null, isAnew, handOver.get());
+            AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, HERE));
+            return;
+        }
+        URI cluster = KUBERNETES.equals(place) ? null : cluster(deployer.placeOf(name));
+        PlannedScript planned = planner.get();
+        if (flinkSqlReason != null) {
+            notices.accept(name + " is deployed as Flink SQL, because " + flinkSqlReason + ".");
+        }
+        deployer.warnOfDifferences(planned);
+        FlinkDeployer.Wishes wishes = new FlinkDeployer.Wishes(addresses.log(), savepoints, parallelism, isAnew);
+        if (cluster == null) {
+            deployer.weakerGuarantees(planned).forEach(weaker -> terminal.say("Warning: on Flink, " + weaker + "."));
+            KubernetesFiles files = new KubernetesFiles(runtime.userClasses(), harm -> agrees(harm, notices));
+            write(name, planned, files, wishes, terminal);
+        } else {
+            deployer.deploy(name, planned, cluster, wishes, handOver.get());
+            AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, cluster.toString()));
+        }
+    }
+
     /** Without a running server, a pipeline that comes back is checked against the broker that it was deployed with. */
-    private String defaultBroker(Path folder, String name) {
+    private String defaultBroker(Path folder, @Nullable String name) {
         String deployed = HERE.equals(place) && FolderClaim.find(folder).isEmpty()
                 ? DeployedPipelines.brokerOf(folder, name)
                 : null;

@@ -40,15 +40,26 @@ final class ProjectOptions {
 
     Opened open(PipelineRuntime runtime) {
         ParseResult up = ServiceSettings.parsed(folder);
-        Map<String, String> all = new LinkedHashMap<>();
-        all.put(LogOptions.VARIABLE, BROKER);
-        all.put(LogOptions.REGISTRY_VARIABLE, REGISTRY);
+        Map<String, String> all = variables(
+                folder, up, Map.of(LogOptions.VARIABLE, BROKER, LogOptions.REGISTRY_VARIABLE, REGISTRY), variables);
+        List<String> runFolders = up.matchedOptionValue("--run-folders", List.of());
+        return new Opened(new OfflineProject(folder, all, runFolders, runtime), all);
+    }
+
+    /**
+     * The variables that {@code millrace up} would have.
+     *
+     * @param up the project's settings
+     * @param places the addresses of the broker and the registry
+     */
+    static Map<String, String> variables(
+            Path folder, ParseResult up, Map<String, String> places, Map<String, String> given) {
+        Map<String, String> all = new LinkedHashMap<>(places);
         all.put("DATA", folder.toAbsolutePath().normalize().toString());
         all.putAll(up.matchedOptionValue("--dialect", SqlDialect.FLINK).asVariables());
         all.putAll(up.matchedOptionValue("--set", Map.<String, String>of()));
-        all.putAll(variables);
-        List<String> runFolders = up.matchedOptionValue("--run-folders", List.of());
-        return new Opened(new OfflineProject(folder, all, runFolders, runtime), all);
+        all.putAll(given);
+        return all;
     }
 
     /** Such as {@code 1 test} and {@code 2 tests}. */

@@ -55,6 +55,11 @@ final class ScriptOptions {
         return folder == null ? Map.of() : Map.of("DATA", folder.toString());
     }
 
+    /** Those that the command sets. */
+    Map<String, String> givenVariables() {
+        return variables;
+    }
+
     List<Path> files() {
         return files;
     }

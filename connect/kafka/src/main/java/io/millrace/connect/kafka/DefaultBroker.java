@@ -5,18 +5,28 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions;
+import org.jspecify.annotations.Nullable;
 
 /** The broker of the tables that Millrace keeps in Kafka itself, such as served tables and feeds, unless they name another. */
 public final class DefaultBroker {
     /** The system property with its address, so that a Flink job can be given it too. */
     public static final String PROPERTY = "millrace.bootstrap.servers";
 
+    private static volatile @Nullable String ofJob;
+
     private DefaultBroker() {}
+
+    /** Sets it for a job, which shares its process with others but has these classes for itself. */
+    public static void useInJob(String bootstrapServers) {
+        ofJob = bootstrapServers;
+    }
 
     /** The broker that a table's options name, or else the default one; empty if there is neither. */
     public static Optional<String> bootstrapServers(Map<String, String> options) {
         String given = options.get(KafkaConnectorOptions.PROPS_BOOTSTRAP_SERVERS.key());
-        return Optional.ofNullable(given != null ? given : System.getProperty(PROPERTY));
+        return Optional.ofNullable(given)
+                .or(() -> Optional.ofNullable(ofJob))
+                .or(() -> Optional.ofNullable(System.getProperty(PROPERTY)));
     }
 
     /** The settings with which a table logs in at its broker, by Kafka's names, for clients that a library creates. */

@@ -96,6 +96,20 @@ final class FedSource implements DecodingSource {
         Found own = find(true);
         requireSameTopic(own, positions);
         List<SourceReader> readers = new ArrayList<>(topic.createReaders(positions));
+        startFeed(own, positions);
+        readers.add(new Watch(own.subscription()));
+        return readers;
+    }
+
+    @Override
+    public Ingestion ingest(Map<String, Long> positions) throws Exception {
+        Found own = find(true);
+        requireSameTopic(own, positions);
+        startFeed(own, positions);
+        return own.subscription();
+    }
+
+    private void startFeed(Found own, Map<String, Long> positions) throws Exception {
         own.presence().announce();
         RunningFeed taken = RunningFeed.take(
                 RunningFeed.place(own.bootstrapServers(), own.feed().writer()), own.subscription());
@@ -106,8 +120,6 @@ final class FedSource implements DecodingSource {
         synchronized (this) {
             feed = taken;
         }
-        readers.add(new Watch(own.subscription()));
-        return readers;
     }
 
     /** Whether another process runs the feed: this is a part of a job, or a query's source. Asked once. */
@@ -222,7 +234,7 @@ final class FedSource implements DecodingSource {
             own = found;
         }
         if (own != null && restriction == null) {
-            own.subscription().commit(positions);
+            own.subscription().delivered(positions);
         }
     }
 

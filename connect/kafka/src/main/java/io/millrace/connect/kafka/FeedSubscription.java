@@ -3,6 +3,7 @@ package io.millrace.connect.kafka;
 import io.millrace.connect.feed.Feed;
 import io.millrace.connect.feed.FeedReader;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.TableDefinition;
 import java.util.Map;
@@ -16,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One source's share in a {@link RunningFeed}, and how to run the feed with that table's options. Used from any thread. */
-final class FeedSubscription implements FeedReader {
+final class FeedSubscription implements FeedReader, Source.Ingestion {
     private static final Logger LOG = LoggerFactory.getLogger(FeedSubscription.class);
 
     private final TableDefinition table;
@@ -76,13 +77,13 @@ final class FeedSubscription implements FeedReader {
         }
     }
 
-    /** Has later copies of the table count as a problem until they are {@linkplain #commit committed}. */
+    /** Has later copies of the table count as a problem until they are {@linkplain #delivered delivered}. */
     void trackCopies(StreamBoundaries boundaries, Map<String, Long> positions) {
         copies = new CopyDelivery(() -> boundaries.lastEnds(topic.name()), positions);
     }
 
-    /** The pipeline's sinks have all events before these positions. */
-    void commit(Map<String, Long> positions) {
+    @Override
+    public void delivered(Map<String, Long> positions) {
         CopyDelivery tracked = copies;
         if (tracked != null) {
             tracked.onCommit(positions);
@@ -136,6 +137,14 @@ final class FeedSubscription implements FeedReader {
         SourceProblem reported = progress;
         CopyDelivery tracked = copies;
         return reported != null || tracked == null ? reported : tracked.problem();
+    }
+
+    @Override
+    public boolean isReadable() throws Exception {
+        if (hasFailed()) {
+            awaitFailure();
+        }
+        return isAdmitted();
     }
 
     /** Waits until the topic may be read; throws if the table is refused instead. */

@@ -88,4 +88,9 @@ public final class Cut {
     public Map<Integer, Long> watermarks() {
         return watermarks;
     }
+
+    /** Whether it lies at a boundary of each database; not so while one of them is being copied for the first time. */
+    public boolean isAtBoundaries() {
+        return boundaries.values().stream().allMatch(id -> id >= 0);
+    }
 }

@@ -190,6 +190,10 @@ final class CutResolver {
                 obstacle = disagreement();
                 return false;
             }
+            Long observed = key == null || split.hasGoneBack() ? null : cut.frontier.get(Point.observedKeyOf(key));
+            if (end == null && observed != null) {
+                end = Math.max(observed, split.position());
+            }
             if (end == null && key != null && !split.hasGoneBack() && followsTicks && timeline.isShared(key)) {
                 end = offsets.get(key);
                 if (end == null || end < split.position()) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class Member {
     private boolean isImpatient;
     private boolean isVisible;
     private boolean isClosed;
+    private boolean isFrozen;
     private long waitingSinceMillis = Long.MAX_VALUE;
     private @Nullable String obstacle;
 
@@ -95,6 +97,9 @@ public final class Member {
      */
     public @Nullable Cut next(List<SplitState> splits, Set<Integer> endedSources, boolean isDue) {
         synchronized (timeline) {
+            if (isFrozen) {
+                return null;
+            }
             CutResolver resolver = new CutResolver(timeline, this, splits, endedSources);
             boolean isFirst = lastCutId == 0;
             if (tick < 0) {
@@ -428,6 +433,34 @@ public final class Member {
         }
     }
 
+    /** While it is frozen, it gets no further cut. */
+    void setFrozen(boolean newIsFrozen) {
+        isFrozen = newIsFrozen;
+    }
+
+    /** Whether it has committed the last point of each of these pipelines that it reads. */
+    boolean hasTakenLastPoints(Set<String> pipelines) {
+        return upstream.stream().filter(pipelines::contains).allMatch(name -> {
+            Point last = timeline.history(name).last();
+            return last != null
+                    && hasTaken(name, last)
+                    && pending.stream().allMatch(cut -> Objects.equals(cut.upstream.get(name), last.id()));
+        });
+    }
+
+    boolean isRemote() {
+        return tick == Long.MAX_VALUE;
+    }
+
+    /** Publishes a point of a pipeline that runs elsewhere. Such a member never cuts, and nobody waits for it to reach a tick. */
+    void publishRemote(Point point, Set<String> partitionKeys) {
+        tick = Long.MAX_VALUE;
+        isImpatient = true;
+        lastCutId = point.id();
+        keys = partitionKeys;
+        timeline.publish(this, point);
+    }
+
     String pipeline() {
         return setup.pipeline();
     }
@@ -449,7 +482,7 @@ public final class Member {
     }
 
     /** @param known where partitions end, as far as other members were asked; gets those of this one */
-    Map<String, Long> latestOffsets(Map<String, Long> known) {
+    public Map<String, Long> latestOffsets(Map<String, Long> known) {
         Set<String> own;
         Map<String, Long> boundaries = new HashMap<>();
         synchronized (timeline) {

@@ -22,17 +22,34 @@ record Point(
         Map<String, Table> tables,
         Object schema,
         long atMillis) {
+    private static final String OBSERVED = "observed ";
+
     record Table(LogEnds ends, long watermarkMillis) {}
 
     static String keyOf(String pipeline) {
         return "pipeline " + pipeline;
     }
 
-    /** Adds a frontier to another one; false if they disagree. */
+    /**
+     * The name in frontiers of a partition that a job reads. A job does not follow ticks, so a pipeline that waited for its points to agree
+     * with others might wait forever.
+     */
+    static String observedKeyOf(String partitionKey) {
+        return OBSERVED + partitionKey;
+    }
+
+    /** The name of an observed partition as other pipelines have it; any other key as it is. */
+    static String plainKeyOf(String key) {
+        return key.startsWith(OBSERVED) ? key.substring(OBSERVED.length()) : key;
+    }
+
+    /** Adds a frontier to another one; false if they disagree. Of two observed offsets, the smaller one counts. */
     static boolean merge(Map<String, Long> frontier, Map<String, Long> into) {
         for (Map.Entry<String, Long> entry : frontier.entrySet()) {
             Long other = into.putIfAbsent(entry.getKey(), entry.getValue());
-            if (other != null && !other.equals(entry.getValue())) {
+            if (other != null && entry.getKey().startsWith(OBSERVED)) {
+                into.put(entry.getKey(), Math.min(other, entry.getValue()));
+            } else if (other != null && !other.equals(entry.getValue())) {
                 return false;
             }
         }

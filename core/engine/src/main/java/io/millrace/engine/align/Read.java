@@ -3,6 +3,7 @@ package io.millrace.engine.align;
 import io.millrace.dataflow.LogEnds;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,7 @@ public final class Read {
 
     private final List<Point> captured = new ArrayList<>();
     private BiConsumer<String, LogEnds> onEnds = (topic, ends) -> {};
+    private Set<String> freezing = Set.of();
     private long tick;
 
     Read(Timeline timeline, Set<String> topics) {
@@ -45,11 +48,12 @@ public final class Read {
                 if (last == null) {
                     return writers.size() > 1;
                 }
-                for (String key : last.frontier().keySet()) {
-                    if (!keys.add(key)) {
-                        return true;
-                    }
+                Set<String> own =
+                        last.frontier().keySet().stream().map(Point::plainKeyOf).collect(Collectors.toSet());
+                if (!Collections.disjoint(keys, own)) {
+                    return true;
                 }
+                keys.addAll(own);
             }
             return false;
         }
@@ -155,17 +159,40 @@ public final class Read {
     public boolean awaitPoint(BiConsumer<String, LogEnds> ends, Duration timeout) throws InterruptedException {
         synchronized (timeline) {
             onEnds = ends;
+            captured.clear();
             awaited.addAll(pipelines());
             tick = timeline.append(Map.of());
             timeline.begin(this);
             try {
-                Map<String, Long> frontier = new HashMap<>();
                 return await(awaited::isEmpty, System.nanoTime() + timeout.toNanos())
                         && captured.size() == writers().size()
-                        && captured.stream().allMatch(point -> Point.merge(point.frontier(), frontier));
+                        && (captured.size() < 2 || haveAgreed());
             } finally {
                 timeline.end(this);
             }
+        }
+    }
+
+    private boolean haveAgreed() {
+        Map<String, Long> all = new HashMap<>();
+        return captured.stream()
+                .flatMap(point -> point.frontier().entrySet().stream())
+                .allMatch(entry -> entry.getValue()
+                        .equals(all.computeIfAbsent(Point.plainKeyOf(entry.getKey()), first -> entry.getValue())));
+    }
+
+    /** One attempt of {@link Timeline#drain}. */
+    boolean freeze(Set<String> pipelines, Duration timeout) throws InterruptedException {
+        synchronized (timeline) {
+            freezing = pipelines;
+            // The points need not agree: it is enough that their readers have taken them.
+            var unused = awaitPoint((topic, ends) -> {}, timeout);
+            return awaited.isEmpty()
+                    && await(
+                            () -> pipelines.stream()
+                                    .flatMap(name -> timeline.versionsOf(name).stream())
+                                    .allMatch(member -> member.hasTakenLastPoints(pipelines)),
+                            System.nanoTime() + timeout.toNanos());
         }
     }
 
@@ -178,6 +205,15 @@ public final class Read {
             TimeUnit.NANOSECONDS.timedWait(timeline, left);
         }
         return true;
+    }
+
+    /** Whether one of the tables depends on a pipeline that runs in a job. */
+    public boolean hasRemoteWriter() {
+        synchronized (timeline) {
+            return pipelines().stream()
+                    .flatMap(name -> timeline.versionsOf(name).stream())
+                    .anyMatch(Member::isRemote);
+        }
     }
 
     /** For a read of one table, after {@link #awaitPoint} has succeeded: the epoch of its writer at that point. */
@@ -214,6 +250,9 @@ public final class Read {
                 awaited.remove(pipeline);
                 capture(pipeline, history);
                 if (member != null) {
+                    if (freezing.contains(pipeline)) {
+                        member.setFrozen(true);
+                    }
                     member.wake();
                 }
             }

@@ -1,5 +1,6 @@
 package io.millrace.engine.align;
 
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -155,6 +156,31 @@ public final class Timeline {
     /** Starts to read tables at one point; see {@link Read}. */
     public Read read(Set<String> topics) {
         return new Read(this, topics);
+    }
+
+    /**
+     * Brings pipelines to a point at which each has taken all that the others have written. Those that write tables stay there until they
+     * are closed.
+     *
+     * @return false if that takes too long; they all continue then
+     */
+    public synchronized boolean drain(Set<String> pipelines, Duration timeout) throws InterruptedException {
+        Set<String> topics = new HashSet<>();
+        pipelines.forEach(pipeline -> topics.addAll(writtenBy.getOrDefault(pipeline, Set.of())));
+        boolean isDrained = false;
+        try {
+            isDrained = read(topics).freeze(pipelines, timeout);
+            return isDrained;
+        } finally {
+            if (!isDrained) {
+                resume(pipelines);
+            }
+        }
+    }
+
+    private void resume(Set<String> pipelines) {
+        pipelines.forEach(pipeline -> versionsOf(pipeline).forEach(member -> member.setFrozen(false)));
+        wakeAll(pipelines);
     }
 
     /** The writer of a table as one reader sees it; null also if the table depends on that reader, which could then never advance. */

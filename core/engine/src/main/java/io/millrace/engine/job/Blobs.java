@@ -71,6 +71,7 @@ final class Blobs {
                 : open(name, BASE);
     }
 
+    @SuppressWarnings("JdkObsolete") // SequenceInputStream takes an Enumeration
     private InputStream open(String name, String layer) {
         Iterator<InputStream> chunks = IntStream.range(0, counts(layer).getOrDefault(name, 0))
                 .<InputStream>mapToObj(index -> {

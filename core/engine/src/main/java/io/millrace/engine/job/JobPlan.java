@@ -223,7 +223,8 @@ public final class JobPlan {
      * Whether each lane delivers its own rows to a sink, rather than the tail all of them. A key of inserted rows may come in any lane, and
      * only the tail knows whether a checkpoint ends within a cut.
      */
-    boolean isDivided(GraphNode.SinkNode sink) {
+    boolean isSinkDivided(int pipeline, int index) {
+        GraphNode.SinkNode sink = (GraphNode.SinkNode) graph(pipeline).nodes().get(index);
         return sink.sink().isDivisible()
                 && (sink.rows().key().isEmpty() || !sink.rows().isInsertOnly())
                 && !isGated();

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a job publishes after each checkpoint.
  *
- * @param checkpoint the number of the last one that is complete; 0 if the job has completed none since it was restored
+ * @param checkpoint the number of the last one that is known to be complete; 0 if there is none
  * @param pipelines by name
  * @param waitingFor the destination that keeps the job from delivering; null if none does
  * @param point null until the job has delivered anything
@@ -22,6 +22,7 @@ public record JobStatus(
      * What all tables of the job include, once the tail has delivered a checkpoint.
      *
      * @param epoch counted by the job
+     * @param clockMillis the clock of that epoch
      * @param hasCaughtUp whether it includes all input that was there when the tasks started
      * @param isAligned whether all readers of a partition were at the same offset
      * @param hasEnded whether all sources have
@@ -32,6 +33,7 @@ public record JobStatus(
      */
     public record Point(
             long epoch,
+            long clockMillis,
             boolean hasCaughtUp,
             boolean isAligned,
             boolean hasEnded,

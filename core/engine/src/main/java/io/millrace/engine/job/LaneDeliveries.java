@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Delivers the {@linkplain JobPlan#isDivided(GraphNode.SinkNode) divided sinks} of one task of a stage. Used by the task's thread. */
+/** Delivers the {@linkplain JobPlan#isSinkDivided divided sinks} of one task of a stage. Used by the task's thread. */
 final class LaneDeliveries implements AutoCloseable {
     private final JobPlan plan;
     private final int stage;
@@ -99,7 +99,10 @@ final class LaneDeliveries implements AutoCloseable {
             return known;
         }
         SinkWriters added = new SinkWriters(
-                plan, pipeline, sink -> plan.isDivided(sink) && runsHere(pipeline, sink), "@" + stage + "." + lane);
+                plan,
+                pipeline,
+                sink -> plan.isSinkDivided(pipeline, sink.index()) && runsHere(pipeline, sink),
+                "@" + stage + "." + lane);
         writers.put(List.of(lane, pipeline), added);
         added.open(restoredEpoch, 0);
         return added;

@@ -130,6 +130,13 @@ final class SinkWriters implements AutoCloseable {
             long clockMillis,
             Map<Integer, Watermarks.Summary> times,
             boolean hasEnded) {
+        for (PendingOutput.Entry entry : entries) {
+            if (entry.pipeline() == index
+                    && entry.sink() != PendingOutput.DEAD_LETTERS
+                    && !writers.containsKey(entry.sink())) {
+                throw new IllegalStateException(lineage.pipeline() + " has got rows for a sink that it does not write");
+            }
+        }
         for (Writer writer : writers.values()) {
             for (PendingOutput.Entry entry : entries) {
                 if (entry.pipeline() == index

@@ -53,7 +53,7 @@ final class SliceOutput {
                     sendToReader(link, Message.Type.LINK_ROWS, LinkedInput.rows(link, rows, batch, codec));
                 }
             }
-            if (plan.isDivided(rows.sink())) {
+            if (plan.isSinkDivided(pipeline, sink)) {
                 context.deliveries().add(lane, PendingOutput.rows(pipeline, sink, epoch, batch, codec));
             } else if (changes == null) {
                 sendToTail(PendingOutput.rows(pipeline, sink, epoch, batch, codec));

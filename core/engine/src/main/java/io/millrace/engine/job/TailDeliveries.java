@@ -19,6 +19,7 @@ final class TailDeliveries implements AutoCloseable {
     private final List<SinkWriters> writers = new CopyOnWriteArrayList<>();
     private final Map<String, Map<String, Long>> refusedRows = new TreeMap<>();
     private JobStatus.@Nullable Point point;
+    private long lastCheckpoint;
     private boolean hasCaughtUp;
     private boolean hasFinished;
 
@@ -30,12 +31,14 @@ final class TailDeliveries implements AutoCloseable {
     void open(long restoredEpoch) throws InterruptedException {
         JobStatus last = log.lastStatus();
         point = last == null ? null : last.point();
+        lastCheckpoint = last == null ? 0 : last.checkpoint();
         SinkWriters.requireNotAhead("its output", arrived(), restoredEpoch);
         if (point != null) {
             point.refusedRows().forEach((pipeline, tables) -> refusedRows.put(pipeline, new TreeMap<>(tables)));
         }
         for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
-            SinkWriters own = new SinkWriters(plan, pipeline, sink -> !plan.isDivided(sink), "");
+            int index = pipeline;
+            SinkWriters own = new SinkWriters(plan, index, sink -> !plan.isSinkDivided(index, sink.index()), "");
             writers.add(own);
             own.open(restoredEpoch, arrived());
         }
@@ -76,6 +79,7 @@ final class TailDeliveries implements AutoCloseable {
         hasFinished |= checkpoint.hasEnded();
         point = new JobStatus.Point(
                 checkpoint.epoch(),
+                checkpoint.clockMillis(),
                 hasCaughtUp,
                 checkpoint.isAligned(),
                 checkpoint.hasEnded(),
@@ -108,7 +112,8 @@ final class TailDeliveries implements AutoCloseable {
                 .pipelines()
                 .forEach((pipeline, progress) ->
                         byName.put(plan.pipeline(pipeline).name(), progress));
-        log.publish(new JobStatus(id, System.currentTimeMillis(), byName, waitingFor, point));
+        lastCheckpoint = id == 0 ? lastCheckpoint : id;
+        log.publish(new JobStatus(lastCheckpoint, System.currentTimeMillis(), byName, waitingFor, point));
     }
 
     @Override

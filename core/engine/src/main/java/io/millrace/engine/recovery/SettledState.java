@@ -6,7 +6,6 @@ import io.millrace.spill.SpillFile;
 import io.millrace.spill.SpillFolder;
 import io.millrace.state.StateOutput;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +106,8 @@ public final class SettledState implements AutoCloseable {
         long first = content.epoch() + 1;
         try (StateFolder folder = StateFolder.create(target, content.lineage())) {
             for (Map.Entry<String, Path> file : content.spilledFiles().entrySet()) {
-                AtomicFile.sync(Files.move(file.getValue(), folder.path(file.getKey())));
+                AtomicFile.sync(file.getValue());
+                AtomicFile.rename(file.getValue(), folder.path(file.getKey()));
             }
             try (SnapshotWriter writer = new SnapshotWriter(folder, first, null)) {
                 writer.write(SavedState.sources(content.nodes(), content.sources()));

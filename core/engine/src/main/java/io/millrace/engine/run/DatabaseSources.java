@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.dataflow.Source;
 import io.millrace.dataflow.TransactionLog;
 import io.millrace.engine.align.DatabaseInput;
 import io.millrace.engine.graph.Graph;
@@ -14,33 +15,38 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
 /** The sources of a pipeline that have a {@link TransactionLog}. */
-final class DatabaseSources implements AutoCloseable {
-    private final List<GraphNode.SourceNode> sources;
+public final class DatabaseSources implements AutoCloseable {
+    private final Map<Integer, Source> sources = new TreeMap<>();
     private final List<TransactionLog.Subscription> subscriptions = new CopyOnWriteArrayList<>();
 
     /** To be made before the sources' readers are. */
     DatabaseSources(Graph graph) {
-        this.sources = graph.sources().stream()
-                .filter(node -> node.source().trackTransactions())
-                .toList();
+        this(graph.sources().stream().collect(Collectors.toMap(GraphNode::index, GraphNode.SourceNode::source)));
     }
 
-    boolean isEmpty() {
+    /** @param candidates by index */
+    public DatabaseSources(Map<Integer, Source> candidates) {
+        sources.putAll(candidates);
+        sources.values().removeIf(source -> !source.trackTransactions());
+    }
+
+    public boolean has(int source) {
+        return sources.containsKey(source);
+    }
+
+    public boolean isEmpty() {
         return sources.isEmpty();
     }
 
     /** Groups the sources by their database; called once their readers exist. */
-    List<DatabaseInput> subscribe(Runnable onBoundary) {
-        Map<String, List<GraphNode.SourceNode>> byLog = sources.stream()
-                .collect(Collectors.groupingBy(node -> logOf(node).name(), TreeMap::new, Collectors.toList()));
+    public List<DatabaseInput> subscribe(Runnable onBoundary) {
+        Map<String, Set<Integer>> byLog = sources.keySet().stream()
+                .collect(Collectors.groupingBy(index -> logOf(index).name(), TreeMap::new, Collectors.toSet()));
         List<DatabaseInput> inputs = new ArrayList<>();
-        for (List<GraphNode.SourceNode> nodes : byLog.values()) {
-            TransactionLog log = logOf(nodes.get(0));
-            Set<Integer> all = nodes.stream().map(GraphNode::index).collect(Collectors.toSet());
-            Set<Integer> timed = nodes.stream()
-                    .filter(node -> node.source().holdsVersions())
-                    .map(GraphNode::index)
-                    .collect(Collectors.toSet());
+        for (Set<Integer> all : byLog.values()) {
+            TransactionLog log = logOf(all.iterator().next());
+            Set<Integer> timed =
+                    all.stream().filter(index -> source(index).holdsVersions()).collect(Collectors.toSet());
             subscriptions.add(log.subscribe(onBoundary, !timed.isEmpty()));
             inputs.add(new DatabaseInput(log, all, timed));
         }
@@ -60,8 +66,12 @@ final class DatabaseSources implements AutoCloseable {
                 .orElse(0L);
     }
 
-    private static TransactionLog logOf(GraphNode.SourceNode node) {
-        return Objects.requireNonNull(node.source().transactionLog());
+    private Source source(int index) {
+        return Objects.requireNonNull(sources.get(index));
+    }
+
+    private TransactionLog logOf(int source) {
+        return Objects.requireNonNull(source(source).transactionLog());
     }
 
     @Override

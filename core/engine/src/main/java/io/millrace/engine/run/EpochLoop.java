@@ -38,6 +38,7 @@ public final class EpochLoop implements AutoCloseable {
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     private static final long FINISH_TIMEOUT_MILLIS = TimeUnit.SECONDS.toMillis(3);
+    private static final long SETTLE_TIMEOUT_MILLIS = TimeUnit.SECONDS.toMillis(30);
 
     /** While a timer is set, since the machine's clock may jump. */
     private static final long MAX_TIMER_WAIT_MILLIS = 1_000;
@@ -72,6 +73,7 @@ public final class EpochLoop implements AutoCloseable {
     private final Queue<EpochRecord> recorded = new ArrayDeque<>();
 
     private volatile Phase phase = Phase.REPLAYING;
+    private volatile boolean settles;
     private long epoch;
 
     public EpochLoop(String name, Graph linked, PipelineSettings settings) {
@@ -209,7 +211,8 @@ public final class EpochLoop implements AutoCloseable {
         readers.stop();
         committer.end();
         boolean hasEnded = phase == Phase.ENDED;
-        boolean delivered = committer.awaitEnd(hasEnded ? Long.MAX_VALUE : FINISH_TIMEOUT_MILLIS);
+        boolean delivered =
+                committer.awaitEnd(hasEnded ? Long.MAX_VALUE : settles ? SETTLE_TIMEOUT_MILLIS : FINISH_TIMEOUT_MILLIS);
         if (!delivered) {
             committer.interrupt();
         }
@@ -393,9 +396,11 @@ public final class EpochLoop implements AutoCloseable {
         }
         counters.sample(dataflow, clock.steadyMillis());
         if (lasting != null && delivered) {
-            lasting.saveLast(counters.nodes().stream()
-                    .mapToLong(NodeCounters::stateBytes)
-                    .sum());
+            lasting.saveLast(
+                    counters.nodes().stream()
+                            .mapToLong(NodeCounters::stateBytes)
+                            .sum(),
+                    settles);
         }
     }
 
@@ -521,6 +526,11 @@ public final class EpochLoop implements AutoCloseable {
             lasting.requestSnapshot();
             feeds.signal();
         }
+    }
+
+    /** Has a stop leave a {@link io.millrace.engine.recovery.SettledState}, however long its snapshot takes. From any thread. */
+    public void settleOnStop() {
+        settles = true;
     }
 
     /** No epoch begins after the running one. */

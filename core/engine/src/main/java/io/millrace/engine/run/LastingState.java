@@ -542,11 +542,12 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
         snapshot = null;
     }
 
-    /** All epochs are delivered and no more will run: writes the state once more, if it is small enough to wait for. */
-    void saveLast(long stateBytes) throws InterruptedException {
-        if (stateBytes > 4 * MAX_QUEUED_BYTES) {
-            return;
-        } else if (stateBytes > MAX_BYTES_BEFORE_STANDBY && settings.folder().isFollowed()) {
+    /** All epochs are delivered and no more will run: writes the state once more, if that is required or it is small enough to wait for. */
+    void saveLast(long stateBytes, boolean isRequired) throws InterruptedException {
+        if (!isRequired
+                && (stateBytes > 4 * MAX_QUEUED_BYTES
+                        || (stateBytes > MAX_BYTES_BEFORE_STANDBY
+                                && settings.folder().isFollowed()))) {
             return;
         }
         if (snapshot != null) { // one that was begun, perhaps after the very last epoch

@@ -2,6 +2,7 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.check.Diagnostic;
 import io.millrace.app.flink.FlinkPlan;
+import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.PlannedScript;
@@ -9,16 +10,37 @@ import io.millrace.planner.PlannedTable;
 import io.millrace.planner.SqlPosition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** What {@code millrace deploy} would refuse, ask about or warn of in a script, as far as that is known without a cluster. */
 public final class ClusterCheck {
+    private final PipelineRuntime runtime;
     private final TableTraits traits;
 
-    public ClusterCheck(TableTraits traits) {
-        this.traits = traits;
+    public ClusterCheck(PipelineRuntime runtime) {
+        this.runtime = runtime;
+        this.traits = runtime.traits();
     }
 
-    /** @param position where the findings are shown */
+    /** For the pipelines of a file in a job of the native engine; empty if the file would run as Flink SQL. */
+    public Optional<List<Diagnostic>> ofHosted(List<PlannedScript> scripts, SqlPosition position) {
+        if (JobLimits.obstacle(scripts, runtime) != null) {
+            return Optional.empty();
+        }
+        return Optional.of(scripts.stream()
+                .flatMap(script -> JobLimits.tablesToReach(script, traits).stream())
+                .flatMap(table -> unreachable(table, position).stream())
+                .toList());
+    }
+
+    private static List<Diagnostic> unreachable(PlannedTable table, SqlPosition position) {
+        return UnreachableTables.problems(table, "").stream()
+                .map(problem ->
+                        new Diagnostic(position, false, "Only a cluster on this machine can reach " + problem, ""))
+                .toList();
+    }
+
+    /** For a file that runs as Flink SQL; the findings are shown at the position. */
     public List<Diagnostic> of(PlannedScript script, SqlPosition position) {
         List<Diagnostic> found = new ArrayList<>();
         try {
@@ -37,10 +59,7 @@ public final class ClusterCheck {
                         "A cluster cannot read " + UnreachableTables.whyFed(table),
                         "Keep a materialized view of it in another file, and read that."));
             } else if (table.isSource() || table.isSink()) {
-                for (String problem : UnreachableTables.problems(table, "")) {
-                    found.add(
-                            new Diagnostic(position, false, "Only a cluster on this machine can reach " + problem, ""));
-                }
+                found.addAll(unreachable(table, position));
             }
         }
         for (String weaker : Guarantees.weakerOnCluster(script, traits)) {

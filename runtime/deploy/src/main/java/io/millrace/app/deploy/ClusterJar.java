@@ -1,19 +1,31 @@
 package io.millrace.app.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.app.job.JobMain;
+import io.millrace.app.job.JobSpec;
+import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.base.Json;
+import io.millrace.connect.Connector;
+import io.millrace.connect.ConnectorRegistry;
 import io.millrace.connect.flink.ConnectorTableFactory;
 import io.millrace.connect.format.Format;
 import io.millrace.connect.kafka.ServedTableFactory;
+import io.millrace.data.Batch;
+import io.millrace.expression.ExpressionCompiler;
 import io.millrace.flink.job.JobJar;
 import io.millrace.flink.job.TrackedTableFactory;
+import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.postgres.Kernel;
 import io.millrace.planner.PlannedScript;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.factories.DecodingFormatFactory;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
@@ -40,15 +52,56 @@ final class ClusterJar {
     /** @param libraries what the cluster has, as far as it says so */
     static JobJar of(PlannedScript script, ClassLoader userClasses, Collection<String> libraries) {
         ClusterJar made = new ClusterJar(userClasses, new JobJar(script, userClasses, libraries));
-        CompiledPlanJson plan = CompiledPlanJson.parse(script.planJson());
-        for (JsonNode table : plan.resolvedTables()) {
-            made.add(Json.mapper().convertValue(table.path("options"), Options.class));
-        }
-        for (JsonNode model : plan.resolvedModels()) {
-            made.add(ModelProviderFactory.class, model.at("/options/provider").asText());
-        }
+        made.add(script, made::add);
         made.addOurFormats();
         return made.jar;
+    }
+
+    /** The same for a job that runs the native engine. */
+    static JobJar of(JobSpec spec, PipelineRuntime runtime, Collection<String> libraries) throws IOException {
+        List<PlannedScript> scripts =
+                spec.pipelines().stream().map(JobSpec.Pipeline::script).toList();
+        JobJar jar = new JobJar(
+                        JobMain.class,
+                        Map.of(JobSpec.FILE, Json.mapper().writeValueAsString(spec)),
+                        scripts,
+                        runtime.userClasses(),
+                        libraries)
+                .withPackageOf(ExpressionCompiler.class)
+                .withPackageOf(Kernel.class)
+                .withPackageOf(Batch.class)
+                .with(ConstantEvaluator.class, ConstantEvaluator.load().getClass());
+        spec.login().values().forEach(jar::withClassIn);
+        ClusterJar made = new ClusterJar(runtime.userClasses(), jar);
+        ConnectorRegistry connectors = runtime.connectors();
+        scripts.forEach(script -> made.add(script, options -> made.addNative(options, connectors)));
+        made.hasOurs = true;
+        made.addOurFormats();
+        return jar;
+    }
+
+    private void add(PlannedScript script, Consumer<Map<String, String>> addTable) {
+        CompiledPlanJson plan = CompiledPlanJson.parse(script.planJson());
+        for (JsonNode table : plan.resolvedTables()) {
+            addTable.accept(Json.mapper().convertValue(table.path("options"), Options.class));
+        }
+        for (JsonNode model : plan.resolvedModels()) {
+            add(ModelProviderFactory.class, model.at("/options/provider").asText());
+        }
+    }
+
+    private void addNative(Map<String, String> options, ConnectorRegistry connectors) {
+        options.values().forEach(jar::withClassIn);
+        String identifier = options.getOrDefault("connector", "");
+        if (connectors.find(identifier) == null) {
+            add(options);
+            return;
+        }
+        // Those of Kafka are no services; the engine has them anyway.
+        ServiceLoader.load(Connector.class, userClasses).stream()
+                .filter(provider -> provider.get().identifier().equals(identifier))
+                .forEach(provider -> jar.with(Connector.class, provider.type()));
+        addFormats(options);
     }
 
     /** The options of a table by their names. */
@@ -61,6 +114,10 @@ final class ClusterJar {
         add(DynamicTableSourceFactory.class, connector);
         add(DynamicTableSourceFactory.class, options.getOrDefault(TrackedTableFactory.CONNECTOR, connector));
         add(DynamicTableSinkFactory.class, connector);
+        addFormats(options);
+    }
+
+    private void addFormats(Map<String, String> options) {
         for (String option : FORMATS) {
             String format = options.get(option);
             if (format != null && formats.add(format)) {
@@ -86,7 +143,7 @@ final class ClusterJar {
             return;
         }
         formats.add("json");
-        for (Format format : java.util.ServiceLoader.load(Format.class, userClasses)) {
+        for (Format format : ServiceLoader.load(Format.class, userClasses)) {
             if (formats.contains(format.identifier())) {
                 jar.with(Format.class, format.getClass());
             }

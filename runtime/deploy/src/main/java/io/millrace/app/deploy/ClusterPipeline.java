@@ -1,23 +1,30 @@
 package io.millrace.app.deploy;
 
 import io.millrace.app.flink.KafkaScan;
+import io.millrace.app.job.JobStart;
+import io.millrace.app.job.KafkaJobLog;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.Topics;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.connect.kafka.TopicPosition;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.job.JobStatus;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.flink.job.TrackedTableFactory;
 import io.millrace.planner.PlannedTable;
 import java.io.FileNotFoundException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.apache.flink.configuration.CheckpointingOptions;
+import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,16 +50,20 @@ final class ClusterPipeline {
         return now;
     }
 
-    private void become(Deployment next) {
+    void become(Deployment next) {
         now = next;
         folder.save(next);
     }
 
     /** Goes on from where it stopped; after a failure, from its newest checkpoint. */
     void start() {
+        noteUnrecordedStop();
         String place = now.savepoint();
         if (!now.isStopped()) {
             String state = stateOfJob();
+            if (state == null && now.engine() != null && startFromLostJob()) {
+                return;
+            }
             if (state != null && !state.equals("FAILED") && !state.equals("CANCELED")) {
                 return; // it runs, or has come to its end
             }
@@ -63,8 +74,65 @@ final class ClusterPipeline {
         submit();
     }
 
+    /** A job of the native engine cannot repeat what it has delivered, so it needs the savepoint of a stop that was interrupted. */
+    private void noteUnrecordedStop() {
+        if (now.engine() != null
+                && !now.isStopped()
+                && "FINISHED".equals(stateOfJob())
+                && !lastStatus()
+                        .map(JobStatus::point)
+                        .map(JobStatus.Point::hasEnded)
+                        .orElse(false)) {
+            Optional.ofNullable(cluster.lastSavepoint(now.jobId()))
+                    .ifPresent(savepoint -> become(now.stopped(savepoint)));
+        }
+    }
+
+    Optional<JobStatus> lastStatus() {
+        try (KafkaJobLog log = folder.openLog(now)) {
+            return Optional.ofNullable(log.lastStatus());
+        }
+    }
+
+    /** A cluster that was restarted has forgotten the job, but not deleted its last checkpoint, which the job has reported or was about to. */
+    private boolean startFromLostJob() {
+        long reported = lastStatus().map(JobStatus::checkpoint).orElse(0L);
+        String root = folder.spec(now)
+                .configuration()
+                .getOrDefault(CheckpointingOptions.CHECKPOINTS_DIRECTORY.key(), cluster.checkpointFolder());
+        Deployment lost = now;
+        for (long number = reported + 1; root != null && number >= Math.max(1, reported); number--) {
+            // The record stays as it is until the cluster has accepted the checkpoint.
+            Deployment next = lost.goingOnAt(root.replaceFirst("/+$", "") + "/" + lost.jobId() + "/chk-" + number)
+                    .started(idAfter(lost.jobId(), number));
+            now = next;
+            try {
+                if (stateOfJob() == null) {
+                    send(Map.of());
+                }
+                if (!"FAILED".equals(stateOfJob())) {
+                    become(next);
+                    return true;
+                }
+            } catch (MillraceException e) {
+                now = lost;
+                var unused = cluster.describe(); // throws if it is the cluster that has failed, and not the checkpoint
+            }
+        }
+        now = lost;
+        return false;
+    }
+
+    /** The same in each attempt, so that a job is found that was started but not recorded. */
+    private static String idAfter(String jobId, long checkpoint) {
+        return UUID.nameUUIDFromBytes((jobId + checkpoint).getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .replace("-", "");
+    }
+
     /** Flink's word for it; null if the cluster does not know the job any more. */
-    private @Nullable String stateOfJob() {
+    @Nullable
+    String stateOfJob() {
         try {
             return cluster.state(now.jobId());
         } catch (MillraceException e) {
@@ -76,12 +144,39 @@ final class ClusterPipeline {
     }
 
     private void submit() {
+        cancelExport();
+        become(now.started(newJobId()));
+        send(Map.of());
+    }
+
+    private static String newJobId() {
+        return UUID.randomUUID().toString().replace("-", "");
+    }
+
+    /** Starts a job that writes the state of this stopped one to a topic, and ends. */
+    void export(String topic) {
+        cancelExport();
+        become(now.exporting(newJobId()));
+        send(Map.of(JobStart.EXPORT_OPTION, topic, "pipeline.name", now.name() + " (returning its state)"));
+    }
+
+    /** One that was given up may still wait for slots, and would take the sinks from whoever has them then. */
+    void cancelExport() {
+        if (now.engine() != null && now.isStopped() && !now.awaitsFirstJob()) {
+            abandon();
+        }
+    }
+
+    private void send(Map<String, String> overrides) {
         Map<String, String> options = new HashMap<>();
         options.put("pipeline.name", now.name());
+        if (now.engine() != null) {
+            options.put(JobStart.OPTION, now.start().toOption());
+        }
+        options.putAll(overrides);
         if (now.parallelism() != null) {
             options.put("parallelism.default", now.parallelism().toString());
         }
-        become(now.started(UUID.randomUUID().toString().replace("-", "")));
         options.put(TrackedTableFactory.RUN, now.progress().run());
         now.progress()
                 .positions()
@@ -104,6 +199,7 @@ final class ClusterPipeline {
 
     /** @param needsState whether to refuse if the state of a failing job would be lost */
     void stop(boolean needsState) {
+        noteUnrecordedStop();
         if (now.isStopped()) {
             return;
         }
@@ -132,7 +228,7 @@ final class ClusterPipeline {
         become(now.with(now.progress().with(positionsAt(savepoint))));
     }
 
-    private void stopAtCheckpoint(boolean needsState) {
+    void stopAtCheckpoint(boolean needsState) {
         boolean isRetained = cluster.retainsCheckpoint(now.jobId());
         if (needsState && !isRetained) {
             throw new MillraceException(
@@ -154,7 +250,7 @@ final class ClusterPipeline {
     /** Read at once, since the broker lets the offsets of a group expire. Empty unless another engine could continue from them. */
     private Map<String, TopicPosition> positionsAt(String savepoint) {
         String run = now.progress().run();
-        OptionalLong checkpoint = !run.isEmpty() && KafkaScan.canContinue(folder.plan(now))
+        OptionalLong checkpoint = !run.isEmpty() && now.engine() == null && KafkaScan.canContinue(folder.plan(now))
                 ? cluster.savepointNumber(now.jobId(), savepoint)
                 : OptionalLong.empty();
         Map<String, TopicPosition> positions = new TreeMap<>();
@@ -195,13 +291,35 @@ final class ClusterPipeline {
 
     /** Throws its state away, and what it wrote to served tables. */
     void reset() {
+        discard();
+        clear(now.tables());
+        submit();
+    }
+
+    /** Deletes what a run that has ended for good has left at its broker. */
+    static void deleteLog(Deployments folder, Deployment ended) {
+        if (ended.engine() == null) {
+            return;
+        }
+        try (KafkaJobLog log = folder.openLog(ended)) {
+            log.delete();
+        } catch (KafkaException | MillraceException e) {
+            // Two small records stay, and a transfer expires.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Ends its job, and records that the next one starts from scratch. */
+    void discard() {
+        Deployment before = now;
+        cancelExport();
         String state = now.isStopped() ? null : stateOfJob();
         if (state != null && !state.equals("FAILED") && !state.equals("CANCELED") && !state.equals("FINISHED")) {
             cluster.cancel(now.jobId());
         }
         become(folder.fromScratch(now.stopped(null)));
-        clear(now.tables());
-        submit();
+        deleteLog(folder, before);
     }
 
     /** Removes all rows of served tables. */
@@ -215,6 +333,21 @@ final class ClusterPipeline {
                     throw e;
                 }
             }
+        }
+    }
+
+    /** Throws the first thing that has gone wrong in its job, if anything has. */
+    void requireNoFailure() {
+        requireNone(cluster.exceptions(now.jobId()));
+    }
+
+    private void requireNone(List<FlinkCluster.JobException> exceptions) {
+        if (!exceptions.isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    exceptions.get(0).text(),
+                    "See also 'millrace logs " + now.pipelines().get(0) + "' and " + cluster.address() + ".",
+                    null);
         }
     }
 
@@ -240,13 +373,7 @@ final class ClusterPipeline {
                     throw e;
                 }
             }
-            if (!exceptions.isEmpty()) {
-                throw new MillraceException(
-                        ErrorCode.UNAVAILABLE,
-                        exceptions.get(0).text(),
-                        "See also 'millrace logs " + now.name() + "' and " + cluster.address() + ".",
-                        null);
-            }
+            requireNone(exceptions);
             if (System.nanoTime() > deadline) {
                 throw new MillraceException(
                         ErrorCode.EXHAUSTED,

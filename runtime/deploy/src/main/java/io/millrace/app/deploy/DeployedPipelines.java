@@ -1,34 +1,41 @@
 package io.millrace.app.deploy;
 
+import io.millrace.app.job.JobSpec;
+import io.millrace.app.job.KafkaJobLog;
+import io.millrace.app.pipeline.UserLibraries;
 import io.millrace.app.service.Journal;
-import io.millrace.app.service.RemotePipelines;
 import io.millrace.base.Liveness;
 import io.millrace.base.Threads;
+import io.millrace.connect.kafka.DefaultBroker;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.flink.cluster.JobView;
-import io.millrace.planner.PlannedTable;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+import org.eclipse.jetty.server.Server;
 import org.jspecify.annotations.Nullable;
 
 /** The pipelines of a folder that were deployed to Flink clusters. */
-public final class DeployedPipelines implements RemotePipelines {
+public final class DeployedPipelines extends RecordedPipelines {
     private static final long LOOK_MILLIS = 1_000;
 
     private final Liveness.Watch liveness = new Liveness.Watch("watches deployed pipelines");
@@ -39,9 +46,16 @@ public final class DeployedPipelines implements RemotePipelines {
     private final Map<String, JobView> jobs = new ConcurrentHashMap<>();
     private volatile List<PipelineStatus> newest = List.of();
 
-    private DeployedPipelines(Path project, ScheduledExecutorService timer) {
+    /** By deployment, and the same by pipeline. */
+    private final Map<String, JobLink> links = new ConcurrentHashMap<>();
+
+    private final Map<String, JobLink> linksByPipeline = new ConcurrentHashMap<>();
+    private boolean isClosed;
+
+    private DeployedPipelines(Path project, Deployments folder, ScheduledExecutorService timer) {
+        super(folder, any -> true);
         this.project = project;
-        this.folder = new Deployments(project);
+        this.folder = folder;
         this.catchUps = new CatchUpWatch(folder);
         this.timer = timer;
     }
@@ -49,7 +63,9 @@ public final class DeployedPipelines implements RemotePipelines {
     /** Asks the clusters again and again, from now on. */
     public static DeployedPipelines watch(Path folder) {
         DeployedPipelines pipelines = new DeployedPipelines(
-                folder, Executors.newSingleThreadScheduledExecutor(Threads.daemonFactory("deployed-pipelines")));
+                folder,
+                new Deployments(folder),
+                Executors.newSingleThreadScheduledExecutor(Threads.daemonFactory("deployed-pipelines")));
         var unused = pipelines.timer.scheduleWithFixedDelay(
                 pipelines.liveness.vital(pipelines::look), 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);
         return pipelines;
@@ -57,7 +73,9 @@ public final class DeployedPipelines implements RemotePipelines {
 
     private void look() {
         try {
-            newest = folder.all().stream().map(this::look).toList();
+            newest = folder.all().stream()
+                    .flatMap(each -> each.engine() == null ? Stream.of(look(each)) : lookAtJob(each).stream())
+                    .toList();
         } catch (RuntimeException e) {
             // A file that is just being replaced, or an unexpected answer of a cluster; the next look tries again.
         }
@@ -71,32 +89,53 @@ public final class DeployedPipelines implements RemotePipelines {
         return status.catchingUp(CatchUpWatch.isCatchingUp(folder, deployment));
     }
 
+    private List<PipelineStatus> lookAtJob(Deployment deployment) {
+        PipelineStatus job = DeployedStatus.of(deployment, System.currentTimeMillis())
+                .catchingUp(CatchUpWatch.isCatchingUp(folder, deployment));
+        JobLink link = links.get(deployment.name());
+        return link != null && link.isOf(deployment) ? link.statuses(job) : HostedStatuses.plain(deployment, job);
+    }
+
+    @Override
+    public synchronized void link(Server server) {
+        Map<String, Deployment> wanted = new HashMap<>();
+        folder.all().stream()
+                .filter(each -> each.engine() != null && !isClosed)
+                .forEach(each -> wanted.put(each.name(), each));
+        unlink(name -> !wanted.containsKey(name)
+                || !Objects.requireNonNull(links.get(name)).isOf(wanted.get(name)));
+        wanted.forEach((name, deployment) -> {
+            if (!links.containsKey(name) && deployment.pipelines().stream().noneMatch(server::runs)) {
+                JobLink link = new JobLink(folder, deployment, server);
+                links.put(name, link);
+                deployment.pipelines().forEach(pipeline -> linksByPipeline.put(pipeline, link));
+            }
+        });
+    }
+
+    private void unlink(Predicate<String> isOver) {
+        for (String name : links.keySet().stream().filter(isOver).toList()) {
+            JobLink link = Objects.requireNonNull(links.remove(name));
+            linksByPipeline.values().removeIf(link::equals);
+            link.close();
+        }
+    }
+
+    @Override
+    public Map<String, Long> leftOutRows(String pipeline) {
+        JobLink link = linksByPipeline.get(pipeline);
+        return link == null ? Map.of() : link.leftOutRows(pipeline);
+    }
+
+    @Override
+    public @Nullable Long stalledSinceMillis(String pipeline) {
+        JobLink link = linksByPipeline.get(pipeline);
+        return link == null ? null : link.stalledSinceMillis();
+    }
+
     @Override
     public void announce(Path states) {
         LocalServer.announce(project, states);
-    }
-
-    @Override
-    public Map<String, Rebuild> rebuilds() {
-        return folder.all().stream()
-                .filter(deployment -> deployment.progress().catchUp() != null)
-                .collect(Collectors.toMap(
-                        Deployment::name,
-                        deployment -> new Rebuild(
-                                deployment.progress().run(), !CatchUpWatch.isCatchingUp(folder, deployment))));
-    }
-
-    @Override
-    public Map<String, Set<String>> topicsRead() {
-        Map<String, Set<String>> topics = new TreeMap<>();
-        for (Deployment deployment : folder.all()) {
-            topics.put(
-                    deployment.name(),
-                    folder.scans(deployment).stream()
-                            .map(scan -> scan.options().getOrDefault("topic", ""))
-                            .collect(Collectors.toSet()));
-        }
-        return topics;
     }
 
     @Override
@@ -116,12 +155,14 @@ public final class DeployedPipelines implements RemotePipelines {
         };
     }
 
-    /** The broker that a pipeline was deployed with; null if that is not known. */
-    public static @Nullable String brokerOf(Path folder, String name) {
+    /** The broker that a file was deployed with, or without a name any file; null if that is not known. */
+    public static @Nullable String brokerOf(Path folder, @Nullable String name) {
         return new Deployments(folder)
-                .find(name)
-                .map(deployment -> deployment.origin().broker())
-                .orElse(null);
+                .all().stream()
+                        .filter(deployment -> name == null || deployment.files().contains(name))
+                        .findFirst()
+                        .map(deployment -> deployment.origin().broker())
+                        .orElse(null);
     }
 
     /** Whether a folder has any. */
@@ -136,8 +177,10 @@ public final class DeployedPipelines implements RemotePipelines {
             try {
                 new FlinkCluster(deployment.address())
                         .exceptions(deployment.jobId())
-                        .forEach(exception -> entries.add(
-                                new Journal.Entry(exception.at().toString(), deployment.name(), exception.text())));
+                        .forEach(exception -> deployment
+                                .pipelines()
+                                .forEach(pipeline -> entries.add(
+                                        new Journal.Entry(exception.at().toString(), pipeline, exception.text()))));
             } catch (MillraceException e) {
                 // 'millrace status' says so.
             }
@@ -153,31 +196,52 @@ public final class DeployedPipelines implements RemotePipelines {
 
     private static List<PipelineStatus> now(Deployments folder) {
         return folder.all().stream()
-                .map(deployment -> DeployedStatus.of(deployment, System.currentTimeMillis()))
+                .flatMap(deployment -> now(folder, deployment).stream())
                 .toList();
     }
 
+    private static List<PipelineStatus> now(Deployments folder, Deployment deployment) {
+        PipelineStatus job = DeployedStatus.of(deployment, System.currentTimeMillis());
+        if (deployment.engine() == null) {
+            return List.of(job);
+        }
+        JobSpec spec = folder.spec(deployment);
+        System.setProperty(DefaultBroker.PROPERTY, spec.broker());
+        try (UserLibraries libraries = UserLibraries.load();
+                KafkaJobLog log = folder.openLog(deployment)) {
+            return new HostedStatuses(spec, libraries.classLoader())
+                    .of(job, log.lastStatus(), HostedStatuses.Input.NOTHING);
+        } catch (KafkaException | MillraceException e) {
+            PipelineStatus.Problem problem = new PipelineStatus.Problem(
+                    "The job's status at " + spec.broker() + " cannot be read: " + e.getMessage(),
+                    null,
+                    System.currentTimeMillis(),
+                    null);
+            return HostedStatuses.plain(
+                    deployment,
+                    job.state() == PipelineStatus.State.RUNNING
+                            ? job.with(PipelineStatus.State.WAITING, problem)
+                            : job);
+        }
+    }
+
     @Override
-    public void close() {
+    public synchronized void close() {
+        isClosed = true;
+        unlink(any -> true);
         liveness.close();
         timer.shutdownNow();
     }
 
     @Override
-    public boolean has(String name) {
-        return folder.has(name);
-    }
-
-    @Override
     public List<PipelineStatus> statuses() {
-        return newest.stream().filter(status -> has(status.name())).toList();
-    }
-
-    @Override
-    public Map<String, List<PlannedTable>> tables() {
-        Map<String, List<PlannedTable>> tables = new TreeMap<>();
-        folder.all().forEach(deployment -> tables.put(deployment.name(), deployment.tables()));
-        return tables;
+        List<PipelineStatus> last = newest;
+        Set<String> names = last.isEmpty()
+                ? Set.of()
+                : folder.all().stream()
+                        .flatMap(each -> each.pipelines().stream())
+                        .collect(Collectors.toSet());
+        return last.stream().filter(status -> names.contains(status.name())).toList();
     }
 
     @Override
@@ -191,7 +255,7 @@ public final class DeployedPipelines implements RemotePipelines {
     }
 
     private static @Nullable PipelineStatus apply(Deployments folder, String name, PipelineControl.Action action) {
-        Deployment deployment = folder.find(name).orElse(null);
+        Deployment deployment = folder.having(name).orElse(null);
         if (deployment == null) {
             return null;
         } else if (deployment.awaitsFirstJob()) {
@@ -226,6 +290,12 @@ public final class DeployedPipelines implements RemotePipelines {
         if (action != PipelineControl.Action.STOP) {
             pipeline.awaitRunning();
         }
-        return DeployedStatus.of(pipeline.now(), System.currentTimeMillis());
+        PipelineStatus job = DeployedStatus.of(pipeline.now(), System.currentTimeMillis());
+        return deployment.engine() == null
+                ? job
+                : HostedStatuses.plain(deployment, job).stream()
+                        .filter(each -> each.name().equals(name))
+                        .findFirst()
+                        .orElse(job);
     }
 }

@@ -35,7 +35,10 @@ final class DeployedStatus {
             onJob.accept(job);
             State state = state(job);
             Problem problem = state == State.WAITING || state == State.FAILED
-                    ? problem(cluster.exceptions(deployment.jobId()), deployment.name(), nowMillis)
+                    ? problem(
+                            cluster.exceptions(deployment.jobId()),
+                            deployment.pipelines().get(0),
+                            nowMillis)
                     : null;
             return of(deployment, job).with(state, problem);
         } catch (MillraceException e) {
@@ -47,11 +50,13 @@ final class DeployedStatus {
                             new Problem(
                                     "The cluster at " + deployment.cluster() + " does not know the job any more",
                                     "It was restarted without high availability. 'millrace start "
-                                            + deployment.name()
-                                            + "' resumes from the last savepoint"
-                                            + (deployment.savepoint() == null
-                                                    ? "; there is none, so it starts from scratch."
-                                                    : "."),
+                                            + deployment.pipelines().get(0)
+                                            + (deployment.engine() != null
+                                                    ? "' resumes from its last checkpoint."
+                                                    : "' resumes from the last savepoint"
+                                                            + (deployment.savepoint() == null
+                                                                    ? "; there is none, so it starts from scratch."
+                                                                    : ".")),
                                     nowMillis,
                                     null))
                     : empty(

@@ -1,9 +1,12 @@
 package io.millrace.app.deploy;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.millrace.app.job.JobStart;
 import io.millrace.planner.PlannedTable;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param parallelism of the whole job; null: the cluster's
  * @param tables the served ones, with the options that say where they are
  * @param origin what was known when it was deployed
+ * @param engine null if it runs as Flink SQL
  */
 record Deployment(
         String name,
@@ -30,7 +34,8 @@ record Deployment(
         @Nullable Integer parallelism,
         List<PlannedTable> tables,
         Origin origin,
-        Progress progress) {
+        Progress progress,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Engine engine) {
     private static final String NO_JOB_YET = "none";
 
     /** Earlier releases stored neither origin nor progress. */
@@ -50,6 +55,21 @@ record Deployment(
     record Origin(
             @Nullable String broker, List<String> localPipelines, List<String> accepted, List<String> boundedTables) {
         static final Origin UNKNOWN = new Origin(null, List.of(), List.of(), List.of());
+    }
+
+    /**
+     * What a job that runs the native engine has besides; its jar has a {@link JobSpec}.
+     *
+     * @param files named as for {@link io.millrace.app.service.RemotePipelines#hasFile}
+     * @param start null until the state that it takes over has been uploaded
+     */
+    record Engine(
+            List<String> files,
+            List<String> pipelines,
+            @Nullable JobStart start) {
+        Engine with(JobStart newStart) {
+            return new Engine(files, pipelines, newStart);
+        }
     }
 
     /** The same before its first job: the file is being taken from {@code millrace up}, or {@code deploy} was interrupted then. */
@@ -94,6 +114,57 @@ record Deployment(
                 parallelism,
                 tables,
                 origin,
-                newProgress);
+                newProgress,
+                engine);
+    }
+
+    Deployment with(Engine newEngine) {
+        return new Deployment(
+                name,
+                cluster,
+                jobId,
+                jar,
+                isStopped,
+                savepoint,
+                savepoints,
+                parallelism,
+                tables,
+                origin,
+                progress,
+                newEngine);
+    }
+
+    Deployment with(@Nullable Integer newParallelism, @Nullable String newSavepoints) {
+        return new Deployment(
+                name,
+                cluster,
+                jobId,
+                jar,
+                isStopped,
+                savepoint,
+                newSavepoints,
+                newParallelism,
+                tables,
+                origin,
+                progress,
+                engine);
+    }
+
+    /** Still stopped, while a job of this id hands its state back. */
+    Deployment exporting(String exportJobId) {
+        return with(exportJobId, true, savepoint, progress);
+    }
+
+    List<String> files() {
+        return engine == null ? List.of(name) : engine.files();
+    }
+
+    List<String> pipelines() {
+        return engine == null ? List.of(name) : engine.pipelines();
+    }
+
+    /** Of a job that runs the native engine, and has been started. */
+    JobStart start() {
+        return Objects.requireNonNull(Objects.requireNonNull(engine).start());
     }
 }

@@ -2,13 +2,15 @@ package io.millrace.app.deploy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.flink.KafkaScan;
+import io.millrace.app.job.JobSpec;
+import io.millrace.app.job.JobStart;
+import io.millrace.app.job.KafkaJobLog;
 import io.millrace.app.service.FolderClaim;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.flink.job.JobJar;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -37,9 +39,15 @@ final class Deployments {
 
     private final Path folder;
     private final Map<String, Scans> scansByName = new ConcurrentHashMap<>();
+    private final Map<String, Spec> specsByName = new ConcurrentHashMap<>();
+    private final Map<Path, Parsed> parsed = new ConcurrentHashMap<>();
 
     /** Another plan comes in a jar with another name. */
     private record Scans(String jar, List<KafkaScan> scans) {}
+
+    private record Spec(String jar, JobSpec spec) {}
+
+    private record Parsed(String json, Deployment deployment) {}
 
     /** What {@code millrace up} has seen of a deployment. Each is a file with the {@link Progress#run} for which it holds. */
     enum Mark {
@@ -53,8 +61,33 @@ final class Deployments {
         this.folder = FolderClaim.marks(project).resolve("deployed");
     }
 
-    boolean has(String name) {
-        return Files.exists(file(name));
+    /** The deployment that has this name, or a pipeline with it. */
+    Optional<Deployment> having(String name) {
+        List<Deployment> all = all();
+        return all.stream()
+                .filter(each -> each.pipelines().contains(name))
+                .findFirst()
+                .or(() -> all.stream().filter(each -> each.name().equals(name)).findFirst());
+    }
+
+    /** What a job that runs the native engine computes. */
+    JobSpec spec(Deployment deployment) {
+        Spec known = specsByName.get(deployment.name());
+        if (known == null || !known.jar().equals(deployment.jar())) {
+            Path jar = jar(deployment.jar());
+            try {
+                known = new Spec(deployment.jar(), JobSpec.parse(JobJar.read(jar, JobSpec.FILE)));
+            } catch (IOException e) {
+                throw cannotBe("read", jar, e);
+            }
+            known.spec().logIn();
+            specsByName.put(deployment.name(), known);
+        }
+        return known.spec();
+    }
+
+    KafkaJobLog openLog(Deployment deployment) {
+        return new KafkaJobLog(spec(deployment).broker(), deployment.progress().run());
     }
 
     boolean has(Deployment deployment, Mark mark) {
@@ -94,6 +127,9 @@ final class Deployments {
     }
 
     List<KafkaScan> scans(Deployment deployment) {
+        if (deployment.engine() != null) {
+            return List.of();
+        }
         Scans known = scansByName.get(deployment.name());
         if (known == null || !known.jar().equals(deployment.jar())) {
             known = new Scans(deployment.jar(), List.copyOf(KafkaScan.allIn(plan(deployment), deployment.name())));
@@ -104,8 +140,12 @@ final class Deployments {
 
     /** The same deployment for a job that computes its tables from the beginning. */
     Deployment fromScratch(Deployment deployment) {
-        return deployment.with(
-                Progress.fromScratch(scans(deployment), deployment.origin().boundedTables(), deployment.tables()));
+        Progress progress =
+                Progress.fromScratch(scans(deployment), deployment.origin().boundedTables(), deployment.tables());
+        Deployment.Engine engine = deployment.engine();
+        return engine == null
+                ? deployment.with(progress)
+                : deployment.with(progress).with(engine.with(JobStart.fromScratch(progress.run(), engine.pipelines())));
     }
 
     List<Deployment> all() {
@@ -129,13 +169,19 @@ final class Deployments {
         return read(file(name));
     }
 
-    private static Optional<Deployment> read(Path file) {
+    private Optional<Deployment> read(Path file) {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(JSON.readValue(file.toFile(), Deployment.class));
-        } catch (FileNotFoundException e) {
+            String json = Files.readString(file);
+            Parsed known = parsed.get(file);
+            if (known == null || !known.json().equals(json)) {
+                known = new Parsed(json, JSON.readValue(json, Deployment.class));
+                parsed.put(file, known);
+            }
+            return Optional.of(known.deployment());
+        } catch (NoSuchFileException e) {
             return Optional.empty(); // it has just been taken back
         } catch (IOException e) {
             throw cannotBe("read", file, e);

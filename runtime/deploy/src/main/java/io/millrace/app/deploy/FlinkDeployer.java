@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import org.apache.flink.runtime.util.EnvironmentInformation;
 import org.jspecify.annotations.Nullable;
 
-/** Has a Flink cluster run a script, or what has become of it. */
+/** Has a Flink cluster run a script as Flink SQL. {@link JobDeployer} has it run the native engine. */
 public final class FlinkDeployer {
     private static final String INTERVAL = "execution.checkpointing.interval";
     private static final String RETENTION = "execution.checkpointing.externalized-checkpoint-retention";
@@ -66,6 +66,11 @@ public final class FlinkDeployer {
         this.userClasses = userClasses;
         this.traits = new TableTraits(userClasses);
         this.notices = notices;
+    }
+
+    /** Whether a file is deployed as Flink SQL. */
+    public boolean has(String name) {
+        return folder.find(name).filter(found -> found.engine() == null).isPresent();
     }
 
     /** Where a pipeline runs already; null if it does not. */
@@ -148,7 +153,7 @@ public final class FlinkDeployer {
         }
     }
 
-    private static void check(FlinkCluster.Description there, URI address, Wishes wishes) {
+    static void check(FlinkCluster.Description there, URI address, Wishes wishes) {
         String own = EnvironmentInformation.getVersion();
         if (!release(there.version()).equals(release(own))) {
             throw new MillraceException(
@@ -247,11 +252,12 @@ public final class FlinkDeployer {
                 wishes.parallelism(),
                 servedTables(planned, wishes.bootstrapServers()),
                 origin,
-                Progress.UNKNOWN);
+                Progress.UNKNOWN,
+                null);
     }
 
     /** Without options that are nobody's business. */
-    private static List<PlannedTable> servedTables(PlannedScript script, String bootstrapServers) {
+    static List<PlannedTable> servedTables(PlannedScript script, String bootstrapServers) {
         return script.tables().stream()
                 .filter(table -> table.isServed() && table.isSink())
                 .map(table -> {

@@ -31,10 +31,15 @@ final class UnreachableTables {
      * @param hosts where the cluster's tasks run: on this machine they reach what we do
      */
     static void refuse(PlannedScript script, String bootstrapServers, List<String> hosts, ClassLoader userClasses) {
+        refuse(script.tables(), bootstrapServers, hosts, userClasses);
+    }
+
+    static void refuse(
+            List<PlannedTable> tables, String bootstrapServers, List<String> hosts, ClassLoader userClasses) {
         boolean isHere = hosts.stream().allMatch(UnreachableTables::isThisMachine);
         TableTraits traits = new TableTraits(userClasses);
         List<String> problems = new ArrayList<>();
-        for (PlannedTable table : script.tables()) {
+        for (PlannedTable table : tables) {
             if (table.isSource() || table.isSink()) {
                 if (table.isSource() && traits.isFed(table)) {
                     problems.add(whyFed(table));
@@ -50,6 +55,16 @@ final class UnreachableTables {
                     "Nothing was sent. Use locations that all machines can reach, such as --broker kafka:9092 or files in a bucket.",
                     null);
         }
+    }
+
+    /** Whether an address names this machine, and some of these hosts are others. */
+    static boolean isOutOfReach(String address, List<String> hosts) {
+        return THIS_MACHINE.matcher(address).find() && !hosts.stream().allMatch(UnreachableTables::isThisMachine);
+    }
+
+    /** Whether a path is in a bucket or another file system that is not mounted. */
+    static boolean hasScheme(String path) {
+        return HAS_SCHEME.matcher(path).matches();
     }
 
     static String whyFed(PlannedTable table) {

@@ -185,7 +185,8 @@ class FlinkDeployerTest {
                         null,
                         List.of(),
                         Deployment.Origin.UNKNOWN,
-                        Progress.UNKNOWN));
+                        Progress.UNKNOWN,
+                        null));
     }
 
     @Test
@@ -294,7 +295,8 @@ class FlinkDeployerTest {
                                 null,
                                 List.of(),
                                 Deployment.Origin.UNKNOWN,
-                                Progress.UNKNOWN)
+                                Progress.UNKNOWN,
+                                null)
                         .inHandOver());
 
         assertThatThrownBy(() -> DeployedPipelines.apply(folder, "shop", PipelineControl.Action.START))

@@ -80,10 +80,7 @@ public final class FlinkCluster {
                     null);
         }
         List<String> libraries = texts(client.get("/jobmanager/environment").path("classpath"));
-        Map<String, String> options = new HashMap<>();
-        client.get("/jobmanager/config")
-                .forEach(option -> options.put(
-                        option.path("key").asText(), option.path("value").asText()));
+        Map<String, String> options = options();
         List<String> hosts = new ArrayList<>();
         for (JsonNode worker : client.get("/taskmanagers").path("taskmanagers")) {
             // pekko.tcp://flink@10.0.0.3:6122/user/rpc/taskmanager_0
@@ -99,6 +96,14 @@ public final class FlinkCluster {
                 hosts,
                 options.getOrDefault("execution.checkpointing.savepoint-dir", options.get("state.savepoints.dir")),
                 Integer.parseInt(options.getOrDefault("parallelism.default", "1")));
+    }
+
+    private Map<String, String> options() {
+        Map<String, String> options = new HashMap<>();
+        client.get("/jobmanager/config")
+                .forEach(option -> options.put(
+                        option.path("key").asText(), option.path("value").asText()));
+        return options;
     }
 
     private static List<String> texts(JsonNode array) {
@@ -238,6 +243,20 @@ public final class FlinkCluster {
     public @Nullable String newestCheckpoint(String jobId) {
         JsonNode latest = client.get("/jobs/" + jobId + "/checkpoints").path("latest");
         return latest.path("completed").path("external_path").asText(null);
+    }
+
+    /** The last savepoint of a job that has ended; null if it has none. */
+    public @Nullable String lastSavepoint(String jobId) {
+        pause(STATISTICS_CACHE.toMillis());
+        return client.get("/jobs/" + jobId + "/checkpoints")
+                .at("/latest/savepoint/external_path")
+                .asText(null);
+    }
+
+    /** The folder in which jobs write their checkpoints unless they name another; null if none is set. */
+    public @Nullable String checkpointFolder() {
+        Map<String, String> options = options();
+        return options.getOrDefault("execution.checkpointing.dir", options.get("state.checkpoints.dir"));
     }
 
     /** The number that a job's last savepoint has among its checkpoints; empty if the cluster does not say. */

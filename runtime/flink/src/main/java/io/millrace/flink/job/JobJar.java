@@ -44,7 +44,9 @@ public final class JobJar {
     /** A function that a plan holds as an object. */
     private static final Pattern CLASS_IN_PLAN = Pattern.compile("\"class\"\\s*:\\s*\"([\\w.$]+)\"");
 
-    private final PlannedScript script;
+    private final List<PlannedScript> scripts;
+    private final Class<?> main;
+    private final Map<String, String> files;
     private final NeededClasses needed;
     private final Map<String, List<String>> services = new TreeMap<>();
 
@@ -55,15 +57,56 @@ public final class JobJar {
      * @param clusterLibraries the class path of the cluster; empty where it is not known: then it is that of Flink's distribution
      */
     public JobJar(PlannedScript script, ClassLoader userClasses, Collection<String> clusterLibraries) {
-        this.script = script;
-        this.needed = new NeededClasses(script.classLoader(userClasses), new FlinkDistribution(clusterLibraries));
-        needed.add(PlanJob.class.getName());
-        script.functions().values().forEach(needed::add);
-        CLASS_IN_PLAN
-                .matcher(script.planJson())
-                .results()
-                .map(found -> found.group(1))
-                .forEach(needed::add);
+        this(
+                PlanJob.class,
+                Map.of(PlanJob.PLAN, script.planJson(), PlanJob.SETTINGS, settings(script)),
+                List.of(script),
+                userClasses,
+                clusterLibraries);
+    }
+
+    /**
+     * A jar with any main class. One other than {@link PlanJob} runs the scripts on the native engine.
+     *
+     * @param files texts by their names in the jar
+     */
+    public JobJar(
+            Class<?> main,
+            Map<String, String> files,
+            List<PlannedScript> scripts,
+            ClassLoader userClasses,
+            Collection<String> clusterLibraries) {
+        this.scripts = scripts;
+        this.main = main;
+        this.files = new TreeMap<>(files);
+        ClassLoader classes = userClasses;
+        for (PlannedScript script : scripts) {
+            classes = script.classLoader(classes);
+        }
+        this.needed = new NeededClasses(classes, new FlinkDistribution(clusterLibraries), main != PlanJob.class);
+        needed.add(main.getName());
+        for (PlannedScript script : scripts) {
+            script.functions().values().forEach(needed::add);
+            CLASS_IN_PLAN
+                    .matcher(script.planJson())
+                    .results()
+                    .map(found -> found.group(1))
+                    .forEach(needed::add);
+        }
+    }
+
+    /** Adds the package of a class with those below it, for generated code to call. */
+    public JobJar withPackageOf(Class<?> member) throws IOException {
+        needed.addModuleOf(member);
+        return this;
+    }
+
+    /** Adds the class that the value of an option names, if it does. */
+    public JobJar withClassIn(String value) {
+        if (NeededClasses.isClassName(value)) {
+            needed.add(value);
+        }
+        return this;
     }
 
     /**
@@ -88,8 +131,9 @@ public final class JobJar {
     private void writeTo(OutputStream out) throws IOException {
         try (ZipOutputStream zip = new ZipOutputStream(out)) {
             put(zip, JarFile.MANIFEST_NAME, manifest());
-            put(zip, PlanJob.PLAN, script.planJson().getBytes(StandardCharsets.UTF_8));
-            put(zip, PlanJob.SETTINGS, settings().getBytes(StandardCharsets.UTF_8));
+            for (Map.Entry<String, String> file : files.entrySet()) {
+                put(zip, file.getKey(), file.getValue().getBytes(StandardCharsets.UTF_8));
+            }
             for (Map.Entry<String, List<String>> service : services.entrySet()) {
                 String providers = String.join("\n", service.getValue()) + "\n";
                 put(zip, "META-INF/services/" + service.getKey(), providers.getBytes(StandardCharsets.UTF_8));
@@ -106,13 +150,14 @@ public final class JobJar {
 
     private Set<Path> libraries() {
         Set<Path> all = new LinkedHashSet<>(needed.libraries());
-        script.jars()
+        scripts.stream()
+                .flatMap(script -> script.jars().stream())
                 .forEach(jar ->
                         all.add(Path.of(jar.replaceFirst("^file:/*", "/")).toAbsolutePath()));
         return all;
     }
 
-    private String settings() {
+    private static String settings(PlannedScript script) {
         Properties settings = new Properties();
         script.configuration().forEach((key, value) -> settings.setProperty(PlanJob.OPTION + key, value));
         script.functions().forEach((name, type) -> settings.setProperty(PlanJob.FUNCTION + name, type));
@@ -130,10 +175,10 @@ public final class JobJar {
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 
-    private static byte[] manifest() throws IOException {
+    private byte[] manifest() throws IOException {
         Manifest manifest = new Manifest();
         manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, PlanJob.class.getName());
+        manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, main.getName());
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         manifest.write(bytes);
         return bytes.toByteArray();
@@ -149,9 +194,27 @@ public final class JobJar {
 
     /** The plan in such a jar. */
     public static String planOf(Path file) throws IOException {
+        return read(file, PlanJob.PLAN);
+    }
+
+    /** One of the texts in such a jar. */
+    public static String read(Path file, String name) throws IOException {
         try (JarFile jar = new JarFile(file.toFile());
-                InputStream plan = jar.getInputStream(jar.getEntry(PlanJob.PLAN))) {
-            return new String(plan.readAllBytes(), StandardCharsets.UTF_8);
+                InputStream text = jar.getInputStream(jar.getEntry(name))) {
+            return new String(text.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Whether two jars have the same classes and libraries. */
+    public static boolean haveSameCode(Path one, Path other) throws IOException {
+        return checksums(one).equals(checksums(other));
+    }
+
+    private static Map<String, Long> checksums(Path file) throws IOException {
+        try (JarFile jar = new JarFile(file.toFile())) {
+            return jar.stream()
+                    .filter(entry -> !entry.getName().startsWith("millrace/"))
+                    .collect(Collectors.toMap(ZipEntry::getName, ZipEntry::getCrc));
         }
     }
 }

@@ -2,12 +2,16 @@ package io.millrace.flink.job;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.JarURLConnection;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.net.URLConnection;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -17,6 +21,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.flink.shaded.asm9.org.objectweb.asm.ClassReader;
 import org.apache.flink.shaded.asm9.org.objectweb.asm.ClassWriter;
 import org.apache.flink.shaded.asm9.org.objectweb.asm.Opcodes;
@@ -26,21 +32,26 @@ import org.apache.flink.shaded.asm9.org.objectweb.asm.commons.Remapper;
 /**
  * What some classes need to run: our classes one by one, and the libraries of others as they are.
  *
- * <p>Our classes use the Kafka client that Flink's connector has under names of its own, since the job brings that one anyway.
+ * <p>In a job of Flink SQL, our classes use the Kafka client that Flink's connector has under names of its own, since the job brings that one anyway.
  */
 final class NeededClasses {
     private static final String OURS = "io/millrace/";
     private static final String KAFKA = "org/apache/kafka/";
     private static final String KAFKA_OF_FLINK = "org/apache/flink/kafka/shaded/org/apache/kafka/";
 
+    private static final Pattern CLASS_NAME = Pattern.compile("([a-z]\\w*\\.){2,}[A-Z][\\w$]*");
+
     private final ClassLoader classLoader;
     private final FlinkDistribution flink;
+    private final boolean isOfEngine;
     private final Set<String> seen = new HashSet<>();
     private final Deque<String> open = new ArrayDeque<>();
     private final Map<String, byte[]> ours = new TreeMap<>();
     private final Set<Path> libraries = new TreeSet<>();
 
-    NeededClasses(ClassLoader classLoader, FlinkDistribution flink) {
+    /** @param isOfEngine whether the classes run the native engine. They then keep their own Kafka client, and may load classes by name */
+    NeededClasses(ClassLoader classLoader, FlinkDistribution flink, boolean isOfEngine) {
+        this.isOfEngine = isOfEngine;
         this.classLoader = classLoader;
         this.flink = flink;
     }
@@ -55,6 +66,24 @@ final class NeededClasses {
                 throw new MillraceException(ErrorCode.IO, "Class " + next + " cannot be read", null, e);
             }
         }
+    }
+
+    /** Adds all classes in and below the package of a class, as far as they are in its jar or folder. */
+    void addModuleOf(Class<?> member) throws IOException {
+        Path module = path(member.getProtectionDomain().getCodeSource().getLocation());
+        try (FileSystem jar = Files.isDirectory(module) ? null : FileSystems.newFileSystem(module)) {
+            Path root = jar == null ? module : jar.getPath("/");
+            try (Stream<Path> files = Files.walk(root)) {
+                files.map(file -> root.relativize(file).toString().replace(File.separatorChar, '/'))
+                        .filter(name ->
+                                name.startsWith(member.getPackageName().replace('.', '/')) && name.endsWith(".class"))
+                        .forEach(name -> add(name.substring(0, name.length() - ".class".length())));
+            }
+        }
+    }
+
+    static boolean isClassName(String text) {
+        return CLASS_NAME.matcher(text).matches();
     }
 
     private void see(String name) {
@@ -118,7 +147,9 @@ final class NeededClasses {
 
         @Override
         public String map(String name) {
-            String mapped = isOurs && name.startsWith(KAFKA) ? KAFKA_OF_FLINK + name.substring(KAFKA.length()) : name;
+            String mapped = isOurs && !isOfEngine && name.startsWith(KAFKA)
+                    ? KAFKA_OF_FLINK + name.substring(KAFKA.length())
+                    : name;
             see(mapped);
             return mapped;
         }
@@ -126,6 +157,12 @@ final class NeededClasses {
         /** Kafka's clients take names of classes among their settings. */
         @Override
         public Object mapValue(Object value) {
+            if (isOfEngine) {
+                if (isOurs && value instanceof String text && isClassName(text)) {
+                    see(text.replace('.', '/'));
+                }
+                return super.mapValue(value);
+            }
             String kafka = KAFKA.replace('/', '.');
             return isOurs && value instanceof String text && text.startsWith(kafka)
                     ? KAFKA_OF_FLINK.replace('/', '.') + text.substring(kafka.length())

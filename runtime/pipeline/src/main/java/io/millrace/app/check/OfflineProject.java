@@ -115,21 +115,31 @@ public final class OfflineProject {
     }
 
     /**
-     * Plans each file that runs as {@code millrace deploy} does: as one job, to which other files' tables bring no watermarks. Returns the
-     * errors of that, and what {@code inspect} finds in a plan and shows at the given position.
+     * After a {@link #check} without errors: what is found in each file that runs, as a job of its own.
+     *
+     * @param inspectHosted gets the plans of its pipelines, and a position for its findings; returns nothing if the file would run as Flink SQL
+     * @param inspect then gets the file as one plan, to which other files' tables bring no watermarks
      */
-    public List<Diagnostic> checkAsJobs(BiFunction<PlannedScript, SqlPosition, List<Diagnostic>> inspect) {
+    public List<Diagnostic> checkAsJobs(
+            BiFunction<List<PlannedScript>, SqlPosition, Optional<List<Diagnostic>>> inspectHosted,
+            BiFunction<PlannedScript, SqlPosition, List<Diagnostic>> inspect) {
         Map<ProjectFile, SqlPosition> jobs = new LinkedHashMap<>();
+        Map<ProjectFile, List<PlannedScript>> hosted = new HashMap<>();
         for (Pipeline pipeline : new ProjectCatalog(files, variables, layout).pipelines()) {
             if (!pipeline.statements().isEmpty()) {
                 jobs.putIfAbsent(pipeline.file(), pipeline.statements().get(0).position());
+                hosted.computeIfAbsent(pipeline.file(), first -> new ArrayList<>())
+                        .add(Objects.requireNonNull(plans.get(pipeline.name())));
             }
         }
         Set<Diagnostic> found = new LinkedHashSet<>();
         jobs.forEach((file, position) -> found.addAll(offline(() -> {
             try {
                 Script script = Objects.requireNonNull(file.script());
-                return inspect.apply(StandaloneScript.plan(script, each -> Planner.plan(each, options)), position);
+                return inspectHosted
+                        .apply(hosted.getOrDefault(file, List.of()), position)
+                        .orElseGet(() -> inspect.apply(
+                                StandaloneScript.plan(script, each -> Planner.plan(each, options)), position));
             } catch (MillraceException e) {
                 return List.of(Diagnostic.error(e, position));
             }

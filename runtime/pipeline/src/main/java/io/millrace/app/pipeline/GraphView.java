@@ -1,9 +1,11 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphEdge;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.NodeCounters;
+import io.millrace.engine.run.SplitCounters;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,5 +120,41 @@ final class GraphView {
                 .flatMap(edge -> origins(edge.from()).stream())
                 .distinct()
                 .toList();
+    }
+
+    /** How many rows the sinks of these tables have got. */
+    long alerts(List<NodeCounters> counters, Set<String> alertTables) {
+        long alerts = 0;
+        for (NodeCounters node : counters) {
+            if (graph.nodes().get(node.index()) instanceof GraphNode.SinkNode sink
+                    && alertTables.contains(sink.table())) {
+                alerts += node.rowsIn();
+            }
+        }
+        return alerts;
+    }
+
+    List<PipelineStatus.Split> splits(List<SplitCounters> counters, Function<SplitCounters, @Nullable Long> lag) {
+        List<PipelineStatus.Split> splits = new ArrayList<>();
+        for (SplitCounters split : counters) {
+            GraphNode.SourceNode source = (GraphNode.SourceNode) graph.nodes().get(split.source());
+            long watermark = split.watermarkMillis();
+            splits.add(new PipelineStatus.Split(
+                    String.valueOf(split.source()),
+                    source.table(),
+                    shortName(split.split()),
+                    lag.apply(split),
+                    watermark == Watermarks.UNKNOWN || watermark == Watermarks.END_OF_INPUT ? null : watermark,
+                    split.rows(),
+                    watermark == Watermarks.END_OF_INPUT
+                            ? PipelineStatus.Activity.ENDED
+                            : split.isIdle() ? PipelineStatus.Activity.IDLE : PipelineStatus.Activity.ACTIVE));
+        }
+        return splits;
+    }
+
+    /** The last part of a file's path; the name of a partition as it is. */
+    private static String shortName(String split) {
+        return split.substring(split.lastIndexOf('/') + 1);
     }
 }

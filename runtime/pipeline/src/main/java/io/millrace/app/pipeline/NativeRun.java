@@ -2,7 +2,6 @@ package io.millrace.app.pipeline;
 
 import io.millrace.dataflow.DeadLetters;
 import io.millrace.engine.NativePipeline;
-import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.recovery.LostInput;
@@ -13,11 +12,8 @@ import io.millrace.engine.run.NodeCounters;
 import io.millrace.engine.run.PipelineCounters;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.Resumed;
-import io.millrace.engine.run.SplitCounters;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -98,13 +94,7 @@ final class NativeRun implements RunningPipeline {
     @Override
     public PipelineStatus status() {
         PipelineCounters counters = pipeline.counters();
-        long alerts = 0;
-        for (NodeCounters node : counters.nodes()) {
-            if (graph.nodes().get(node.index()) instanceof GraphNode.SinkNode sink
-                    && alertTables.contains(sink.table())) {
-                alerts += node.rowsIn();
-            }
-        }
+        long alerts = view.alerts(counters.nodes(), alertTables);
         Latency recent = counters.recentLatency();
         Long stalledSinceMillis = stalledSinceMillis();
         PipelineStatus status = new PipelineStatus(
@@ -115,7 +105,9 @@ final class NativeRun implements RunningPipeline {
                         System.currentTimeMillis() - startedMillis,
                         view.nodes(counters.nodes(), leftOutRows()),
                         view.edges(counters.nodes()),
-                        splits(counters),
+                        view.splits(counters.splits(), split -> counters.lag()
+                                .getOrDefault(split.source(), Map.of())
+                                .get(split.split())),
                         recent == null ? null : (double) recent.p50Millis(),
                         recent == null ? null : (double) recent.p99Millis(),
                         counters.epochs(),
@@ -190,6 +182,11 @@ final class NativeRun implements RunningPipeline {
     }
 
     @Override
+    public void settleOnClose() {
+        pipeline.settleOnStop();
+    }
+
+    @Override
     public void takeOver() {
         pipeline.giveTurn();
     }
@@ -230,30 +227,6 @@ final class NativeRun implements RunningPipeline {
             }
         }
         return waitingFor;
-    }
-
-    private List<PipelineStatus.Split> splits(PipelineCounters counters) {
-        List<PipelineStatus.Split> splits = new ArrayList<>();
-        for (SplitCounters split : counters.splits()) {
-            GraphNode.SourceNode source = (GraphNode.SourceNode) graph.nodes().get(split.source());
-            long watermark = split.watermarkMillis();
-            splits.add(new PipelineStatus.Split(
-                    String.valueOf(split.source()),
-                    source.table(),
-                    shortName(split.split()),
-                    counters.lag().getOrDefault(split.source(), Map.of()).get(split.split()),
-                    watermark == Watermarks.UNKNOWN || watermark == Watermarks.END_OF_INPUT ? null : watermark,
-                    split.rows(),
-                    watermark == Watermarks.END_OF_INPUT
-                            ? PipelineStatus.Activity.ENDED
-                            : split.isIdle() ? PipelineStatus.Activity.IDLE : PipelineStatus.Activity.ACTIVE));
-        }
-        return splits;
-    }
-
-    /** The last part of a file's path; the name of a partition as it is. */
-    private static String shortName(String split) {
-        return split.substring(split.lastIndexOf('/') + 1);
     }
 
     private PipelineStatus.State state() {

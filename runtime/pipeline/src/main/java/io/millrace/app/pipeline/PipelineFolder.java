@@ -257,15 +257,8 @@ final class PipelineFolder {
         return stateFolder(manifest(), version);
     }
 
-    /** Fills a new folder, and syncs the files that it writes. */
-    @FunctionalInterface
-    interface Content {
-        /** @param target does not exist yet */
-        void writeTo(Path target) throws IOException;
-    }
-
     /** Gives a version a new state folder, in place of any that it has. */
-    void replaceState(String version, Content content) {
+    void replaceState(String version, PipelineStates.StateWriter content) {
         change(() -> {
             beforeNewFolder();
             Path temporary = folder.resolve(version + StateFolder.NEW);

@@ -1,10 +1,8 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.app.flink.FlinkPlan;
-import io.millrace.connect.file.FileLocation;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.data.Secrets;
 import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.DeadLetters;
 import io.millrace.engine.change.GraphVersion;
@@ -19,11 +17,9 @@ import io.millrace.engine.run.Outputs;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.StateSettings;
 import io.millrace.expression.user.FunctionClasses;
-import io.millrace.plan.EventTimeOptions;
 import io.millrace.plan.Plan;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
 import io.millrace.planner.RepeatedEvents;
 import io.millrace.planner.SqlWarning;
 import java.io.IOException;
@@ -31,13 +27,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.util.TimeUtils;
 import org.jspecify.annotations.Nullable;
 
 /** Starts planned scripts on the engine that is asked for, or the one that can run them. */
@@ -155,7 +148,7 @@ public final class PipelineStarter {
                         .withState(states == null ? null : openState(name, script, graph, states, place));
                 GraphView view = new GraphView(
                         graph, new NodeLabels(compiler.plan()), new EventTimes(plan, script.configuration()));
-                return new NativeRun(name, graph, view, alertTables(script), settings);
+                return new NativeRun(name, graph, view, ScriptGraphs.alertTables(script), settings);
             }
         }
         NodeCoverage first = uncovered.get(0);
@@ -189,11 +182,7 @@ public final class PipelineStarter {
 
     /** The graph of a script that the native engine covers. */
     Graph link(PlannedScript script) {
-        FunctionClasses functions = functions(script);
-        Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
-        try (GraphCompiler compiler = prepare(script, plan, functions)) {
-            return compiler.link();
-        }
+        return ScriptGraphs.link(script, Map.of(), connectors.get(), userClasses);
     }
 
     /** Follows the state that another process keeps in a folder. */
@@ -222,43 +211,18 @@ public final class PipelineStarter {
         }
     }
 
-    /** The functions of a script, with the jars that it names beside those in {@code lib/}. */
     private FunctionClasses functions(PlannedScript script) {
-        return new FunctionClasses(script.classLoader(userClasses), script.functions());
+        return ScriptGraphs.functions(script, userClasses);
     }
 
     private GraphCompiler prepare(PlannedScript script, Plan plan, FunctionClasses functions) {
-        Map<String, String> configuration = Secrets.resolve(script.configuration());
-        FileLocation.configure(configuration);
-        Configuration settings = engineSettings(script, configuration);
-        if (!settings.contains(EventTimeOptions.MAX_AHEAD)) {
-            settings.setString(
-                    EventTimeOptions.MAX_AHEAD.key(),
-                    TimeUtils.formatWithHighestUnit(EventTimeOptions.DEFAULT_MAX_AHEAD));
-        }
-        return GraphCompiler.prepare(plan, connectors.get(), settings, functions);
-    }
-
-    /** What the engine is told for a script with these options, in the server and in tests. */
-    public static Configuration engineSettings(PlannedScript script, Map<String, String> configuration) {
-        Configuration settings = Configuration.fromMap(configuration);
-        // A row that is replaced a moment later does no harm in a table, unlike in an alert or a topic.
-        boolean totalsAtOnce = script.sinks().stream().allMatch(table -> table.isServed() && !table.raisesAlerts());
-        // As text: Flink runs a YAML emitter for any other value whenever the settings are copied.
-        settings.setString(GraphCompiler.TOTALS_AT_ONCE.key(), String.valueOf(totalsAtOnce));
-        return settings;
+        return ScriptGraphs.prepare(script, Map.of(), plan, functions, connectors.get());
     }
 
     private RunningPipeline flink(
             String name, PlannedScript script, int workers, String reason, DeadLetters deadLetters) {
         RepeatedEvents.onFlink(script).ifPresent(clause -> terminal.say(name + ": on Flink, " + clause + "."));
-        return new MiniClusterRun(name, script, workers, userClasses, reason, alertTables(script), deadLetters);
-    }
-
-    private static Set<String> alertTables(PlannedScript script) {
-        return script.tables().stream()
-                .filter(PlannedTable::raisesAlerts)
-                .map(PlannedTable::name)
-                .collect(Collectors.toSet());
+        return new MiniClusterRun(
+                name, script, workers, userClasses, reason, ScriptGraphs.alertTables(script), deadLetters);
     }
 }

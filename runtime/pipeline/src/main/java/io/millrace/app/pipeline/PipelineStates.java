@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -526,6 +528,29 @@ public final class PipelineStates {
         } catch (IOException e) {
             throw failure(root, e);
         }
+    }
+
+    /** Fills a new state folder, and syncs the files that it writes. */
+    @FunctionalInterface
+    public interface StateWriter {
+        /** @param target does not exist yet */
+        void writeTo(Path target) throws IOException;
+    }
+
+    /** Makes a state that was computed elsewhere the current one of a pipeline, which must not run. */
+    public void install(String pipeline, PlannedScript script, String lineage, StateWriter state) {
+        String id = id(script);
+        of(pipeline).change(() -> {
+            of(pipeline).replaceState(id, target -> {
+                state.writeTo(target);
+                savePlan(target, script);
+            });
+            begin(pipeline, versions(pipeline).running(id));
+            KnownLineages known = Objects.requireNonNullElse(knownLineages(pipeline), KnownLineages.ANY);
+            Set<String> lineages = new HashSet<>(known.lineages());
+            lineages.add(lineage);
+            setKnownLineages(pipeline, new KnownLineages(lineages, known.acceptsAny(), known.stamps()));
+        });
     }
 
     /** Forgets all state of a pipeline, which must not run. */

@@ -53,6 +53,9 @@ public interface RunningPipeline extends AutoCloseable {
     /** Has a snapshot taken of all that is committed, and waits for it unless the pipeline is stalled. */
     default void awaitSnapshot() throws InterruptedException {}
 
+    /** Has {@link #close} leave a state that can move to a cluster, however long that takes. */
+    default void settleOnClose() {}
+
     /**
      * Asks for an action to be run when {@link #await} has something to report, in place of any earlier one. It must not block.
      *

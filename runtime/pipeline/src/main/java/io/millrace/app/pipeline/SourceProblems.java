@@ -5,6 +5,7 @@ import io.millrace.engine.graph.Graph;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.Comparator;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Carries the problems of a running pipeline's sources into its status. */
 final class SourceProblems {
@@ -12,13 +13,16 @@ final class SourceProblems {
 
     /** A source that has failed is reported before one that is still connecting. */
     static PipelineStatus addTo(PipelineStatus status, Graph graph) {
+        return addTo(
+                status,
+                graph.sources().stream().map(node -> node.source().problem()).filter(Objects::nonNull));
+    }
+
+    static PipelineStatus addTo(PipelineStatus status, Stream<SourceProblem> problems) {
         if (status.state() != PipelineStatus.State.RUNNING) {
             return status;
         }
-        return graph.sources().stream()
-                .map(node -> node.source().problem())
-                .filter(Objects::nonNull)
-                .min(Comparator.comparing(SourceProblem::isStarting))
+        return problems.min(Comparator.comparing(SourceProblem::isStarting))
                 .map(problem -> problem.isStarting()
                         ? status.with(PipelineStatus.State.STARTING, null)
                         : status.withSourceProblem(new PipelineStatus.Problem(

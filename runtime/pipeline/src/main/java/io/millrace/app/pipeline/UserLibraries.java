@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The jars in {@code lib/} of the working directory and of the installation: Flink connectors, formats and functions. */
-final class UserLibraries implements AutoCloseable {
+public final class UserLibraries implements AutoCloseable {
     private final List<Path> jars;
     private final ClassLoader classLoader;
 
@@ -36,7 +36,7 @@ final class UserLibraries implements AutoCloseable {
         return directories;
     }
 
-    static UserLibraries load() {
+    public static UserLibraries load() {
         List<Path> jars = new ArrayList<>();
         for (Path directory : directories()) {
             jars.addAll(jarsIn(directory));
@@ -80,7 +80,7 @@ final class UserLibraries implements AutoCloseable {
         return jars;
     }
 
-    ClassLoader classLoader() {
+    public ClassLoader classLoader() {
         return classLoader;
     }
 

@@ -1,6 +1,6 @@
 package io.millrace.app.sqltest;
 
-import io.millrace.app.pipeline.PipelineStarter;
+import io.millrace.app.pipeline.ScriptGraphs;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NotNativeException;
@@ -53,7 +53,7 @@ final class CompiledPipeline {
         this.tables = tables;
         this.real = real;
         Configuration configuration =
-                PipelineStarter.engineSettings(tables.script(), tables.script().configuration());
+                ScriptGraphs.engineSettings(tables.script(), tables.script().configuration());
         FunctionClasses functions =
                 new FunctionClasses(tables.classLoader(), tables.script().functions());
         try (GraphCompiler compiler = GraphCompiler.prepare(tables.plan(), new StandIns(), configuration, functions)) {

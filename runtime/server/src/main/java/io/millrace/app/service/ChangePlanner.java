@@ -123,7 +123,7 @@ final class ChangePlanner {
     record Trial(ChangePlan.Action action, boolean isRolledBackVersion) {}
 
     Trial trial(ProjectCatalog catalog, String name) {
-        plans.use(catalog, Set.of());
+        plans.use(catalog, Set.of(), Map.of());
         try {
             PlannedScript script = plans.plan(name);
             if (script == null) {
@@ -164,7 +164,7 @@ final class ChangePlanner {
 
     /** Whether a maintained table gets the rows that its query would give in another pipeline. */
     boolean equalsItsQuery(ProjectCatalog catalog, String table, String reader) {
-        plans.use(catalog, Set.of());
+        plans.use(catalog, Set.of(), Map.of());
         try {
             String writer = catalog.pipelines().stream()
                     .filter(pipeline -> pipeline.writes().contains(table))

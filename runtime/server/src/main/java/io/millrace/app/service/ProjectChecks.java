@@ -49,7 +49,7 @@ final class ProjectChecks {
         for (PipelineStatus status : statuses.get()) {
             String pipeline = status.name();
             PlannedScript script = shown.get(pipeline);
-            if (script == null || runsElsewhere.test(pipeline)) {
+            if (script == null || (runsElsewhere.test(pipeline) && !isHosted(pipeline))) {
                 checks.add(ofAbsent(pipeline));
                 continue;
             }
@@ -68,6 +68,10 @@ final class ProjectChecks {
                 .thenComparingInt(check -> check.inputs().size())
                 .thenComparing(TableCheck::table));
         return checks;
+    }
+
+    private boolean isHosted(String pipeline) {
+        return factory.plans().hosted().containsKey(pipeline);
     }
 
     private TableCheck ofAbsent(String pipeline) {
@@ -106,7 +110,7 @@ final class ProjectChecks {
                                 : "its connector does not read rows back");
             }
             PipelineStatus status = requireSteady(pipeline, script);
-            if (status.engine() != PipelineStatus.Engine.NATIVE) {
+            if (status.engine() != PipelineStatus.Engine.NATIVE && !(isHosted(pipeline) && table.isServed())) {
                 return Finding.unverifiable("its pipeline runs on Flink");
             }
             Finding found = table.isServed()
@@ -158,6 +162,9 @@ final class ProjectChecks {
         boolean isWhole = status.nodes().stream().allMatch(node -> node.leftOutRows() == 0);
         Finding found =
                 isWhole ? new DuckDbComparison(factory, duckDb, status.name(), script, view).compare(pace) : null;
+        if (found == null && isHosted(status.name())) {
+            return Finding.unverifiable("it runs on a cluster, and DuckDB cannot compute it from served tables");
+        }
         return found != null
                 ? found
                 : new ViewComparison(factory, status.name(), script, view)

@@ -13,6 +13,7 @@ import io.millrace.app.pipeline.StoredVersions;
 import io.millrace.app.pipeline.WarmingRun;
 import io.millrace.app.service.Predecessors.Predecessor;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.run.Alignment;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.plan.OnChange;
 import io.millrace.planner.PlannedScript;
@@ -169,8 +170,8 @@ final class ProjectPipelineFactory implements PipelineFactory {
     }
 
     /** Has reads of served tables agree on points (see {@link ProjectReads}), and pipelines wait for their tables. */
-    void alignReads(Function<String, @Nullable Supervisor> supervisors) {
-        served.setReadPoints(new ProjectReads(graph.timeline(), served, supervisors));
+    void alignReads(Function<String, @Nullable Supervisor> supervisors, RemotePipelines elsewhere) {
+        served.setReadPoints(new ProjectReads(graph.timeline(), served, supervisors, elsewhere));
         graph.timeline().holdWritersWhile(served::isBehind);
     }
 
@@ -216,6 +217,17 @@ final class ProjectPipelineFactory implements PipelineFactory {
             }
         }
         graph.writersFor(script).forEach((writer, its) -> appendOnly.create(its, plans.maintainedBy(writer)));
+    }
+
+    /** See {@link RemotePipelines.Server#add}. */
+    @Nullable
+    Alignment addHosted(String name, PlannedScript script) {
+        graph.planned(name, script);
+        graph.shown(name, script);
+        if (ProjectGraph.readsServedTables(script)) {
+            prepareUpstream(name, script);
+        }
+        return graph.alignment(name, script, plans.readByName(name));
     }
 
     /** Serves the tables of a pipeline that another process runs. */

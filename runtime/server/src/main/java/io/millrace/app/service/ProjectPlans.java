@@ -36,6 +36,7 @@ final class ProjectPlans implements ProjectPlanner.Placement {
     private final BiFunction<String, PlannedScript, PlannedScript> runningFor;
     private volatile ProjectPlanner planner;
     private volatile Set<String> remoteFiles = Set.of();
+    private volatile Map<String, RemotePipelines.Hosted> hosted = Map.of();
 
     /** By {@link PlannedScript#sql}: why a stored plan stands in for a fresh one. */
     private final Map<String, SqlError> refusals = new ConcurrentHashMap<>();
@@ -50,8 +51,9 @@ final class ProjectPlans implements ProjectPlanner.Placement {
     }
 
     /** @param remote the paths of the files that are deployed to clusters */
-    void use(ProjectCatalog catalog, Set<String> remote) {
+    void use(ProjectCatalog catalog, Set<String> remote, Map<String, RemotePipelines.Hosted> newHosted) {
         remoteFiles = remote;
+        hosted = newHosted;
         planner = plannerOf(catalog);
     }
 
@@ -206,13 +208,26 @@ final class ProjectPlans implements ProjectPlanner.Placement {
         }
     }
 
-    /** Whether a pipeline's file is deployed to a cluster. */
+    /** Whether a pipeline or its file is deployed to a cluster. */
     boolean isRemote(Pipeline pipeline) {
-        return remoteFiles.contains(pipeline.file().path());
+        return remoteFiles.contains(pipeline.file().path()) || hosted.containsKey(pipeline.name());
+    }
+
+    /** As they were when the catalog was read. */
+    Map<String, RemotePipelines.Hosted> hosted() {
+        return hosted;
+    }
+
+    boolean runsAsFlinkSql(Pipeline pipeline) {
+        return isRemote(pipeline) && !hosted.containsKey(pipeline.name());
     }
 
     @Override
     public PlannedScript effective(Pipeline pipeline, PlannedScript planned) {
+        RemotePipelines.Hosted deployed = hosted.get(pipeline.name());
+        if (deployed != null) {
+            return deployed.script();
+        }
         return project.engine() == EngineChoice.FLINK || isRemote(pipeline)
                 ? planned
                 : runningFor.apply(pipeline.name(), project.states().withStoredPlan(pipeline.name(), planned));
@@ -220,9 +235,10 @@ final class ProjectPlans implements ProjectPlanner.Placement {
 
     @Override
     public boolean passesWatermarks(Pipeline pipeline, PlannedScript planned) {
-        return project.engine() != EngineChoice.FLINK
-                && !isRemote(pipeline)
-                && runtime.coverage(planned).stream().allMatch(NodeCoverage::isNative);
+        return hosted.containsKey(pipeline.name())
+                || (project.engine() != EngineChoice.FLINK
+                        && !isRemote(pipeline)
+                        && runtime.coverage(planned).stream().allMatch(NodeCoverage::isNative));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.engine.align.Read;
 import io.millrace.engine.align.Timeline;
+import io.millrace.planner.PlannedScript;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ReadPoints;
 import io.millrace.serve.table.ServedTable;
@@ -26,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,12 +36,23 @@ final class ProjectReads implements ReadPoints {
     private static final Duration POINT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration ACKNOWLEDGED_TIMEOUT = Duration.ofSeconds(10);
 
+    /** A job delivers only at its checkpoints. */
+    private static final Duration ACKNOWLEDGED_TIMEOUT_OF_JOBS = Duration.ofSeconds(30);
+
+    private static final long RETRY_MILLIS = 20;
+
     private final Timeline timeline;
     private final ServedTables served;
+    private final RemotePipelines elsewhere;
     private final Function<String, @Nullable Supervisor> supervisors;
 
     /** @param supervisors by pipeline */
-    ProjectReads(Timeline timeline, ServedTables served, Function<String, @Nullable Supervisor> supervisors) {
+    ProjectReads(
+            Timeline timeline,
+            ServedTables served,
+            Function<String, @Nullable Supervisor> supervisors,
+            RemotePipelines elsewhere) {
+        this.elsewhere = elsewhere;
         this.supervisors = supervisors;
         this.timeline = timeline;
         this.served = served;
@@ -51,11 +64,13 @@ final class ProjectReads implements ReadPoints {
         tables.forEach(table -> byTopic.put(table.descriptor().topic(), table));
         Read read = timeline.read(byTopic.keySet());
         try {
-            if (includeAcknowledged && !read.awaitAcknowledged(ACKNOWLEDGED_TIMEOUT)) {
+            Duration limit =
+                    includeAcknowledged && read.hasRemoteWriter() ? ACKNOWLEDGED_TIMEOUT_OF_JOBS : ACKNOWLEDGED_TIMEOUT;
+            if (includeAcknowledged && !read.awaitAcknowledged(limit)) {
                 throw new MillraceException(
                         ErrorCode.UNAVAILABLE,
                         names(tables) + " did not include all acknowledged events within "
-                                + ACKNOWLEDGED_TIMEOUT.toSeconds() + " seconds. "
+                                + limit.toSeconds() + " seconds. "
                                 + String.join(" ", warnings(tables)),
                         "See 'millrace status', or read without waiting.",
                         null);
@@ -89,6 +104,23 @@ final class ProjectReads implements ReadPoints {
     static @Nullable Map<String, TableMoment> atOnePoint(Read read, Map<String, ServedTable> byTopic)
             throws InterruptedException {
         long deadline = System.nanoTime() + POINT_TIMEOUT.toNanos();
+        while (true) {
+            try {
+                return atNextPoint(read, byTopic, deadline);
+            } catch (ExecutionException e) {
+                // The rows of a job arrive before the point that includes them, so a table may have passed the last
+                // one.
+                if (!read.hasRemoteWriter() || System.nanoTime() - deadline > 0) {
+                    return null;
+                }
+                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+            }
+        }
+    }
+
+    private static @Nullable Map<String, TableMoment> atNextPoint(
+            Read read, Map<String, ServedTable> byTopic, long deadline)
+            throws InterruptedException, ExecutionException {
         Map<String, CompletableFuture<TableMoment>> pending = new HashMap<>();
         try {
             boolean agrees = read.awaitPoint(
@@ -107,7 +139,7 @@ final class ProjectReads implements ReadPoints {
                 moments.put(moment.getKey(), moment.getValue().get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
             }
             return moments;
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (TimeoutException e) {
             return null;
         } finally {
             pending.values().forEach(moment -> moment.cancel(false));
@@ -129,12 +161,19 @@ final class ProjectReads implements ReadPoints {
         stopped.forEach((pipeline, since) -> warnings.add(stale(table, pipeline + whyStopped(pipeline), since)));
         for (String pipeline : new TreeSet<>(timeline.pipelinesBehind(table.topic()))) {
             Supervisor supervisor = supervisors.apply(pipeline);
-            Long since = supervisor == null ? null : supervisor.stalledSinceMillis();
+            Long since = supervisor == null ? elsewhere.stalledSinceMillis(pipeline) : supervisor.stalledSinceMillis();
             if (since != null && !stopped.containsKey(pipeline)) {
                 warnings.add(stale(table, pipeline + " has been stalled", since));
             }
-            if (supervisor != null) {
-                warnings.addAll(LeftOutWarnings.of(table, supervisor, timeline));
+            if (supervisor == null) {
+                Supplier<@Nullable PlannedScript> script =
+                        () -> Optional.ofNullable(elsewhere.hosted().get(pipeline))
+                                .map(RemotePipelines.Hosted::script)
+                                .orElse(null);
+                warnings.addAll(LeftOutWarnings.of(table, pipeline, elsewhere.leftOutRows(pipeline), script, timeline));
+            } else {
+                warnings.addAll(
+                        LeftOutWarnings.of(table, pipeline, supervisor.leftOutRows(), supervisor::script, timeline));
                 if (supervisor.hasFaultyPlan()) {
                     warnings.add("Table " + table.name() + " may have wrong rows: pipeline " + pipeline
                             + " runs a faulty plan of an earlier release. See 'millrace status'.");

@@ -83,7 +83,9 @@ final class ProjectWatcher {
             unreported.remove();
             isOutdated = true;
         }
-        if (!isOutdated && plans.remoteFiles().equals(remoteFiles())) {
+        if (!isOutdated
+                && plans.remoteFiles().equals(remoteFiles())
+                && plans.hosted().equals(elsewhere.hosted())) {
             return List.of();
         }
         isOutdated = true;
@@ -121,14 +123,14 @@ final class ProjectWatcher {
 
     private Set<String> remoteFiles() {
         Set<String> remote = new HashSet<>(files.keySet());
-        remote.removeIf(path -> !elsewhere.has(ProjectFiles.pipelineName(path)));
+        remote.removeIf(path -> !elsewhere.hasFile(ProjectFiles.pipelineName(path)));
         return remote;
     }
 
     private void take(SqlFolder.Change change) {
         String path = ProjectFiles.relative(project.folder(), change.file());
         ByteBuffer content = change.content();
-        if (!elsewhere.has(ProjectFiles.pipelineName(path))) {
+        if (!elsewhere.hasFile(ProjectFiles.pipelineName(path))) {
             onFileChange.accept(change);
         }
         if (content == null) {
@@ -147,8 +149,14 @@ final class ProjectWatcher {
                 project.variables(),
                 new ProjectCatalog.Options(
                         project.runFolders(), this::hasStateAsOnePipeline, layout.storedVersions(running)));
-        ProjectCatalog catalog = layout.adapt(written, remoteFiles());
-        plans.use(catalog, remoteFiles());
+        // In this order, a file that has just been deployed is not taken for one of Flink SQL.
+        Set<String> remote = remoteFiles();
+        Map<String, RemotePipelines.Hosted> hosted = elsewhere.hosted();
+        Set<String> asFlinkSql = new HashSet<>(remote);
+        asFlinkSql.removeIf(path ->
+                hosted.values().stream().anyMatch(each -> each.files().contains(ProjectFiles.pipelineName(path))));
+        ProjectCatalog catalog = layout.adapt(written, asFlinkSql);
+        plans.use(catalog, remote, hosted);
         Map<String, Pipeline> local = new LinkedHashMap<>();
         catalog.pipelines().stream()
                 .filter(each -> !plans.isRemote(each))
@@ -191,13 +199,13 @@ final class ProjectWatcher {
         }
     }
 
-    /** A table that is written on a cluster brings no watermarks, so its readers get other plans. */
+    /** A table that Flink SQL writes brings no watermarks, so its readers get other plans. */
     private Object fingerprint(ProjectCatalog catalog, Pipeline pipeline) {
         Set<Object> parts = catalog.fingerprint(pipeline);
         return List.of(
                 parts,
                 catalog.pipelines().stream()
-                        .filter(other -> plans.isRemote(other) && parts.containsAll(catalog.fingerprint(other)))
+                        .filter(other -> plans.runsAsFlinkSql(other) && parts.containsAll(catalog.fingerprint(other)))
                         .map(Pipeline::name)
                         .toList());
     }

@@ -1,5 +1,8 @@
 package io.millrace.app.service;
 
+import io.millrace.engine.align.Timeline;
+import io.millrace.engine.run.Alignment;
+import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
@@ -35,8 +38,53 @@ public interface RemotePipelines extends AutoCloseable {
         }
     };
 
-    /** Whether the SQL file of this name runs elsewhere, and so not here. */
+    /** Whether the pipeline or job of this name runs elsewhere, and so not here. */
     boolean has(String name);
+
+    /** The same for a SQL file, by the name that its pipeline would have. */
+    default boolean hasFile(String name) {
+        return has(name);
+    }
+
+    /**
+     * A pipeline that runs on the native engine, within a job.
+     *
+     * @param files those of its job, named as for {@link #hasFile}
+     * @param takesState whether its job is about to take over the state that it has here
+     */
+    record Hosted(PlannedScript script, List<String> files, boolean takesState) {}
+
+    /** By name. */
+    default Map<String, Hosted> hosted() {
+        return Map.of();
+    }
+
+    /** What the server offers to the jobs that run the native engine. */
+    interface Server {
+        Timeline timeline();
+
+        ClassLoader userClasses();
+
+        /** Whether a pipeline has yet to end here. */
+        boolean runs(String pipeline);
+
+        /** Adds a hosted pipeline to the project's graph. Null if it has nothing to do with served tables. */
+        @Nullable
+        Alignment add(String pipeline, PlannedScript script);
+    }
+
+    /** Has the jobs that exist now take part in the timeline, and no others. Called again and again, by one thread at a time. */
+    default void link(Server server) {}
+
+    /** See {@link io.millrace.app.pipeline.RunningPipeline#stalledSinceMillis}; for a hosted pipeline. */
+    default @Nullable Long stalledSinceMillis(String pipeline) {
+        return null;
+    }
+
+    /** See {@link io.millrace.app.pipeline.RunningPipeline#leftOutRows}; for a hosted pipeline. */
+    default Map<String, Long> leftOutRows(String pipeline) {
+        return Map.of();
+    }
 
     /** As they were last. Never waits for another machine. */
     List<PipelineStatus> statuses();

@@ -165,7 +165,7 @@ final class RemoteRebuilds {
     }
 
     private boolean hasReadInput(String pipeline) {
-        boolean isRemote = elsewhere.has(pipeline);
+        boolean isRemote = elsewhere.has(pipeline) && !elsewhere.hosted().containsKey(pipeline);
         Object run = isRemote ? elsewhere : here.runOf(pipeline);
         LastInput input = lastInput.get(pipeline);
         if (input == null || !Objects.equals(input.run(), run)) {

@@ -99,7 +99,7 @@ final class RetainedLayers {
         return Map.copyOf(notes);
     }
 
-    /** @param remote the paths of the files that are deployed to clusters */
+    /** @param remote the paths of the files that run on clusters as Flink SQL */
     ProjectCatalog adapt(ProjectCatalog written, Set<String> remote) {
         earlierOutcomes = outcomes;
         outcomes = new HashMap<>();

@@ -64,11 +64,16 @@ public final class Service implements PipelineControl, AutoCloseable {
     private static final long ORDER_SECONDS = 30;
     private static final String HAND_OVER = "hand pipelines over to their clusters";
 
+    private static final String FOLLOW_JOBS = "follow the jobs on clusters";
+
     private final Liveness.Watch liveness = new Liveness.Watch("follows the SQL files");
     private final Notices notices;
     private final RemotePipelines elsewhere;
     private final Map<String, Supervisor> supervisors = new ConcurrentSkipListMap<>();
     private Map<String, List<PlannedTable>> shownElsewhere = Map.of();
+    /** The pipelines that have run in a job of the native engine, and not here since. */
+    private final Set<String> wereHosted = new HashSet<>();
+
     private volatile Supplier<List<ServedTable>> written = List::of;
     private PipelineAlerts alerts = PipelineAlerts.none();
     private boolean waitsForApply;
@@ -220,13 +225,15 @@ public final class Service implements PipelineControl, AutoCloseable {
                 change -> Audit.record(AuditEntry.ofFile(change.file(), change.content())));
         List<ProjectWatcher.Change> all = files.first();
         factory.alertWith(alerts, elsewhere::has);
-        factory.alignReads(supervisors::get);
+        factory.alignReads(supervisors::get, elsewhere);
         elsewhere.announce(factory.project().states().root());
         RemoteRebuilds rebuilds = new RemoteRebuilds(
                 factory.project().folder(), elsewhere, new LocalLayers(factory), factory.servedTables()::holdOnly);
         steps.attempt(HAND_OVER, rebuilds::update);
         showElsewhere(factory);
         factory.editable().activate();
+        HostedPipelines jobs = new HostedPipelines(factory, supervisors);
+        steps.attempt(FOLLOW_JOBS, () -> elsewhere.link(jobs));
         PipelineStates states = factory.project().states();
         RemovedStates removed =
                 new RemovedStates(states, factory.changeContext().transitions());
@@ -244,10 +251,11 @@ public final class Service implements PipelineControl, AutoCloseable {
         startup.waitsFor(supervisors.keySet(), name -> isStarting(name) && !factory.servesTablesOf(name));
         checks = new ProjectChecks(factory, this::statuses, elsewhere::has);
         sayWhatDoesNotRun(factory.plans().catalog());
-        Threads.startDaemon("sql-files", liveness.vital(() -> follow(files, factory, rebuilds)));
+        Threads.startDaemon("sql-files", liveness.vital(() -> follow(files, factory, rebuilds, jobs)));
     }
 
-    private void follow(ProjectWatcher files, ProjectPipelineFactory factory, RemoteRebuilds rebuilds) {
+    private void follow(
+            ProjectWatcher files, ProjectPipelineFactory factory, RemoteRebuilds rebuilds, HostedPipelines jobs) {
         while (!isClosed) {
             long dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS);
             try {
@@ -258,7 +266,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                 return;
             }
             followDecisions(files, factory);
-            look(files, factory, rebuilds);
+            look(files, factory, rebuilds, jobs);
             unanswered.forEach(decision -> decision.answer().complete(null));
             unanswered.clear();
         }
@@ -277,22 +285,28 @@ public final class Service implements PipelineControl, AutoCloseable {
         });
     }
 
-    private void look(ProjectWatcher files, ProjectPipelineFactory factory, RemoteRebuilds rebuilds) {
+    private void look(
+            ProjectWatcher files, ProjectPipelineFactory factory, RemoteRebuilds rebuilds, HostedPipelines jobs) {
         List<Runnable> acknowledgements = new ArrayList<>();
-        boolean knowsDeployments = steps.attempt("read the deployments to clusters", () -> {
-            acknowledgements.add(elsewhere.acknowledgement());
-            showElsewhere(factory);
-        });
+        boolean knowsDeployments = steps.attempt(
+                "read the deployments to clusters", () -> acknowledgements.add(elsewhere.acknowledgement()));
         boolean knowsFiles = steps.attempt("read the project's files", () -> {
             for (ProjectWatcher.Change change : files.look()) {
                 unapplied.remove(change.pipeline().name());
                 unapplied.put(change.pipeline().name(), change);
             }
         });
+        knowsDeployments &= steps.attempt(FOLLOW_JOBS, () -> {
+            elsewhere.link(jobs);
+            showElsewhere(factory);
+        });
+        Set<String> staying = jobs.stopLeaving();
         unapplied
                 .values()
-                .removeIf(change -> steps.attempt(
-                        "apply the change of " + change.pipeline().name(), () -> apply(change, files, factory)));
+                .removeIf(change -> !staying.contains(change.pipeline().name())
+                        && steps.attempt(
+                                "apply the change of " + change.pipeline().name(),
+                                () -> apply(change, files, factory)));
         if (knowsDeployments && knowsFiles && unapplied.isEmpty()) {
             steps.attempt(HAND_OVER, () -> {
                 rebuilds.update();
@@ -323,7 +337,9 @@ public final class Service implements PipelineControl, AutoCloseable {
             remove(pipeline, files, factory);
         } else {
             boolean isKnown = supervisors.containsKey(pipeline.name());
-            String what = isKnown ? " has changed: the new version runs." : " is new: it runs.";
+            String what = isKnown
+                    ? " has changed: the new version runs."
+                    : wereHosted.remove(pipeline.name()) ? " is back from its cluster." : " is new: it runs.";
             save(pipeline, factory, change.isInOtherFile() ? "" : title(pipeline) + what);
         }
         ending.remove(pipeline.name());
@@ -367,14 +383,20 @@ public final class Service implements PipelineControl, AutoCloseable {
     }
 
     /** Their tables are served here, and nobody else may write them. */
-    private void showElsewhere(PipelineFactory factory) {
+    private void showElsewhere(ProjectPipelineFactory factory) {
         Map<String, List<PlannedTable>> now = elsewhere.tables();
         if (now.equals(shownElsewhere)) {
             return;
         }
-        shownElsewhere.keySet().stream().filter(name -> !now.containsKey(name)).forEach(factory::forget);
+        // The tables of a hosted pipeline that returns stay as they are, for it to continue.
+        shownElsewhere.keySet().stream()
+                .filter(name -> !now.containsKey(name)
+                        && !(wereHosted.contains(name)
+                                && factory.plans().catalog().pipeline(name).isPresent()))
+                .forEach(factory::forget);
         now.forEach(factory::showElsewhere);
         shownElsewhere = now;
+        wereHosted.addAll(elsewhere.hosted().keySet());
     }
 
     private void remove(Pipeline pipeline, ProjectWatcher files, ProjectPipelineFactory factory) {
@@ -386,9 +408,11 @@ public final class Service implements PipelineControl, AutoCloseable {
         } else if (!ending.contains(name)) {
             return;
         }
-        factory.forget(name);
+        if (!factory.plans().hosted().containsKey(name)) {
+            factory.forget(name);
+        }
         if (factory.plans().isRemote(pipeline)) {
-            // Its state stays: the job may fail to start. 'millrace deploy --to here' deletes it.
+            // Its state stays: the job may fail to start. 'millrace deploy --to here' replaces or deletes it.
             shownElsewhere = Map.of();
             showElsewhere(factory);
             notices.say(name, name + " runs on a cluster from now on, and has ended here.");
@@ -457,7 +481,12 @@ public final class Service implements PipelineControl, AutoCloseable {
     private Stream<PipelineStatus> unsortedStatuses() {
         return Stream.concat(
                 supervisors.values().stream().filter(Supervisor::isPipeline).map(Supervisor::status),
-                elsewhere.statuses().stream());
+                elsewhere.statuses().stream().filter(status -> !isPipelineHere(status.name())));
+    }
+
+    private boolean isPipelineHere(String name) {
+        Supervisor supervisor = supervisors.get(name);
+        return supervisor != null && supervisor.isPipeline();
     }
 
     /** Waits until it is known of every pipeline whether it starts, at most the time given. */

@@ -15,6 +15,7 @@ import io.millrace.planner.SqlFile;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -252,6 +253,24 @@ final class Supervisor implements AutoCloseable {
     Map<String, Long> leftOutRows() {
         RunningPipeline run = driver.view().main();
         return run == null ? Map.of() : run.leftOutRows();
+    }
+
+    /** Whether it is starting, or on its way from one version to the next. */
+    boolean isChanging() {
+        SupervisorView view = driver.view();
+        SupervisorState state = view.state();
+        RunningPipeline run = view.main();
+        return !orders.isEmpty()
+                || (state.problem() == null
+                        && (state.phase() == PipelineStatus.State.STARTING
+                                || state.next() != null
+                                || state.isTakingOver()
+                                || (run != null && !run.isShown())));
+    }
+
+    /** See {@link RunningPipeline#settleOnClose}. */
+    void settleOnClose() {
+        Optional.ofNullable(driver.view().main()).ifPresent(RunningPipeline::settleOnClose);
     }
 
     /** Whether the pipeline starts or runs, and has not failed. */

@@ -1,0 +1,193 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** A running project that gets transfers all the time, and what its tables have to show wherever their pipelines run. */
+final class MovingProject implements AutoCloseable {
+    private static final int PIPELINES = 7;
+    private static final int PAYERS = 7;
+    private static final int PAYEES = 11;
+
+    /** Every so many transfers have no cents, and cannot be copied. */
+    private static final int FAILING = 50;
+
+    private static final String CHECKPOINTS = "SET 'execution.checkpointing.interval' = '300 ms';\n";
+    private static final String KAFKA =
+            "'connector' = 'kafka', 'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset', 'format' = 'json'";
+
+    private final Path folder;
+    private final RunningFolder up;
+    private final Connection sql;
+    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
+    private final Future<?> traffic;
+
+    private int sent;
+    private long fee = 1;
+    private long bonus;
+
+    MovingProject(Path folder) throws Exception {
+        this.folder = folder;
+        CommandRun.file(folder, "sources.sql", """
+                CREATE TABLE transfers (id INT, payer INT, payee INT, cents BIGINT) WITH (KAFKA, 'topic' = 'transfers');
+                CREATE TABLE copies (id INT, part BIGINT) WITH (KAFKA, 'topic' = 'copies');
+                CREATE TABLE fees (payer INT PRIMARY KEY, fee BIGINT);""".replace("KAFKA", KAFKA));
+        writeBooks();
+        CommandRun.file(folder, "copy.sql", CHECKPOINTS + "INSERT INTO copies SELECT id, 100 / cents FROM transfers;");
+        CommandRun.file(folder, "audit.sql", CHECKPOINTS + """
+                CREATE MATERIALIZED VIEW gap AS SELECT SUM(cents) AS cents FROM (SELECT cents FROM debits UNION ALL SELECT -cents FROM credits);
+                CREATE MATERIALIZED VIEW copied AS SELECT COUNT(*) AS n, COUNT(DISTINCT id) AS ids FROM copies;""");
+        up = new RunningFolder(folder, PIPELINES);
+        sql = DriverManager.getConnection("jdbc:" + up.place().sql() + "?sslmode=disable");
+        execute("INSERT INTO fees VALUES (1, 1)");
+        send(500);
+        traffic = clock.scheduleWithFixedDelay(() -> send(3), 0, 100, TimeUnit.MILLISECONDS);
+    }
+
+    private void writeBooks() throws Exception {
+        CommandRun.file(folder, "books.sql", CHECKPOINTS + """
+                CREATE MATERIALIZED VIEW debits AS SELECT payer, SUM(cents) AS cents, COUNT(DISTINCT payee) AS payees FROM transfers GROUP BY payer;
+                CREATE MATERIALIZED VIEW credits AS SELECT payee, SUM(cents) AS cents FROM transfers GROUP BY payee;
+                CREATE MATERIALIZED VIEW turnover AS SELECT SUM(cents) + %d AS cents FROM debits;
+                CREATE MATERIALIZED VIEW charged AS SELECT d.payer, d.cents * f.fee AS cents FROM debits d JOIN fees f ON f.payer = d.payer;""".formatted(bonus));
+    }
+
+    RunningFolder server() {
+        return up;
+    }
+
+    private static long centsOf(int id) {
+        return id % FAILING == 0 ? 0 : id;
+    }
+
+    private synchronized void send(int count) {
+        try {
+            up.post(
+                    "/api/topics/transfers",
+                    IntStream.rangeClosed(sent + 1, sent + count)
+                            .mapToObj(id ->
+                                    Map.of("id", id, "payer", id % PAYERS, "payee", id % PAYEES, "cents", centsOf(id)))
+                            .toList());
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+        sent += count;
+    }
+
+    /** Runs {@code millrace deploy} for files, or for the project if the list is empty, and returns what it has said. */
+    String deploy(List<String> files, String... options) {
+        CommandRun run = tryDeploy(files, options);
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return run.out() + run.err();
+    }
+
+    CommandRun tryDeploy(List<String> files, String... options) {
+        Stream<Path> paths =
+                files.isEmpty() ? Stream.of(folder) : files.stream().map(file -> folder.resolve(file + ".sql"));
+        return CommandRun.of(Stream.of(Stream.of("deploy"), paths.map(Path::toString), Stream.of(options))
+                .flatMap(words -> words)
+                .toArray(String[]::new));
+    }
+
+    /** An edit that needs no earlier events. If books.sql is deployed, it has to be deployed again. */
+    void editTurnover() throws Exception {
+        bonus += 1_000;
+        writeBooks();
+    }
+
+    void raiseFee() throws SQLException {
+        execute("UPDATE fees SET fee = " + ++fee);
+    }
+
+    synchronized void expireTransfers() throws Exception {
+        assertRight();
+        up.expire("transfers");
+    }
+
+    /** While transfers arrive, each statement sees the books at one point. They must not be split between two places. */
+    void assertAtOnePoint(int reads) throws Exception {
+        for (int read = 0; read < reads; read++) {
+            List<Long> sums = query(
+                    "SELECT (SELECT SUM(cents) FROM debits), (SELECT SUM(cents) FROM credits), (SELECT cents FROM turnover), (SELECT cents FROM gap)");
+            assertThat(sums).containsExactly(sums.get(0), sums.get(0), sums.get(0) + bonus, 0L);
+            TimeUnit.MILLISECONDS.sleep(30);
+        }
+    }
+
+    /** Holds the traffic up until all tables equal their queries. */
+    synchronized void assertRight() throws Exception {
+        assertThat(traffic).isNotDone();
+        long cents =
+                IntStream.rangeClosed(1, sent).mapToLong(MovingProject::centsOf).sum();
+        int copied = sent - sent / FAILING;
+        up.awaitRows("debits", sums(PAYERS, " " + PAYEES));
+        up.awaitRows("credits", sums(PAYEES, ""));
+        up.awaitRows("turnover", String.valueOf(cents + bonus));
+        up.awaitRows("charged", "1 " + sumOf(PAYERS, 1) * fee);
+        up.awaitRows("gap", "0");
+        up.awaitRows("copied", copied + " " + copied);
+    }
+
+    private String[] sums(int accounts, String suffix) {
+        return IntStream.range(0, accounts)
+                .mapToObj(account -> account + " " + sumOf(accounts, account) + suffix)
+                .toArray(String[]::new);
+    }
+
+    private long sumOf(int accounts, int account) {
+        return IntStream.rangeClosed(1, sent)
+                .filter(id -> id % accounts == account)
+                .mapToLong(MovingProject::centsOf)
+                .sum();
+    }
+
+    /** One read, right after a transfer and a change of the fee, includes both. */
+    synchronized void assertReadsItsWrites() throws Exception {
+        send(PAYERS);
+        raiseFee();
+        execute("SET millrace.read_your_writes = on");
+        assertThat(query("SELECT cents FROM charged")).containsExactly(sumOf(PAYERS, 1) * fee);
+        execute("SET millrace.read_your_writes = off");
+    }
+
+    private void execute(String text) throws SQLException {
+        try (Statement statement = sql.createStatement()) {
+            statement.execute(text);
+        }
+    }
+
+    private List<Long> query(String text) throws SQLException {
+        try (Statement statement = sql.createStatement();
+                ResultSet row = statement.executeQuery(text)) {
+            assertThat(row.next()).isTrue();
+            List<Long> values = new ArrayList<>();
+            for (int column = 1; column <= row.getMetaData().getColumnCount(); column++) {
+                values.add(row.getLong(column));
+            }
+            return values;
+        }
+    }
+
+    @Override
+    public void close() throws SQLException {
+        clock.shutdownNow();
+        try (up) {
+            sql.close();
+        }
+    }
+}

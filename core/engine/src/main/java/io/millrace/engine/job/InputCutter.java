@@ -1,0 +1,224 @@
+package io.millrace.engine.job;
+
+import io.millrace.dataflow.LogEnds;
+import io.millrace.dataflow.Source;
+import io.millrace.dataflow.SourceProblem;
+import io.millrace.engine.align.Cut;
+import io.millrace.engine.align.Member;
+import io.millrace.engine.align.SplitState;
+import io.millrace.engine.align.Timeline;
+import io.millrace.engine.epoch.SplitName;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.run.CloseSteps;
+import io.millrace.engine.run.DatabaseSources;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the server does for the input of a job: it runs the feeds of its sources, and chooses its {@link InputCut}s as a member of the
+ * timeline. Used by one thread, except for {@link #latestBoundaries}.
+ */
+public final class InputCutter implements AutoCloseable {
+    /** Enough for the cuts of some minutes. A point of an older cut is published without what it says about the input. */
+    private static final int MAX_REMEMBERED = 4_096;
+
+    private static final long DISCOVERY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Timeline timeline;
+    private final List<Input> inputs = new ArrayList<>();
+    private final String idPrefix = UUID.randomUUID() + "/";
+    private final NavigableMap<Long, Issued> issued = new TreeMap<>();
+    private final Map<Integer, String> tableSources = new TreeMap<>();
+    private final Map<Integer, Source> sources = new TreeMap<>();
+    private final DatabaseSources databases;
+    private final Member member;
+
+    private boolean hasStarted;
+    private long discoveredNanos;
+    private long lastNumber;
+    private List<InputCut.SourceCut> lastSources = List.of();
+
+    /** A source of the job. Its place among all of them is its index on the timeline. */
+    private static final class Input {
+        final int pipeline;
+        final int node;
+        final Source source;
+        Source.@Nullable Ingestion ingestion;
+        List<LogEnds> logs = List.of();
+        final Map<String, Long> ends = new TreeMap<>();
+        long watermarkMillis = Long.MIN_VALUE;
+
+        Input(int pipeline, int node, Source source) {
+            this.pipeline = pipeline;
+            this.node = node;
+            this.source = source;
+        }
+    }
+
+    /** @param hasCaughtUp whether it has all upstream tables as they were when their writers had caught up */
+    public record Issued(Cut cut, boolean hasCaughtUp) {}
+
+    /** @param check whether all pipelines of the job can read a table */
+    public InputCutter(JobPlan plan, Timeline timeline, String job, Member.SchemaCheck check) {
+        this.timeline = timeline;
+        for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
+            for (GraphNode.SourceNode node : plan.externalSources(pipeline)) {
+                String topic = plan.pipeline(pipeline).tables().read().get(node.table());
+                if (topic != null && plan.gatedSources(pipeline).contains(node)) {
+                    tableSources.put(inputs.size(), topic);
+                }
+                Source source = plan.createSource(node);
+                sources.put(inputs.size(), source);
+                inputs.add(new Input(pipeline, node.index(), source));
+            }
+        }
+        this.databases = new DatabaseSources(sources);
+        this.member = timeline.join(new Member.Setup(
+                "input of " + job, tableSources, Map.of(), job, check, Integer.MAX_VALUE, () -> {}, Map::of));
+    }
+
+    /**
+     * Returns the next cut; null if the last one still holds.
+     *
+     * @param delivered by pipeline, how far the job has come
+     */
+    public @Nullable InputCut next(IntFunction<PipelineProgress> delivered) throws Exception {
+        boolean isReadable = true;
+        for (Input input : inputs) {
+            Map<String, Long> positions = positions(delivered.apply(input.pipeline), input.node);
+            if (!hasStarted) {
+                input.ingestion = input.source.ingest(positions);
+            }
+            Source.Ingestion ingestion = input.ingestion;
+            if (ingestion != null) {
+                ingestion.delivered(positions);
+                isReadable &= ingestion.isReadable();
+            }
+        }
+        if (!hasStarted) {
+            hasStarted = true;
+            member.readDatabases(databases.subscribe(() -> {}));
+        }
+        return isReadable && (!tableSources.isEmpty() || !databases.isEmpty()) ? cut() : null;
+    }
+
+    private static Map<String, Long> positions(PipelineProgress progress, int source) {
+        return progress.splits().stream()
+                .filter(split -> split.counters().source() == source)
+                .collect(Collectors.toMap(
+                        split -> split.counters().split(), PipelineProgress.Split::position, Math::min));
+    }
+
+    private @Nullable InputCut cut() throws Exception {
+        List<Integer> gated = sources.keySet().stream().filter(this::isGated).toList();
+        if (lastNumber == 0 || System.nanoTime() - discoveredNanos > DISCOVERY_NANOS) {
+            discoveredNanos = System.nanoTime();
+            for (int index : gated) {
+                discover(inputs.get(index));
+            }
+        }
+        Cut cut = member.next(splits(gated), Set.of(), false);
+        if (cut == null) {
+            return null;
+        }
+        cut.limits().forEach((split, end) -> inputs.get(split.source()).ends.put(split.split(), end));
+        cut.watermarks().forEach((index, millis) -> inputs.get(index).watermarkMillis = millis);
+        member.completed(cut, splits(gated), Set.of());
+        member.committed(cut, Map.of(), Map.of());
+        List<InputCut.SourceCut> now = gated.stream()
+                .map(inputs::get)
+                .map(input -> new InputCut.SourceCut(
+                        input.pipeline, input.node, new TreeMap<>(input.ends), input.watermarkMillis))
+                .toList();
+        // Most cuts of a quiet project take nothing new. The job keeps the last one, which then stands for the newer
+        // points.
+        boolean isNew = lastNumber == 0 || !now.equals(lastSources);
+        lastSources = now;
+        lastNumber += isNew ? 1 : 0;
+        issued.put(lastNumber, new Issued(cut, cut.isAtBoundaries() && member.hasTakenCaughtUpTables()));
+        issued.headMap(lastNumber - MAX_REMEMBERED).clear();
+        return isNew ? new InputCut(idPrefix + lastNumber, now) : null;
+    }
+
+    /** A table whose writer has no points is read like any other topic. */
+    private boolean isGated(int index) {
+        String topic = tableSources.get(index);
+        return topic == null ? databases.has(index) : timeline.writerOf(topic) != null;
+    }
+
+    private static void discover(Input input) throws Exception {
+        List<LogEnds> found = input.source.logEnds();
+        if (!found.stream()
+                .map(LogEnds::logId)
+                .toList()
+                .equals(input.logs.stream().map(LogEnds::logId).toList())) {
+            input.ends.clear();
+        }
+        input.logs = found;
+    }
+
+    private List<SplitState> splits(List<Integer> gated) {
+        List<SplitState> splits = new ArrayList<>();
+        for (int index : gated) {
+            Input input = inputs.get(index);
+            for (LogEnds log : input.logs) {
+                for (String split : log.positions().keySet()) {
+                    long position = input.ends.getOrDefault(split, 0L);
+                    splits.add(
+                            new SplitState(new SplitName(index, split), log.logId(), position, position, false, false));
+                }
+            }
+        }
+        return splits;
+    }
+
+    /** The cut with an id; null if another instance has issued it, or long ago. */
+    public @Nullable Issued find(@Nullable String id) {
+        return id != null && id.startsWith(idPrefix) ? issued.get(Long.valueOf(id.substring(idPrefix.length()))) : null;
+    }
+
+    /** By the key of each database, the id of its newest boundary. */
+    public Map<String, Long> latestBoundaries() {
+        return member.latestOffsets(new HashMap<>());
+    }
+
+    /** What keeps the next cut from being made, for people; null if nothing does. */
+    public @Nullable String waitingFor() {
+        return Stream.concat(
+                        Stream.ofNullable(member.obstacle()),
+                        inputs.stream()
+                                .filter(input -> input.ingestion != null)
+                                .map(input -> input.source.waitingFor()))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Those of the feeds of a pipeline. */
+    public List<SourceProblem> problems(int pipeline) {
+        return inputs.stream()
+                .filter(input -> input.pipeline == pipeline && input.ingestion != null)
+                .map(input -> input.source.problem())
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        List<Runnable> steps = new ArrayList<>(List.of(databases::close, () -> member.close(false)));
+        inputs.forEach(input -> steps.add(input.source::close));
+        CloseSteps.runAll(steps);
+    }
+}

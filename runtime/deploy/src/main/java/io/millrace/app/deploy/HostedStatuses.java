@@ -1,0 +1,108 @@
+package io.millrace.app.deploy;
+
+import io.millrace.app.job.JobSpec;
+import io.millrace.app.job.JobStart;
+import io.millrace.app.pipeline.JobPipelineView;
+import io.millrace.dataflow.SourceProblem;
+import io.millrace.engine.job.JobPlan;
+import io.millrace.engine.job.JobStatus;
+import io.millrace.engine.job.PipelineProgress;
+import io.millrace.serve.pipeline.PipelineStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The statuses of the pipelines in a job of the native engine. Immutable. */
+final class HostedStatuses {
+    /** A job counts as stalled when it has delivered nothing for three intervals between checkpoints, and at least this long. */
+    private static final long MIN_STALL_MILLIS = 30_000;
+
+    private final JobSpec spec;
+    private final JobPlan plan;
+    private final List<JobPipelineView> views = new ArrayList<>();
+
+    /** What the server knows about the input that it provides. */
+    record Input(@Nullable String waitingFor, Map<Integer, List<SourceProblem>> problems) {
+        static final Input NOTHING = new Input(null, Map.of());
+    }
+
+    HostedStatuses(JobSpec spec, ClassLoader userClasses) {
+        this.spec = spec;
+        this.plan = spec.compile(JobStart.fromScratch("", spec.pipelineNames()), userClasses);
+        for (int index = 0; index < plan.size(); index++) {
+            JobSpec.Pipeline pipeline = spec.pipelines().get(index);
+            views.add(new JobPipelineView(pipeline.name(), pipeline.script(), plan.graph(index), userClasses));
+        }
+    }
+
+    JobPlan plan() {
+        return plan;
+    }
+
+    /** Null unless the job is stalled. */
+    static @Nullable Long stalledSinceMillis(JobSpec spec, @Nullable JobStatus status, long nowMillis) {
+        JobStatus.Point point = status == null ? null : status.point();
+        long limitMillis =
+                Math.max(MIN_STALL_MILLIS, 3 * spec.checkpointInterval().toMillis());
+        return point == null || point.hasEnded() || nowMillis - point.clockMillis() <= limitMillis
+                ? null
+                : point.clockMillis();
+    }
+
+    /** @param ofCluster the status of the whole job */
+    List<PipelineStatus> of(PipelineStatus ofCluster, @Nullable JobStatus status, Input input) {
+        JobStatus.Point point = status == null ? null : status.point();
+        PipelineStatus job = ofCluster;
+        if (job.state() == PipelineStatus.State.RUNNING) {
+            job = point == null
+                    ? job.with(PipelineStatus.State.STARTING, null)
+                    : job.catchingUp(job.isCatchingUp() || !point.hasCaughtUp())
+                            .withProgress(false, stalledSinceMillis(spec, status, System.currentTimeMillis()));
+        }
+        List<PipelineStatus> statuses = new ArrayList<>();
+        for (int index = 0; index < plan.size(); index++) {
+            String name = plan.pipeline(index).name();
+            PipelineProgress progress = status == null
+                    ? PipelineProgress.NOTHING
+                    : status.pipelines().getOrDefault(name, PipelineProgress.NOTHING);
+            String waitingFor = Stream.of(
+                            status == null ? null : status.waitingFor(), progress.waitingFor(), input.waitingFor())
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(null);
+            long refused = point == null
+                    ? 0
+                    : point.refusedRows().getOrDefault(name, Map.of()).values().stream()
+                            .mapToLong(Long::longValue)
+                            .sum();
+            String note = job.note() + (waitingFor == null ? "" : " Waiting for " + waitingFor + ".");
+            statuses.add(views.get(index)
+                    .status(job, note, progress, refused, input.problems().getOrDefault(index, List.of())));
+        }
+        return statuses;
+    }
+
+    /** Without their nodes, for when the job's log cannot be read. */
+    static List<PipelineStatus> plain(Deployment deployment, PipelineStatus job) {
+        return deployment.pipelines().stream()
+                .map(name -> new PipelineStatus(
+                                name,
+                                job.engine(),
+                                job.state(),
+                                job.note(),
+                                job.uptimeMillis(),
+                                List.of(),
+                                List.of(),
+                                List.of(),
+                                null,
+                                null,
+                                job.epochs(),
+                                0,
+                                0)
+                        .with(job.state(), job.problem()))
+                .toList();
+    }
+}

@@ -1,0 +1,287 @@
+package io.millrace.app.deploy;
+
+import io.millrace.app.job.JobSpec;
+import io.millrace.app.job.KafkaJobLog;
+import io.millrace.app.service.RemotePipelines;
+import io.millrace.base.Threads;
+import io.millrace.data.MillraceException;
+import io.millrace.dataflow.LogEnds;
+import io.millrace.dataflow.Source;
+import io.millrace.dataflow.SourceProblem;
+import io.millrace.engine.align.RemoteWriters;
+import io.millrace.engine.align.SplitState;
+import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.job.InputCut;
+import io.millrace.engine.job.InputCutter;
+import io.millrace.engine.job.JobPlan;
+import io.millrace.engine.job.JobStatus;
+import io.millrace.engine.job.PipelineProgress;
+import io.millrace.engine.run.Alignment;
+import io.millrace.engine.run.TableCalls;
+import io.millrace.serve.pipeline.PipelineStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.errors.InterruptException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects a job of the native engine to the server's timeline, on a thread of its own: it publishes the job's input cuts, and turns the
+ * job's statuses into points.
+ */
+final class JobLink implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(JobLink.class);
+    private static final long LOOK_MILLIS = 50;
+    private static final long RETRY_MILLIS = 2_000;
+    private static final long CLOSE_MILLIS = 10_000;
+
+    private final Deployments folder;
+    private final Deployment deployment;
+    private final JobSpec spec;
+    private final RemotePipelines.Server server;
+    private final List<Alignment> alignments = new ArrayList<>();
+    private final List<RemoteWriters.Writer> writers = new ArrayList<>();
+    private final Thread thread;
+
+    /** For questions about the ends of logs; guarded by itself. */
+    private final List<Source> probes = new ArrayList<>();
+
+    private volatile @Nullable HostedStatuses statuses;
+    private volatile @Nullable JobStatus status;
+    private volatile HostedStatuses.Input input = HostedStatuses.Input.NOTHING;
+    private volatile @Nullable InputCutter cutter;
+    private volatile boolean isRunning = true;
+    private volatile boolean isClosed;
+
+    // Of the thread.
+    private @Nullable RemoteWriters published;
+    private long publishedEpoch = -1;
+
+    JobLink(Deployments folder, Deployment deployment, RemotePipelines.Server server) {
+        this.folder = folder;
+        this.deployment = deployment;
+        this.spec = folder.spec(deployment);
+        this.server = server;
+        this.isRunning = !deployment.isStopped();
+        for (JobSpec.Pipeline pipeline : spec.pipelines()) {
+            Alignment alignment = server.add(pipeline.name(), pipeline.script());
+            if (alignment != null) {
+                alignments.add(alignment);
+                writers.add(new RemoteWriters.Writer(
+                        pipeline.name(), Set.copyOf(pipeline.tables().written().values()), alignment.schema()));
+            }
+        }
+        this.thread = Threads.startDaemon("job-" + deployment.name(), this::run);
+    }
+
+    boolean isOf(Deployment other) {
+        return deployment.jar().equals(other.jar())
+                && deployment.progress().run().equals(other.progress().run());
+    }
+
+    /** @param ofCluster the status of the whole job; its tables are stale unless it runs */
+    List<PipelineStatus> statuses(PipelineStatus ofCluster) {
+        isRunning =
+                ofCluster.state() == PipelineStatus.State.RUNNING || ofCluster.state() == PipelineStatus.State.FINISHED;
+        HostedStatuses known = statuses;
+        return known != null
+                ? known.of(ofCluster, status, input)
+                : HostedStatuses.plain(
+                        deployment,
+                        ofCluster.state() == PipelineStatus.State.RUNNING
+                                ? ofCluster.with(PipelineStatus.State.STARTING, null)
+                                : ofCluster);
+    }
+
+    Map<String, Long> leftOutRows(String pipeline) {
+        JobStatus newest = status;
+        return newest == null
+                ? Map.of()
+                : newest.pipelines()
+                        .getOrDefault(pipeline, PipelineProgress.NOTHING)
+                        .leftOutRows();
+    }
+
+    @Nullable
+    Long stalledSinceMillis() {
+        return HostedStatuses.stalledSinceMillis(spec, status, System.currentTimeMillis());
+    }
+
+    private void run() {
+        try (KafkaJobLog log = folder.openLog(deployment)) {
+            while (!isClosed) {
+                TimeUnit.MILLISECONDS.sleep(step(log) ? LOOK_MILLIS : RETRY_MILLIS);
+            }
+        } catch (InterruptedException | InterruptException e) {
+            // Closed.
+        } finally {
+            Thread.interrupted();
+            closeCutter();
+            unpublish(false);
+            synchronized (probes) {
+                probes.forEach(Source::close);
+            }
+        }
+    }
+
+    /** Returns false after a failure, which the statuses report. */
+    private boolean step(KafkaJobLog log) throws InterruptedException {
+        try {
+            HostedStatuses known = statuses == null ? compile() : statuses;
+            JobStatus newest = log.newestStatus();
+            status = newest;
+            publishPoint(log, newest == null ? null : newest.point());
+            cutInput(log, known.plan(), newest);
+            return true;
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) {
+            if (isClosed) {
+                throw new InterruptedException();
+            }
+            LOG.debug("Job {} cannot be followed.", deployment.name(), e);
+            SourceProblem problem = new SourceProblem(
+                    "This server cannot follow the job or provide its input: " + e.getMessage(),
+                    e instanceof MillraceException explained ? explained.hint() : null,
+                    System.currentTimeMillis(),
+                    false);
+            input = new HostedStatuses.Input(
+                    null,
+                    IntStream.range(0, spec.pipelines().size())
+                            .boxed()
+                            .collect(Collectors.toMap(index -> index, index -> List.of(problem))));
+            closeCutter();
+            return false;
+        }
+    }
+
+    private HostedStatuses compile() {
+        HostedStatuses compiled = new HostedStatuses(spec, server.userClasses());
+        JobPlan plan = compiled.plan();
+        synchronized (probes) {
+            for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
+                for (GraphNode.SourceNode node : plan.externalSources(pipeline)) {
+                    if (!plan.gatedSources(pipeline).contains(node)) {
+                        probes.add(plan.createSource(node));
+                    }
+                }
+            }
+        }
+        statuses = compiled;
+        return compiled;
+    }
+
+    private void cutInput(KafkaJobLog log, JobPlan plan, @Nullable JobStatus newest) throws Exception {
+        InputCutter own =
+                cutter == null ? new InputCutter(plan, server.timeline(), deployment.name(), this::canRead) : cutter;
+        cutter = own;
+        InputCut cut = own.next(index -> newest == null
+                ? PipelineProgress.NOTHING
+                : newest.pipelines().getOrDefault(plan.pipeline(index).name(), PipelineProgress.NOTHING));
+        if (cut != null) {
+            log.publish(cut);
+        }
+        input = new HostedStatuses.Input(
+                own.waitingFor(),
+                IntStream.range(0, plan.size()).boxed().collect(Collectors.toMap(index -> index, own::problems)));
+    }
+
+    private boolean canRead(String topic, Object schema) {
+        return alignments.stream().allMatch(each -> each.check().canRead(topic, schema));
+    }
+
+    private void closeCutter() {
+        Optional.ofNullable(cutter).ifPresent(InputCutter::close);
+        cutter = null;
+    }
+
+    private void publishPoint(KafkaJobLog log, JobStatus.@Nullable Point point) throws InterruptedException {
+        if (point != null && point.epoch() > publishedEpoch) {
+            boolean isFirst = publishedEpoch < 0;
+            publishedEpoch = point.epoch();
+            RemoteWriters own = published == null
+                    ? new RemoteWriters(
+                            server.timeline(), deployment.name(), writers, this::latestOffsets, this::latestBoundaries)
+                    : published;
+            published = own;
+            RemoteWriters.Delivery delivery = delivery(point);
+            own.publish(delivery);
+            if (delivery.hasCaughtUp()) {
+                folder.set(deployment, Deployments.Mark.CAUGHT_UP);
+            }
+            if (point.hasEnded()) {
+                unpublish(true);
+            }
+            if (isFirst) {
+                log.deleteImport();
+            }
+        } else if (!isRunning
+                && System.currentTimeMillis() - (point == null ? 0 : point.clockMillis())
+                        > 2 * spec.checkpointInterval().toMillis()) {
+            // The cluster's answer may be older than the last point.
+            unpublish(false);
+        }
+    }
+
+    private RemoteWriters.Delivery delivery(JobStatus.Point point) {
+        InputCutter own = cutter;
+        InputCutter.Issued cut = own == null ? null : own.find(point.cut());
+        Map<String, LogEnds> ends = new HashMap<>();
+        Map<String, Long> watermarks = new HashMap<>();
+        point.tables().forEach((topic, table) -> {
+            ends.put(topic, table.ends());
+            watermarks.put(topic, table.watermarkMillis());
+        });
+        boolean hasCaughtUp = point.hasEnded()
+                || (point.hasCaughtUp() && (point.cut() == null || (cut != null && cut.hasCaughtUp())));
+        return new RemoteWriters.Delivery(
+                point.epoch(),
+                ends,
+                watermarks,
+                point.offsets(),
+                cut == null ? null : cut.cut(),
+                point.isAligned(),
+                hasCaughtUp);
+    }
+
+    private void unpublish(boolean hasEnded) {
+        Optional.ofNullable(published).ifPresent(own -> own.close(hasEnded));
+        published = null;
+    }
+
+    private Map<String, Long> latestOffsets() {
+        Map<String, Long> offsets = new HashMap<>();
+        synchronized (probes) {
+            for (Source source : probes) {
+                for (LogEnds log : TableCalls.read(deployment.name(), source::logEnds)) {
+                    log.positions().forEach((split, end) -> offsets.put(SplitState.keyOf(log.logId(), split), end));
+                }
+            }
+        }
+        return offsets;
+    }
+
+    private Map<String, Long> latestBoundaries() {
+        InputCutter own = cutter;
+        return own == null ? Map.of() : own.latestBoundaries();
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        thread.interrupt();
+        try {
+            thread.join(CLOSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.millrace.app.deploy;
+
+import io.millrace.app.job.JobSpec;
+import io.millrace.app.service.RemotePipelines;
+import io.millrace.planner.PlannedTable;
+import io.millrace.serve.pipeline.PipelineControl;
+import io.millrace.serve.pipeline.PipelineStatus;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The pipelines that are deployed, as far as the project's folder tells; it asks no cluster. */
+class RecordedPipelines implements RemotePipelines {
+    private final Deployments folder;
+    private final Predicate<Deployment> counts;
+
+    RecordedPipelines(Deployments folder, Predicate<Deployment> counts) {
+        this.folder = folder;
+        this.counts = counts;
+    }
+
+    private Stream<Deployment> deployments() {
+        return folder.all().stream().filter(counts);
+    }
+
+    @Override
+    public boolean has(String name) {
+        return deployments().anyMatch(each -> each.pipelines().contains(name));
+    }
+
+    @Override
+    public boolean hasFile(String name) {
+        return deployments().anyMatch(each -> each.files().contains(name));
+    }
+
+    @Override
+    public Map<String, Hosted> hosted() {
+        Map<String, Hosted> hosted = new TreeMap<>();
+        deployments().forEach(deployment -> {
+            Deployment.Engine engine = deployment.engine();
+            if (engine != null) {
+                folder.spec(deployment)
+                        .pipelines()
+                        .forEach(each -> hosted.put(
+                                each.name(), new Hosted(each.script(), engine.files(), engine.start() == null)));
+            }
+        });
+        return hosted;
+    }
+
+    @Override
+    public Map<String, List<PlannedTable>> tables() {
+        Map<String, List<PlannedTable>> tables = new TreeMap<>();
+        deployments().forEach(deployment -> {
+            if (deployment.engine() == null) {
+                tables.put(deployment.name(), deployment.tables());
+            } else {
+                JobSpec spec = folder.spec(deployment);
+                spec.pipelines()
+                        .forEach(each ->
+                                tables.put(each.name(), FlinkDeployer.servedTables(each.script(), spec.broker())));
+            }
+        });
+        return tables;
+    }
+
+    @Override
+    public Map<String, Set<String>> topicsRead() {
+        Map<String, Set<String>> topics = new TreeMap<>();
+        deployments().forEach(deployment -> {
+            if (deployment.engine() == null) {
+                topics.put(
+                        deployment.name(),
+                        folder.scans(deployment).stream()
+                                .map(scan -> scan.options().getOrDefault("topic", ""))
+                                .collect(Collectors.toSet()));
+            } else {
+                folder.spec(deployment)
+                        .pipelines()
+                        .forEach(each -> topics.put(
+                                each.name(), Set.copyOf(each.tables().read().values())));
+            }
+        });
+        return topics;
+    }
+
+    @Override
+    public Map<String, Rebuild> rebuilds() {
+        Map<String, Rebuild> rebuilds = new HashMap<>();
+        deployments()
+                .filter(deployment -> deployment.progress().catchUp() != null)
+                .forEach(deployment -> {
+                    Rebuild rebuild =
+                            new Rebuild(deployment.progress().run(), !CatchUpWatch.isCatchingUp(folder, deployment));
+                    deployment.pipelines().forEach(pipeline -> rebuilds.put(pipeline, rebuild));
+                });
+        return rebuilds;
+    }
+
+    @Override
+    public List<PipelineStatus> statuses() {
+        return List.of();
+    }
+
+    @Override
+    public @Nullable PipelineStatus apply(String name, PipelineControl.Action action) {
+        return null;
+    }
+}

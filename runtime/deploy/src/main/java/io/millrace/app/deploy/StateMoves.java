@@ -1,0 +1,210 @@
+package io.millrace.app.deploy;
+
+import io.millrace.app.job.JobSpec;
+import io.millrace.app.job.JobStart;
+import io.millrace.app.job.KafkaJobLog;
+import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.app.pipeline.PipelineStates;
+import io.millrace.app.pipeline.RestartPolicy;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.engine.graph.Graph;
+import io.millrace.engine.job.JobPlan;
+import io.millrace.engine.job.JobStatus;
+import io.millrace.engine.job.StateExport;
+import io.millrace.engine.job.StateImport;
+import io.millrace.engine.recovery.SettledState;
+import io.millrace.engine.recovery.StateFolder;
+import io.millrace.engine.run.DataflowPosition;
+import io.millrace.planner.PlannedScript;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** Copies the state of pipelines from their folders into a job of the native engine, and back. Both leave their origin as it is. */
+final class StateMoves {
+    private final Deployments folder;
+    private final PipelineStates states;
+    private final PipelineRuntime runtime;
+    private final Consumer<String> notices;
+
+    StateMoves(Deployments folder, PipelineStates states, PipelineRuntime runtime, Consumer<String> notices) {
+        this.folder = folder;
+        this.states = states;
+        this.runtime = runtime;
+        this.notices = notices;
+    }
+
+    /** Whether {@code millrace up} keeps a state folder for a script. */
+    boolean keepsState(PlannedScript script) {
+        RestartPolicy policy = RestartPolicy.of(script, runtime.traits());
+        return policy.resumes() || policy.writesVersionedTables();
+    }
+
+    /** Writes the state of released pipelines to the broker, and returns how their job starts from it. */
+    JobStart upload(Deployment deployment) throws Exception {
+        JobSpec spec = folder.spec(deployment);
+        String run = deployment.progress().run();
+        JobStart blank = JobStart.fromScratch(run, spec.pipelineNames());
+        JobPlan plan = spec.compile(blank, runtime.userClasses());
+        Map<String, JobStart.Origin> origins = new TreeMap<>(blank.pipelines());
+        Map<Integer, SettledState> opened = new TreeMap<>();
+        try (KafkaJobLog log = folder.openLog(deployment)) {
+            for (int index = 0; index < plan.size(); index++) {
+                if (keepsState(spec.pipelines().get(index).script())) {
+                    opened.put(index, open(spec.pipelines().get(index), plan.graph(index)));
+                }
+            }
+            // Only now have all writers stopped.
+            for (Map.Entry<Integer, SettledState> each : opened.entrySet()) {
+                String obstacle = new StateImport(plan, each.getKey(), each.getValue()).obstacle();
+                if (obstacle != null) {
+                    throw cannotMove(plan.pipeline(each.getKey()).name(), obstacle);
+                }
+            }
+            Upload upload = new Upload(log, deployment.name());
+            for (Map.Entry<Integer, SettledState> each : opened.entrySet()) {
+                SettledState state = each.getValue();
+                DataflowPosition position = new StateImport(plan, each.getKey(), state).write(upload);
+                origins.put(
+                        plan.pipeline(each.getKey()).name(),
+                        new JobStart.Origin(
+                                state.lineage().id(),
+                                position,
+                                state.transition().skips()));
+            }
+            return new JobStart(run, upload.count, origins);
+        } finally {
+            opened.values().forEach(SettledState::close);
+        }
+    }
+
+    private final class Upload implements Consumer<byte[]> {
+        private final KafkaJobLog log;
+        private final String topic;
+        private final String step;
+        private final MoveProgress progress = new MoveProgress(notices);
+        private long count;
+
+        Upload(KafkaJobLog log, String job) throws InterruptedException {
+            this.log = log;
+            this.topic = log.createImport();
+            this.step = "Uploading the state of " + job;
+        }
+
+        @Override
+        public void accept(byte[] chunk) {
+            try {
+                log.writeChunk(topic, chunk);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new MillraceException(ErrorCode.UNAVAILABLE, "The upload was interrupted", null, e);
+            }
+            count++;
+            progress.moved(step, chunk.length);
+        }
+    }
+
+    /** A pipeline keeps its folder until its last snapshot is written. */
+    private SettledState open(JobSpec.Pipeline pipeline, Graph graph) throws IOException, InterruptedException {
+        MoveProgress progress = new MoveProgress(notices);
+        while (true) {
+            Path path = states.folderOf(pipeline.name())
+                    .filter(StateFolder::hasSnapshot)
+                    .orElse(null);
+            if (path == null || !states.has(pipeline.name(), pipeline.script())) {
+                throw cannotMove(pipeline.name(), "it has no state for this SQL");
+            }
+            try {
+                return SettledState.open(path, pipeline.name(), graph.keys());
+            } catch (MillraceException e) {
+                if (e.code() != ErrorCode.IN_USE) {
+                    throw e;
+                }
+            }
+            progress.waitFor("the last snapshot of " + pipeline.name());
+        }
+    }
+
+    private static MillraceException cannotMove(String pipeline, String reason) {
+        return new MillraceException(
+                ErrorCode.UNAVAILABLE,
+                "The state of " + pipeline + " cannot move now, because " + reason,
+                "It stays here. Deploy again when 'millrace up' runs it and it has caught up, or leave the state behind with --begin-anew.",
+                null);
+    }
+
+    /** Replaces the state folders of a stopped job's pipelines with its state. It can be repeated, and the job can still be started. */
+    void download(ClusterPipeline job) throws IOException, InterruptedException {
+        Deployment stopped = job.now();
+        if (stopped.savepoint() == null) {
+            requireNothingDelivered(job);
+            return;
+        }
+        JobSpec spec = folder.spec(stopped);
+        JobPlan plan = spec.compile(stopped.start(), runtime.userClasses());
+        try (KafkaJobLog log = folder.openLog(stopped);
+                StateExport export =
+                        new StateExport(plan, states.root().resolveSibling("returning-" + stopped.name()))) {
+            String topic = log.createExport(UUID.randomUUID().toString().substring(0, 8));
+            job.export(topic);
+            job.awaitRunning();
+            read(job, log, topic, export);
+            for (int index = 0; export.hasRun() && index < plan.size(); index++) {
+                int own = index;
+                JobSpec.Pipeline pipeline = spec.pipelines().get(index);
+                if (keepsState(pipeline.script())) {
+                    states.install(
+                            pipeline.name(),
+                            pipeline.script(),
+                            plan.pipeline(index).lineage().id(),
+                            target -> export.write(own, target));
+                }
+            }
+        }
+    }
+
+    /** A job without a checkpoint has delivered nothing, so what is here is still right. */
+    private static void requireNothingDelivered(ClusterPipeline job) {
+        if (job.lastStatus().map(JobStatus::point).isPresent()) {
+            throw new MillraceException(
+                    ErrorCode.DATA,
+                    "The cluster has no checkpoint of " + job.now().name() + " any more",
+                    "Its state is lost. Add --begin-anew to compute its tables from the input that is left.",
+                    null);
+        }
+    }
+
+    private void read(ClusterPipeline job, KafkaJobLog log, String topic, StateExport export)
+            throws IOException, InterruptedException {
+        MoveProgress progress = new MoveProgress(notices);
+        String name = job.now().name();
+        long count = 0;
+        boolean hasEnded = false;
+        while (!export.isComplete() || !hasEnded) {
+            List<byte[]> chunks = export.isComplete() ? List.of() : log.readChunks(topic, count);
+            for (byte[] chunk : chunks) {
+                export.add(chunk);
+                progress.moved("Downloading the state of " + name, chunk.length);
+            }
+            count += chunks.size();
+            if (chunks.isEmpty()) {
+                String state = job.stateOfJob();
+                hasEnded = "FINISHED".equals(state);
+                if (state == null || state.equals("FAILED") || state.equals("CANCELED")) {
+                    job.requireNoFailure();
+                    throw new MillraceException(
+                            ErrorCode.UNAVAILABLE,
+                            "The job that returns the state of " + name + " has been canceled",
+                            "Try again.",
+                            null);
+                }
+                progress.waitFor("the cluster to return the state of " + name);
+            }
+        }
+    }
+}

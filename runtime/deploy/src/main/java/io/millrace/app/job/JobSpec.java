@@ -1,0 +1,101 @@
+package io.millrace.app.job;
+
+import io.millrace.app.pipeline.ScriptGraphs;
+import io.millrace.base.Json;
+import io.millrace.connect.kafka.DefaultBroker;
+import io.millrace.connect.kafka.TokenAddresses;
+import io.millrace.data.BrokerLogins;
+import io.millrace.dataflow.Lineage;
+import io.millrace.engine.job.JobPipeline;
+import io.millrace.engine.job.JobPlan;
+import io.millrace.planner.PlannedScript;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.apache.flink.configuration.CheckpointingOptions;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.table.api.config.TableConfigOptions;
+
+/**
+ * What a job computes; it is stored in the job's jar.
+ *
+ * @param broker the log of served tables, dead letters and the {@link KafkaJobLog}
+ * @param login see {@link BrokerLogins#written}
+ * @param timeZone that of the machine that has deployed it, for scripts that set none
+ * @param pipelines each after those whose tables it reads
+ */
+public record JobSpec(
+        String name, String broker, Map<String, String> login, String timeZone, List<Pipeline> pipelines) {
+    /** Its name in the jar. */
+    public static final String FILE = "millrace/job.json";
+
+    public record Pipeline(String name, PlannedScript script, JobPipeline.Tables tables) {}
+
+    public static JobSpec parse(String json) throws IOException {
+        return Json.lenientReader().readValue(json, JobSpec.class);
+    }
+
+    /** That of the jar whose classes run. */
+    static JobSpec ofThisJob() throws IOException {
+        try (InputStream json = JobSpec.class.getResourceAsStream("/" + FILE)) {
+            JobSpec spec = parse(new String(
+                    Objects.requireNonNull(json, "the jar has no " + FILE).readAllBytes(), StandardCharsets.UTF_8));
+            DefaultBroker.useInJob(spec.broker());
+            spec.logIn();
+            return spec;
+        }
+    }
+
+    /** Gives this process the job's login at its broker, unless it has one. */
+    public void logIn() {
+        if (!login.isEmpty() && BrokerLogins.written(broker).isEmpty()) {
+            BrokerLogins.add(broker, login);
+            TokenAddresses.allow(login.get(TokenAddresses.PROPERTY));
+        }
+    }
+
+    public JobPlan compile(JobStart start, ClassLoader userClasses) {
+        Map<String, String> defaults = Map.of(TableConfigOptions.LOCAL_TIME_ZONE.key(), timeZone);
+        List<JobPipeline> all = new ArrayList<>();
+        for (Pipeline each : pipelines) {
+            JobStart.Origin origin = start.of(each.name());
+            all.add(new JobPipeline(
+                    new Lineage(each.name(), origin.lineage()),
+                    connectors -> ScriptGraphs.link(each.script(), defaults, connectors, userClasses),
+                    origin.position(),
+                    origin.skips(),
+                    each.tables(),
+                    () -> ScriptGraphs.deadLetters(broker, each.name(), each.script())));
+        }
+        return new JobPlan(all, ScriptGraphs.connectors(userClasses), userClasses);
+    }
+
+    public List<String> pipelineNames() {
+        return pipelines.stream().map(Pipeline::name).toList();
+    }
+
+    /** The options of Flink that its scripts set; of two values, the later one. */
+    public Map<String, String> configuration() {
+        Map<String, String> all = new TreeMap<>();
+        pipelines.forEach(pipeline -> all.putAll(pipeline.script().configuration()));
+        return all;
+    }
+
+    /** The shortest one that a script asks for. */
+    public Duration checkpointInterval() {
+        return pipelines.stream()
+                .flatMap(pipeline -> Configuration.fromMap(pipeline.script().configuration())
+                        .getOptional(CheckpointingOptions.CHECKPOINTING_INTERVAL)
+                        .stream())
+                .filter(interval -> !interval.isZero())
+                .min(Comparator.naturalOrder())
+                .orElse(Duration.ofSeconds(5));
+    }
+}

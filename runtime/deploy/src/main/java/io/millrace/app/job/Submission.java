@@ -1,0 +1,60 @@
+package io.millrace.app.job;
+
+import io.millrace.engine.job.JobLog;
+import io.millrace.engine.job.JobPlan;
+import io.millrace.spill.MemoryBudget;
+import java.io.IOException;
+import java.io.Serializable;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the operators of one submission of a job know besides its jar.
+ *
+ * @param start a {@link JobStart} as JSON
+ * @param exportTopic null unless the job only hands its state back
+ */
+record Submission(String start, @Nullable String exportTopic) implements Serializable {
+    /** By start. A job has a class loader of its own, so this has what its tasks in one process share. */
+    private static final Map<String, Loaded> LOADED = new HashMap<>();
+
+    /** By the index of their tasks, which run in one slot. */
+    private static final Map<Integer, MemoryBudget> BUDGETS = new ConcurrentHashMap<>();
+
+    private record Loaded(JobSpec spec, JobStart start, JobPlan plan) {}
+
+    private Loaded load() throws IOException {
+        synchronized (LOADED) {
+            Loaded loaded = LOADED.get(start);
+            if (loaded == null) {
+                JobSpec spec = JobSpec.ofThisJob();
+                JobStart parsed = JobStart.parse(start);
+                loaded = new Loaded(spec, parsed, spec.compile(parsed, Submission.class.getClassLoader()));
+                LOADED.put(start, loaded);
+            }
+            return loaded;
+        }
+    }
+
+    JobSpec spec() throws IOException {
+        return load().spec();
+    }
+
+    JobPlan plan() throws IOException {
+        return load().plan();
+    }
+
+    JobLog openLog() throws IOException {
+        Loaded loaded = load();
+        return new KafkaJobLog(
+                loaded.spec().broker(), loaded.start().run(), loaded.start().importCount(), exportTopic);
+    }
+
+    /** An equal share of the process's memory for each of its slots. */
+    static MemoryBudget budgetOfSlot(int taskIndex, int slots) {
+        return BUDGETS.computeIfAbsent(
+                taskIndex, first -> new MemoryBudget(MemoryBudget.ofProcess().limitBytes() / slots));
+    }
+}

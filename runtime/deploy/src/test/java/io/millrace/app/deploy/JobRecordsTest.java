@@ -1,0 +1,84 @@
+package io.millrace.app.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.base.Json;
+import io.millrace.dataflow.LogEnds;
+import io.millrace.engine.job.InputCut;
+import io.millrace.engine.job.JobStatus;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the first release with jobs of the native engine has stored about one. Such a job outlives the release that has deployed it. */
+class JobRecordsTest {
+    @TempDir
+    private Path project;
+
+    @Test
+    void readsADeploymentAndTheSpecInItsJar() throws IOException {
+        Deployments folder = new Deployments(project);
+        Path jar = folder.jar("books-0123abcd.jar");
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
+            zip.putNextEntry(new ZipEntry("millrace/job.json"));
+            zip.write("""
+                    {"name": "books", "broker": "kafka.invalid:9092", "login": {}, "timeZone": "UTC", "pipelines": [{"name": "debits",
+                     "script": {"planJson": "{}", "configuration": {}, "tables": [], "inserts": [], "jars": [], "functions": {}, "files": [], "sql": ""},
+                     "tables": {"read": {"fees": "millrace.served.fees"}, "written": {}, "folded": [], "gated": ["fees"]}}]}""".getBytes(StandardCharsets.UTF_8));
+        }
+        Files.writeString(jar.resolveSibling("books.json"), """
+                {"name": "books", "cluster": "http://flink.invalid:8081", "jobId": "1", "jar": "books-0123abcd.jar", "isStopped": false, "savepoint": null,
+                 "savepoints": null, "parallelism": 2, "tables": [], "progress": {"run": "r", "catchUp": null, "positions": {}},
+                 "engine": {"files": ["books"], "pipelines": ["debits"], "start": {"run": "r", "importCount": 9, "pipelines": {"debits":
+                   {"lineage": "l", "position": {"epoch": 144, "clockMillis": 5, "randomKey": "00"}, "skips": [{"split": "t-0", "from": 1, "to": 2}]}}}}}""");
+
+        RecordedPipelines recorded = new RecordedPipelines(folder, any -> true);
+
+        assertThat(List.of(recorded.hasFile("books"), recorded.hasFile("debits"), recorded.has("debits")))
+                .containsExactly(true, false, true);
+        assertThat(recorded.topicsRead()).isEqualTo(Map.of("debits", Set.of("millrace.served.fees")));
+        assertThat(folder.having("debits")
+                        .orElseThrow()
+                        .start()
+                        .of("debits")
+                        .position()
+                        .epoch())
+                .isEqualTo(144);
+    }
+
+    @Test
+    void readsAStatusAndWritesACut() throws IOException {
+        JobStatus status = Json.mapper().readValue("""
+                {"checkpoint": 28, "atMillis": 7, "waitingFor": null, "pipelines": {"copy": {"nodes": [{"index": 0, "planNodeId": 1, "name": "Source", "rowsIn": 282,
+                   "rowsOut": 282, "lateRows": 0, "stateRows": 0, "stateBytes": 0, "watermarkMillis": 3}], "splits": [{"counters": {"source": 0, "split": "t-0",
+                   "rows": 282, "watermarkMillis": 3, "isIdle": false}, "logId": "a", "position": 1028, "lag": 0}], "leftOutRows": {},
+                   "sinkTimes": {"2": {"smallest": 3, "senders": 1, "idle": 0}}, "deadLetters": 6, "waitingFor": null, "problem": null}},
+                 "point": {"epoch": 62, "clockMillis": 5, "hasCaughtUp": true, "isAligned": true, "hasEnded": false, "cut": "c/1", "offsets": {"a t-0": 1028},
+                   "tables": {"s": {"ends": {"logId": "b", "positions": {"s-0": 4}}, "watermarkMillis": 3}}, "refusedRows": {}}}""", JobStatus.class);
+
+        assertThat(status.point())
+                .isEqualTo(new JobStatus.Point(
+                        62,
+                        5,
+                        true,
+                        true,
+                        false,
+                        "c/1",
+                        Map.of("a t-0", 1028L),
+                        Map.of("s", new JobStatus.Table(new LogEnds("b", Map.of("s-0", 4L)), 3)),
+                        Map.of()));
+        assertThat(Json.mapper()
+                        .writeValueAsString(
+                                new InputCut("c/1", List.of(new InputCut.SourceCut(0, 2, Map.of("f-0", 8L), 3)))))
+                .isEqualTo(
+                        "{\"id\":\"c/1\",\"sources\":[{\"pipeline\":0,\"source\":2,\"ends\":{\"f-0\":8},\"watermarkMillis\":3}]}");
+    }
+}
