@@ -39,6 +39,9 @@ public final class GraphSlice implements AutoCloseable {
     private final SliceMessages messages;
     private final List<Dataflow.Input> inputs = new ArrayList<>();
 
+    /** Those of the last epoch, until its rejected rows are taken. */
+    private List<Dataflow.Input> lastInputs = List.of();
+
     /** Carries messages to the slice of a higher level that has a lane. */
     @FunctionalInterface
     public interface Channel {
@@ -162,6 +165,7 @@ public final class GraphSlice implements AutoCloseable {
             List<NodeCounters> counters = dataflow.counters();
             throw MemoryShare.outgrown(counters, counters);
         }
+        lastInputs = List.copyOf(inputs);
         inputs.clear();
         messages.send(id, channel);
         dataflow.endEpoch();
@@ -180,10 +184,13 @@ public final class GraphSlice implements AutoCloseable {
 
     /** The rows of the last epoch that could not be computed. They do not name their events; {@link SliceInput} does that. */
     public List<DeadLetter> takeDeadLetters() {
-        return new RejectedRows(graph).letters(takeRejected(), List.of());
+        List<DeadLetter> letters = dataflow.takeDeadLetters(lastInputs);
+        lastInputs = List.of();
+        return letters;
     }
 
     List<RejectedRow> takeRejected() {
+        lastInputs = List.of();
         return dataflow.takeRejected();
     }
 
