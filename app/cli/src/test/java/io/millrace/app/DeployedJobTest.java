@@ -87,6 +87,19 @@ class DeployedJobTest {
 
     @Test
     @Tag("extended")
+    void aJobThatIsResetComputesItsTablesAgain() throws Exception {
+        try (FlinkProcesses flink = FlinkProcesses.start(state);
+                MovingProject project = new MovingProject(folder)) {
+            project.deploy(List.of("books", "audit"), "--to", flink.place());
+            project.server().command("reset", "debits");
+            project.assertRight();
+            project.deploy(BOOKS, "--to", "here");
+            project.assertRight();
+        }
+    }
+
+    @Test
+    @Tag("extended")
     void eachWorkerWritesItsPartOfATopicExactlyOnce() throws Exception {
         try (FlinkProcesses flink = FlinkProcesses.start(state);
                 MovingProject project = new MovingProject(folder)) {

@@ -103,6 +103,13 @@ public final class FlinkDeployer {
         PlannedScript planned = FlinkPlan.ofCluster(withCheckpoints(script), name, wishes.bootstrapServers(), readers);
         planned = with(planned, KafkaScan.track(planned.planJson(), name), planned.configuration());
 
+        if (folder.find(name).isPresent() && !has(name)) {
+            throw new MillraceException(
+                    ErrorCode.IN_USE,
+                    "A job of the native engine is called " + name + " already",
+                    "Rename the file.",
+                    null);
+        }
         Deployment before =
                 folder.find(name).filter(found -> !found.awaitsFirstJob()).orElse(null);
         if (before != null && !before.address().equals(address)) {
@@ -361,6 +368,7 @@ public final class FlinkDeployer {
     public void takeBack(String name, Supplier<@Nullable PlannedScript> planner, boolean isAnew, HandOver handOver)
             throws IOException {
         Deployment deployment = folder.find(name)
+                .filter(found -> found.engine() == null)
                 .orElseThrow(() -> new MillraceException(
                         ErrorCode.NOT_FOUND,
                         name + " does not run on a cluster",

@@ -377,6 +377,9 @@ public final class JobDeployer {
     private void fetchState(ClusterPipeline job) throws IOException, InterruptedException {
         job.stop();
         if (job.now().isStopped()) {
+            if (job.now().start().importCount() == 0) {
+                job.now().pipelines().forEach(pipelines()::forget); // from before a reset of the job
+            }
             moves.download(job);
             job.cancelExport();
             return;
