@@ -238,7 +238,7 @@ public final class DeployedPipelines extends RecordedPipelines {
         List<PipelineStatus> last = newest;
         Set<String> names = last.isEmpty()
                 ? Set.of()
-                : folder.all().stream()
+                : folder.readable().stream()
                         .flatMap(each -> each.pipelines().stream())
                         .collect(Collectors.toSet());
         return last.stream().filter(status -> names.contains(status.name())).toList();

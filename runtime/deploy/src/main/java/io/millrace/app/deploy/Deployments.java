@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -149,6 +150,30 @@ final class Deployments {
     }
 
     List<Deployment> all() {
+        return all(this::read);
+    }
+
+    /** For decisions that a damaged record must not hold up. It counts as it was when it was last read, if it was. */
+    List<Deployment> readable() {
+        return all(file -> {
+            try {
+                return read(file);
+            } catch (MillraceException e) {
+                return Optional.ofNullable(parsed.get(file)).map(Parsed::deployment);
+            }
+        });
+    }
+
+    boolean isDamaged(String name) {
+        try {
+            var unused = find(name);
+            return false;
+        } catch (MillraceException e) {
+            return true;
+        }
+    }
+
+    private List<Deployment> all(Function<Path, Optional<Deployment>> reader) {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }
@@ -157,7 +182,7 @@ final class Deployments {
             for (Path file : files.filter(each -> each.toString().endsWith(ENDING))
                     .sorted()
                     .toList()) {
-                read(file).ifPresent(found::add);
+                reader.apply(file).ifPresent(found::add);
             }
         } catch (IOException e) {
             throw cannotBe("read", folder, e);

@@ -29,20 +29,24 @@ class RecordedPipelines implements RemotePipelines {
         return folder.all().stream().filter(counts);
     }
 
+    private Stream<Deployment> readable() {
+        return folder.readable().stream().filter(counts);
+    }
+
     @Override
     public boolean has(String name) {
-        return deployments().anyMatch(each -> each.pipelines().contains(name));
+        return readable().anyMatch(each -> each.pipelines().contains(name)) || folder.isDamaged(name);
     }
 
     @Override
     public boolean hasFile(String name) {
-        return deployments().anyMatch(each -> each.files().contains(name));
+        return readable().anyMatch(each -> each.files().contains(name)) || folder.isDamaged(name);
     }
 
     @Override
     public Map<String, Hosted> hosted() {
         Map<String, Hosted> hosted = new TreeMap<>();
-        deployments().forEach(deployment -> {
+        readable().forEach(deployment -> {
             Deployment.Engine engine = deployment.engine();
             if (engine != null) {
                 folder.spec(deployment)
