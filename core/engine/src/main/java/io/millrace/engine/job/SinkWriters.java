@@ -86,7 +86,7 @@ final class SinkWriters implements AutoCloseable {
     }
 
     /**
-     * Takes the destinations over from whoever wrote them before.
+     * Opens the sinks, and fences their previous writers.
      *
      * @param restoredEpoch the job's last epoch in the state that it has started from
      * @param arrived the last one that is known to be at the destinations that do not remember

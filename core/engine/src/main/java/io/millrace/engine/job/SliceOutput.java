@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Where the rows go that the sinks of one slice get: to the pipelines that read them, and to whoever delivers them. */
+/** Routes the rows of one slice's sinks to downstream pipelines, and to the task that delivers them. */
 final class SliceOutput {
     /** The changes of one table may take this fraction of the budget before they are sent to the tail. */
     private static final int FOLDED_DIVISOR = 32;

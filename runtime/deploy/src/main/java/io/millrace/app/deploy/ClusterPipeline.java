@@ -160,7 +160,7 @@ final class ClusterPipeline {
         send(Map.of(JobStart.EXPORT_OPTION, topic, "pipeline.name", now.name() + " (returning its state)"));
     }
 
-    /** One that was given up may still wait for slots, and would take the sinks from whoever has them then. */
+    /** An abandoned export job may still wait for slots, and would fence the sinks' next writer when it starts. */
     void cancelExport() {
         if (now.engine() != null && now.isStopped() && !now.awaitsFirstJob()) {
             abandon();

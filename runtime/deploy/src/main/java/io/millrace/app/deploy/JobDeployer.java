@@ -532,11 +532,12 @@ public final class JobDeployer {
     /** Gives the pipelines of a job that has not started back to {@code millrace up}. The job may have delivered something all the same. */
     private void undo(ClusterPipeline job, Exception cause) throws IOException, InterruptedException {
         try {
-            if (!job.now().awaitsFirstJob() && job.stateOfJob() != null) {
-                job.stopAtCheckpoint(true);
-                moves.download(job);
-            } else if (!job.now().awaitsFirstJob()) {
-                job.become(job.now().stopped(null));
+            if (!job.now().awaitsFirstJob()) {
+                if (job.stateOfJob() != null) {
+                    job.stopAtCheckpoint(true);
+                } else {
+                    job.become(job.now().stopped(null));
+                }
                 moves.download(job);
             }
             remove(job.now());

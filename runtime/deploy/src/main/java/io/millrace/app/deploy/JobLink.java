@@ -58,7 +58,7 @@ final class JobLink implements AutoCloseable {
     private volatile @Nullable JobStatus status;
     private volatile HostedStatuses.Input input = HostedStatuses.Input.NOTHING;
     private volatile @Nullable InputCutter cutter;
-    private volatile boolean isRunning = true;
+    private volatile boolean isRunning;
     private volatile boolean isClosed;
 
     // Of the thread.
