@@ -142,7 +142,7 @@ class PageTest {
         shows("Live", "#connection");
         int port = server.port();
         server.close();
-        shows("connection to Millrace is lost", "#banner");
+        shows("connection to Millrace is lost", "#banner:not([hidden])");
         server = startServer(port);
         assertThat(server.portMoved()).isFalse();
         shows("Live", "#connection");
