@@ -20,8 +20,11 @@ public final class Limits {
     /** Epochs that may be on their way to the sinks, sent or not, while the next one runs. */
     public static final int COMMITS_IN_FLIGHT = 16;
 
-    /** Parts that a keyed state is divided into; fixed for the life of a state, whatever the number of workers. */
+    /** Parts that a new keyed state is divided into, whatever the number of workers. */
     public static final int SHARDS = 16;
+
+    /** Parts that a move to a cluster can split it into. */
+    public static final int MAX_SHARDS = 128;
 
     /** Worker threads of one pipeline: more than shards would idle. */
     public static final int MAX_WORKERS = SHARDS;

@@ -45,6 +45,13 @@ final class KeyRecords {
         return keys;
     }
 
+    /** The keys of some entries, as rows. */
+    static Batch keysOf(KeyTable table, List<Entry> entries) {
+        RecordReader[] keys = new RecordReader[entries.size()];
+        Arrays.setAll(keys, i -> new RecordReader(entries.get(i).key(), 1));
+        return new Batch(table.codec().read(keys, keys.length), null, keys.length);
+    }
+
     /** Hands over the entries of some keys, a chunk at a time. */
     static void write(Spillable operator, int[] slots, int chunk, Consumer<List<Entry>> receiver) {
         RecordWriter[] records = new RecordWriter[Math.min(chunk, slots.length)];
@@ -74,19 +81,17 @@ final class KeyRecords {
         if (count == 0) {
             return slots;
         }
-        RecordReader[] keys = new RecordReader[count];
         RecordReader[] records = new RecordReader[count];
         for (int i = 0; i < count; i++) {
-            keys[i] = new RecordReader(entries.get(i).key(), 1);
+
             records[i] = new RecordReader(entries.get(i).value());
             if (operator instanceof Spillable.WithTimers) {
                 readTimer(records[i]);
             }
         }
         KeyTable table = operator.keys();
-        Column[] columns = table.codec().read(keys, count);
-        int[] all = IntStream.range(0, columns.length).toArray();
-        table.findOrInsert(operator.withKeyHashes(new Batch(columns, null, count), all), all, slots);
+        int[] all = IntStream.range(0, table.types().size()).toArray();
+        table.findOrInsert(operator.withKeyHashes(keysOf(table, entries), all), all, slots);
         if (table.newSlotCount() != count) {
             throw new IllegalStateException("a key is both in memory and on disk");
         }

@@ -4,6 +4,9 @@ import io.millrace.data.Batch;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node of a running plan, for one shard (or one split, before the first exchange). Passive: the engine calls, the
@@ -152,6 +155,21 @@ public interface Operator extends AutoCloseable {
     /** Asked once, after {@link #open}. */
     default Eviction eviction() {
         return Eviction.NEVER;
+    }
+
+    /** The columns of an input by which all its state is divided; null if it cannot be {@linkplain #split split}. */
+    default int @Nullable [] splitKey(int input) {
+        return null;
+    }
+
+    /**
+     * Gives the state of each key to one of several new instances of the same factory, which are open. Called between epochs; this instance
+     * is then closed. The new ones count as having spilled.
+     *
+     * @param partOfKeys for rows with the columns of the {@link #splitKey}, the index of each one's instance
+     */
+    default void split(List<Operator> parts, Function<Batch, int[]> partOfKeys) {
+        throw new IllegalStateException("The state of " + getClass().getSimpleName() + " cannot be split");
     }
 
     /**

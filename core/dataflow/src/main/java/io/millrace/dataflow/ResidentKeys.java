@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
@@ -149,6 +151,53 @@ final class ResidentKeys {
                 uses.inherit(slot, before, kept[done[0]++]);
             }
         });
+    }
+
+    /** See {@link Operator#split}. Each key stays where it is: in memory, or on disk. */
+    void split(List<ResidentKeys> parts, Function<Batch, int[]> partOfKeys) {
+        byte[] progress = progress();
+        for (ResidentKeys part : parts) {
+            part.operator.readProgress(new RecordReader(progress));
+            part.cold.inheritFrom(cold);
+        }
+        operator.beginWriting();
+        KeyRecords.write(
+                operator,
+                operator.keys().slots(),
+                step(),
+                entries -> route(entries, parts, partOfKeys, (part, some) -> KeyRecords.read(part.operator, some)));
+        if (cold.isUsed()) {
+            cold.forEachChunk(
+                    KeyRecords.FIRST_KEY,
+                    KeyRecords.END_OF_KEYS,
+                    entries -> route(entries, parts, partOfKeys, ResidentKeys::storeInherited));
+        }
+        parts.forEach(part -> part.cold.endInheritance());
+    }
+
+    private void route(
+            List<Entry> entries,
+            List<ResidentKeys> parts,
+            Function<Batch, int[]> partOfKeys,
+            BiConsumer<ResidentKeys, List<Entry>> receiver) {
+        int[] targets = partOfKeys.apply(KeyRecords.keysOf(operator.keys(), entries));
+        for (int i = 0; i < parts.size(); i++) {
+            int part = i;
+            receiver.accept(
+                    parts.get(part),
+                    IntStream.range(0, entries.size())
+                            .filter(entry -> targets[entry] == part)
+                            .mapToObj(entries::get)
+                            .toList());
+        }
+    }
+
+    private void storeInherited(List<Entry> entries) {
+        // Only the operator knows which long lists a record names.
+        try (Spillable reader = withProgress(progress())) {
+            KeyRecords.read(reader, entries);
+        }
+        store(entries);
     }
 
     /** Forgets all keys, in memory and on disk. */

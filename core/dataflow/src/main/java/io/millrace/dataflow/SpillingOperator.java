@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
@@ -87,13 +88,27 @@ final class SpillingOperator implements Operator {
         }
     }
 
-    @Override
-    public Eviction eviction() {
-        // Equal values of these types may have different bytes.
-        boolean hasUniqueBytes = operator().keys().types().stream()
+    /** Equal values of some types may have different bytes. */
+    private boolean hasUniqueKeyBytes() {
+        return operator().keys().types().stream()
                 .noneMatch(type -> LogicalTypeChecks.hasNested(
                         type, part -> part.isAnyOf(LogicalTypeRoot.VARIANT, LogicalTypeRoot.RAW)));
-        if (!hasUniqueBytes || !cold.canSpill()) {
+    }
+
+    @Override
+    public int @Nullable [] splitKey(int input) {
+        return hasUniqueKeyBytes() ? operator().keyColumns(input) : null;
+    }
+
+    @Override
+    public void split(List<Operator> parts, Function<Batch, int[]> partOfKeys) {
+        resident.split(
+                parts.stream().map(part -> ((SpillingOperator) part).resident).toList(), partOfKeys);
+    }
+
+    @Override
+    public Eviction eviction() {
+        if (!hasUniqueKeyBytes() || !cold.canSpill()) {
             return Eviction.NEVER;
         }
         return operator().canEvictWithinEpoch() ? Eviction.BETWEEN_BATCHES : Eviction.BETWEEN_EPOCHS;

@@ -1,8 +1,12 @@
 package io.millrace.dataflow;
 
+import io.millrace.data.Batch;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** An operator around another one, to which it hands rows in its own way; all else is the other's. */
 public abstract class WrappedOperator implements Operator {
@@ -90,6 +94,17 @@ public abstract class WrappedOperator implements Operator {
     @Override
     public void evict(double keptFraction) {
         operator.evict(keptFraction);
+    }
+
+    @Override
+    public int @Nullable [] splitKey(int input) {
+        return operator.splitKey(input);
+    }
+
+    @Override
+    public void split(List<Operator> parts, Function<Batch, int[]> partOfKeys) {
+        operator.split(
+                parts.stream().map(part -> ((WrappedOperator) part).operator).toList(), partOfKeys);
     }
 
     @Override

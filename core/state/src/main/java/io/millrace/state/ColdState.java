@@ -1,10 +1,12 @@
 package io.millrace.state;
 
 import io.millrace.spill.ColdStore;
+import io.millrace.spill.RecordReader;
 import io.millrace.spill.RecordWriter;
 import io.millrace.spill.SpillFolder;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,9 @@ public final class ColdState implements AutoCloseable {
     private @Nullable ColdStore store;
     private long nextId = 1;
     private boolean isEvicting;
+
+    /** Null except during a split. */
+    private @Nullable ColdState parent;
 
     /**
      * @param longList a key's list with more members is long: its members are entries of their own, and are read a chunk at a time. It
@@ -107,6 +112,34 @@ public final class ColdState implements AutoCloseable {
     public void endEviction() {
         isEvicting = false;
         flush();
+    }
+
+    /** Until {@link #endInheritance}, the records that are read are those of another instance, whose state is being split. */
+    public void inheritFrom(ColdState other) {
+        parent = other;
+    }
+
+    /** From now on it counts as {@linkplain #isUsed used}: keys that were read from records have to be written as records. */
+    public void endInheritance() {
+        nextId = Objects.requireNonNull(parent).nextId;
+        parent = null;
+        flush();
+    }
+
+    /** Reads the id of a long list from a key's record; 0 for none. A list that is inherited is copied. */
+    public long readListId(RecordReader record) {
+        long id = record.readCount();
+        if (parent != null && id != 0) {
+            RecordWriter key = new RecordWriter();
+            for (byte kind : new byte[] {ROW, ROW_INDEX, DISTINCT_VALUE}) {
+                parent.forEachChunk(
+                        memberKey(key, kind, id).finish(),
+                        memberKey(key, kind, id + 1).finish(),
+                        members -> members.forEach(this::add));
+            }
+            flush();
+        }
+        return id;
     }
 
     /** Puts an entry into the store, at the latest with {@link #flush}. */

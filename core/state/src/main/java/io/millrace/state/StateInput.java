@@ -1,5 +1,6 @@
 package io.millrace.state;
 
+import java.io.ByteArrayOutputStream;
 import java.io.DataInput;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -43,6 +44,13 @@ public final class StateInput implements DataInput {
         int taken = position;
         position += bytes;
         return taken;
+    }
+
+    /** All that is left, which must be little. */
+    public byte[] readRest() throws IOException {
+        ByteArrayOutputStream rest = new ByteArrayOutputStream();
+        transferTo(rest);
+        return rest.toByteArray();
     }
 
     /** Copies all that is left. */

@@ -46,6 +46,7 @@ final class SlicedDataflow implements AutoCloseable {
     private final Set<Integer> endedSources = new TreeSet<>();
     private final Map<String, Integer> laneOfSplit = new HashMap<>();
     private List<Placed> slices = new ArrayList<>();
+    private final Lanes all;
     private DataflowPosition position;
 
     private record Placed(int level, Lanes lanes, GraphSlice slice) {}
@@ -61,16 +62,17 @@ final class SlicedDataflow implements AutoCloseable {
         StateInput first = state.parts().get(0).toInput();
         first.readByte();
         this.position = DataflowPosition.read(first);
+        this.all = Lanes.all(position.shards() << random.nextInt(2)); // another pipeline of a job may have more shards
         restore(state.parts().subList(1, state.parts().size()));
     }
 
     private void restore(List<StateOutput> parts) throws IOException {
         slices = new ArrayList<>();
         for (int level = 0; level < graph.levelCount(); level++) {
-            NavigableSet<Integer> starts = new TreeSet<>(List.of(0, Lanes.COUNT));
-            random.ints(random.nextInt(MAX_SLICES_OF_LEVEL), 1, Lanes.COUNT).forEach(starts::add);
-            for (int start : starts.headSet(Lanes.COUNT)) {
-                Lanes lanes = new Lanes(start, starts.tailSet(start + 1).first() - 1);
+            NavigableSet<Integer> starts = new TreeSet<>(List.of(0, all.total()));
+            random.ints(random.nextInt(MAX_SLICES_OF_LEVEL), 1, all.total()).forEach(starts::add);
+            for (int start : starts.headSet(all.total())) {
+                Lanes lanes = new Lanes(start, starts.tailSet(start + 1).first() - 1, all.total());
                 GraphSlice.Setup setup = new GraphSlice.Setup("sliced", slices.size(), level, lanes, position);
                 slices.add(new Placed(level, lanes, new GraphSlice(graph, setup, budget, codec)));
             }
@@ -92,18 +94,22 @@ final class SlicedDataflow implements AutoCloseable {
     }
 
     private static InputStream spilledFile(StateOutput part, String name) {
-        SpillFile file = part.files().stream()
+        return new ByteArrayInputStream(
+                StateOutput.of(fileOf(part, name)::copyTo).toBytes());
+    }
+
+    static SpillFile fileOf(StateOutput part, String name) {
+        return part.files().stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
                 .orElseThrow();
-        return new ByteArrayInputStream(StateOutput.of(file::copyTo).toBytes());
     }
 
     private int laneOf(InstanceId instance) {
         return instance.shard() >= 0
-                ? instance.shard()
+                ? all.ofShard(instance.shard(), position.shards())
                 : laneOfSplit.computeIfAbsent(
-                        instance.source() + " " + instance.split(), first -> random.nextInt(Lanes.COUNT));
+                        instance.source() + " " + instance.split(), first -> random.nextInt(all.total()));
     }
 
     private GraphSlice sliceAt(int level, int lane) {

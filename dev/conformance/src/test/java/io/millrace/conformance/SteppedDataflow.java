@@ -1,13 +1,19 @@
 package io.millrace.conformance;
 
+import io.millrace.data.Limits;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SplitOutput;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.Dataflow;
+import io.millrace.engine.run.DataflowPosition;
 import io.millrace.engine.run.DataflowSnapshot;
+import io.millrace.engine.run.ShardSplit;
 import io.millrace.spill.MemoryBudget;
+import io.millrace.spill.SpillFolder;
+import io.millrace.state.StateInput;
+import io.millrace.state.StateOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -29,6 +35,7 @@ public final class SteppedDataflow implements AutoCloseable {
     private final List<Split> splits = new ArrayList<>();
     private long epoch;
     private Dataflow dataflow;
+    private final SpillFolder splitFiles = new SpillFolder();
     private @Nullable SlicedDataflow sliced;
     private MemoryBudget budget = MemoryBudget.ofProcess();
 
@@ -65,8 +72,8 @@ public final class SteppedDataflow implements AutoCloseable {
     }
 
     /**
-     * Runs every epoch in random slices too, and fails unless these give the same rows in the same order. Called before the first epoch;
-     * all sinks have to be {@link RowSink}s.
+     * Runs every epoch in random slices too, and fails unless these give the same rows in the same order. All
+     * sinks have to be {@link RowSink}s.
      */
     public void compareWithSlices(long seed) {
         try {
@@ -154,6 +161,37 @@ public final class SteppedDataflow implements AutoCloseable {
         dataflow.restore(snapshot);
     }
 
+    /** Continues with so many times the shards, as a move to a large cluster does; not if the state cannot be split. */
+    public void splitShards(int factor) throws IOException {
+        List<StateOutput> whole = dataflow.snapshot().parts();
+        StateInput first = whole.get(0).toInput();
+        first.readByte();
+        DataflowPosition position = DataflowPosition.read(first);
+        int shards = Math.min(Limits.MAX_SHARDS, factor * position.shards());
+        String obstacle = ShardSplit.obstacle(graph);
+        ShardSplit split = new ShardSplit(graph, position, shards, splitFiles);
+        List<StateOutput> parts =
+                new ArrayList<>(List.of(position.withShards(shards).toPart(graph)));
+        for (StateOutput part : whole.subList(1, whole.size())) {
+            StateInput in = part.toInput();
+            if (obstacle != null || ShardSplit.obstacle(graph, in.readByte(), in) != null) {
+
+                return;
+            }
+            List<StateOutput> pieces =
+                    split.split(part, name -> SlicedDataflow.fileOf(part, name).retain());
+            parts.addAll(pieces.isEmpty() ? List.of(part) : pieces);
+        }
+
+        dataflow.close();
+        dataflow = newDataflow();
+        dataflow.restore(DataflowSnapshot.of(parts));
+        if (sliced != null) {
+            sliced.close();
+            compareWithSlices(epoch);
+        }
+    }
+
     /** The same, with watermarks that begin anew, since Flink's savepoints do not hold them. */
     public void restartWithoutWatermarks() {
         DataflowSnapshot snapshot = replace();
@@ -184,6 +222,7 @@ public final class SteppedDataflow implements AutoCloseable {
         if (sliced != null) {
             sliced.close();
         }
+        splitFiles.close();
     }
 
     /** Takes what a source of the plan gives when it is read. */

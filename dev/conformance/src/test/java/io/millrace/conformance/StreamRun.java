@@ -14,16 +14,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a query over streams, whose changes come by turns, cut into epochs as a subclass says. */
 public abstract class StreamRun {
     private static final long START_MILLIS = 1_700_000_000_001L;
+    private static final int EPOCHS_BEFORE_SPLIT = Integer.getInteger("oracle.epochsBeforeSplit", 60);
 
     private final Graph graph;
     private final List<String> splits;
     private final SteppedDataflow dataflow;
+    private @Nullable Random shardSplits;
 
     /** @param splits of every scan */
     protected StreamRun(Graph graph, int workers, List<String> splits) {
@@ -77,6 +80,11 @@ public abstract class StreamRun {
     /** See {@link SteppedDataflow#compareWithSlices}. */
     protected final void compareWithSlices(long seed) {
         dataflow.compareWithSlices(seed);
+    }
+
+    /** Has the shards {@linkplain SteppedDataflow#splitShards split} once, after a random epoch, unless the run ends before it. */
+    protected final void splitShardsAtRandom(long seed) {
+        shardSplits = new Random(seed * 31 + graph.nodes().size());
     }
 
     /** The processing time of an epoch, counted from 0. */
@@ -146,6 +154,10 @@ public abstract class StreamRun {
         dataflow.runEpoch(clockMillis(dataflow.epoch(), isLast), inputs);
         if (restores()) {
             dataflow.restart();
+        }
+        if (shardSplits != null && shardSplits.nextInt(EPOCHS_BEFORE_SPLIT) == 0) {
+            dataflow.splitShards(shardSplits.nextInt(8) == 0 ? 8 : 2);
+            shardSplits = null;
         }
     }
 }

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the factory {@linkplain OperatorFactory#emitsResult says so}, the result that an instance emits between epochs is the table of its
  *       changelog so far, also after a restore, and emitting it changes nothing.
  *   <li>If the factory {@linkplain OperatorFactory#spills spills}, an instance that evicts everything after every epoch, and one that evicts
- *       some keys and is restored, emit the same batches as one that evicts nothing.
+ *       some keys and is restored, emit the same batches as one that evicts nothing. So does one whose state is split.
  *   <li>No batch is empty or of another shape than the output type; none is written to once handed over.
  * </ul>
  */
@@ -247,14 +247,17 @@ public final class OperatorHarness {
         OperatorInstance resident = openSpilling(null);
         OperatorInstance evicted = openSpilling(() -> 0);
         OperatorInstance mixed = openSpilling(() -> random.nextInt(4) / 3.0);
+        OperatorInstance split = openSpilling(null);
         List<List<TestRow>> emitted = new ArrayList<>();
         List<Cut.Epoch> epochs = cut.epochs(events, inputTypes.size(), startMillis, keepInputOrder);
         for (Cut.Epoch epoch : epochs) {
             emitted.add(resident.run(epoch));
             List<Integer> batchSizes = resident.takeBatchSizes();
-            for (OperatorInstance instance : List.of(evicted, mixed)) {
+            for (OperatorInstance instance : List.of(evicted, mixed, split)) {
                 String name = "epoch " + emitted.size() + " with " + cut + " and "
-                        + (instance == evicted ? "all" : "some") + " keys evicted";
+                        + (instance == evicted
+                                ? "all keys evicted"
+                                : instance == mixed ? "some keys evicted" : "splits");
                 assertThat(instance.run(epoch)).as(name).isEqualTo(emitted.get(emitted.size() - 1));
                 assertThat(instance.takeBatchSizes()).as("batches of " + name).isEqualTo(batchSizes);
                 assertThat(instance.lateRows()).as("late rows of " + name).isEqualTo(resident.lateRows());
@@ -265,9 +268,13 @@ public final class OperatorHarness {
                 mixed = before.reopen(factory, before.snapshot());
                 before.close();
             }
+            if (random.nextInt(1 + epochs.size() / 2) == 0) {
+                mixed = mixed.afterSplit(factory);
+                split = split.afterSplit(factory);
+            }
         }
         Result result = new Result(emitted, evicted.lateRows(), evicted.outputWatermark());
-        List.of(resident, evicted, mixed).forEach(OperatorInstance::close);
+        List.of(resident, evicted, mixed, split).forEach(OperatorInstance::close);
         return result;
     }
 

@@ -103,16 +103,7 @@ final class OperatorInstance implements OperatorContext {
 
     /** Another instance that goes on from the snapshot, with this one's clock and watermark. */
     OperatorInstance reopen(OperatorFactory factory, byte[] snapshot) {
-        ManualClock copy = new ManualClock(clock.processingTimeMillis());
-        while (copy.epoch() < clock.epoch()) {
-            copy.startEpoch(clock.processingTimeMillis());
-        }
-        OperatorInstance instance = new OperatorInstance(factory.create(), inputTypes, outputType, copy, watermark);
-        instance.lateRows = lateRows;
-        instance.inputWatermarks = inputWatermarks;
-        instance.keptFraction = keptFraction;
-        instance.cold = cold.canSpill() ? newColdState() : cold;
-        instance.operator.open(instance);
+        OperatorInstance instance = successor(factory);
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(snapshot))) {
             if (cold.isUsed()) {
                 StateOutput saved = new StateOutput();
@@ -127,6 +118,33 @@ final class OperatorInstance implements OperatorContext {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        return instance;
+    }
+
+    /** The instance that replaces this one, and has got all keys in a {@linkplain Operator#split split}. */
+    OperatorInstance afterSplit(OperatorFactory factory) {
+        if (operator.splitKey(0) == null) {
+            return this;
+        }
+        OperatorInstance heir = successor(factory);
+        operator.split(List.of(heir.operator), keys -> new int[keys.size()]);
+        OperatorInstance restored = heir.reopen(factory, heir.snapshot());
+        heir.close();
+        close();
+        return restored;
+    }
+
+    private OperatorInstance successor(OperatorFactory factory) {
+        ManualClock copy = new ManualClock(clock.processingTimeMillis());
+        while (copy.epoch() < clock.epoch()) {
+            copy.startEpoch(clock.processingTimeMillis());
+        }
+        OperatorInstance instance = new OperatorInstance(factory.create(), inputTypes, outputType, copy, watermark);
+        instance.lateRows = lateRows;
+        instance.inputWatermarks = inputWatermarks;
+        instance.keptFraction = keptFraction;
+        instance.cold = cold.canSpill() ? newColdState() : cold;
+        instance.operator.open(instance);
         return instance;
     }
 

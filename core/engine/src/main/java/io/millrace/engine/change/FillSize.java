@@ -1,6 +1,7 @@
 package io.millrace.engine.change;
 
 import io.millrace.data.Limits;
+import io.millrace.engine.run.FillSchedule;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -15,11 +16,11 @@ final class FillSize {
     private final long maxEpochBytes =
             Long.getLong("millrace.max-fill-bytes", Runtime.getRuntime().maxMemory() / HEAP_SHARE);
 
-    /** By the key of a node, then by shard. The instances of splits emit with the first shard. */
+    /** By the key of a node, then by the turn in which a shard emits. */
     private final Map<String, long[]> stateBytes = new HashMap<>();
 
     void addInstance(String node, int shard, long bytes) {
-        stateBytes.computeIfAbsent(node, key -> new long[Limits.SHARDS])[Math.max(0, shard)] += bytes;
+        stateBytes.computeIfAbsent(node, key -> new long[Limits.SHARDS])[FillSchedule.turnOf(shard)] += bytes;
     }
 
     /** @param emitting the keys of the nodes that emit their results */

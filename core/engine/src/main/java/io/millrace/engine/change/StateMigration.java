@@ -240,6 +240,7 @@ public final class StateMigration implements StateCopy.Renaming {
         for (String source : ended) {
             copy.writeUTF(source);
         }
+        part.transferTo(copy);
         return true;
     }
 

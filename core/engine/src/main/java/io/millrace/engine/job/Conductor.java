@@ -1,7 +1,6 @@
 package io.millrace.engine.job;
 
 import io.millrace.data.Limits;
-import io.millrace.engine.run.Lanes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -142,7 +141,7 @@ public final class Conductor implements AutoCloseable {
     }
 
     private void importSome(Consumer<byte[]> out) {
-        Frames frames = new Frames(out, false);
+        Frames frames = new Frames(out, plan.lanes().total());
         List<byte[]> chunks = log.readImport(state.imported());
         for (byte[] bytes : chunks) {
             StateChunk chunk = StateChunk.decode(ByteBuffer.wrap(bytes));
@@ -184,10 +183,10 @@ public final class Conductor implements AutoCloseable {
         lastGapNanos = Math.min(MAX_PERIOD_NANOS, now - begunNanos);
         begunNanos = now;
         inFlight = tick;
-        Frames frames = new Frames(out, false);
+        Frames frames = new Frames(out, plan.lanes().total());
         Message message = Message.of(Message.Type.TICK, 0, 0, Message.json(tick));
-        Lanes.ALL.forEach(lane -> frames.send(lane, message));
-        frames.endRound(Lanes.ALL);
+        plan.lanes().forEach(lane -> frames.send(lane, message));
+        frames.endRound(plan.lanes());
     }
 
     void roundEnded(Report merged) {

@@ -24,10 +24,10 @@ public final class Frames {
     private final Consumer<byte[]> out;
     private final ByteBuffer[] byLane;
 
-    /** @param toTail whether the next stage is the tail, which gets everything in lane 0 */
-    Frames(Consumer<byte[]> out, boolean toTail) {
+    /** @param lanes of the next stage; the tail gets everything in its only one */
+    Frames(Consumer<byte[]> out, int lanes) {
         this.out = out;
-        this.byLane = new ByteBuffer[toTail ? 1 : Lanes.COUNT];
+        this.byLane = new ByteBuffer[lanes];
         Arrays.setAll(byLane, lane -> ByteBuffer.allocate(FIRST_BYTES).position(HEADER_BYTES));
     }
 

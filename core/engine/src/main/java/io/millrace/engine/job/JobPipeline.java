@@ -38,4 +38,8 @@ public record JobPipeline(
     public String name() {
         return lineage.pipeline();
     }
+
+    JobPipeline from(DataflowPosition other) {
+        return new JobPipeline(lineage, compiler, other, skips, tables, deadLetters);
+    }
 }

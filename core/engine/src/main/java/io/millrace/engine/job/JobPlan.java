@@ -1,11 +1,13 @@
 package io.millrace.engine.job;
 
 import io.millrace.data.BatchCodec;
+import io.millrace.data.Limits;
 import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.Source;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
+import io.millrace.engine.run.DataflowPosition;
 import io.millrace.engine.run.InstanceId;
 import io.millrace.engine.run.Lanes;
 import io.millrace.engine.run.PartName;
@@ -30,6 +32,7 @@ public final class JobPlan {
     private final List<TableLink> links = new ArrayList<>();
     private final int[] firstStages;
     private final ClassLoader classes;
+    private final Lanes lanes;
 
     /**
      * @param pipelines each after those whose tables it reads
@@ -38,6 +41,7 @@ public final class JobPlan {
     public JobPlan(List<JobPipeline> pipelines, Connectors connectors, ClassLoader classes) {
         this.pipelines = List.copyOf(pipelines);
         this.classes = classes;
+        this.lanes = lanesOf(pipelines);
         this.firstStages = new int[pipelines.size()];
         for (int reader = 0; reader < pipelines.size(); reader++) {
             graphs.add(pipelines.get(reader).compiler().apply(new TemplateConnectors(connectors)));
@@ -45,6 +49,36 @@ public final class JobPlan {
                 link(reader, source);
             }
         }
+    }
+
+    private JobPlan(JobPlan other, List<JobPipeline> pipelines) {
+        this.pipelines = List.copyOf(pipelines);
+        this.classes = other.classes;
+        this.lanes = lanesOf(pipelines);
+        this.firstStages = other.firstStages;
+        graphs.addAll(other.graphs);
+        links.addAll(other.links);
+    }
+
+    private static Lanes lanesOf(List<JobPipeline> pipelines) {
+        return Lanes.all(pipelines.stream()
+                .mapToInt(each -> each.position().shards())
+                .max()
+                .orElse(Limits.SHARDS));
+    }
+
+    /** The same job from other states, given for each pipeline. */
+    public JobPlan from(List<DataflowPosition> positions) {
+        return new JobPlan(
+                this,
+                IntStream.range(0, size())
+                        .mapToObj(index -> pipeline(index).from(positions.get(index)))
+                        .toList());
+    }
+
+    /** As many as the pipeline with the most shards has. */
+    public Lanes lanes() {
+        return lanes;
     }
 
     private void link(int reader, GraphNode.SourceNode source) {
@@ -186,7 +220,7 @@ public final class JobPlan {
 
     /** The lane of a source that is not divided. */
     int laneOfSource(int pipeline, int source) {
-        return Lanes.spread(pipeline + source);
+        return lanes.spread(pipeline + source);
     }
 
     /** All readers of a partition have it in the same lane, so that one task can keep them at the same offset. */
@@ -200,12 +234,14 @@ public final class JobPlan {
                 && !number.isEmpty()
                 && number.length() < 10
                 && number.chars().allMatch(Character::isDigit);
-        return Lanes.spread(
+        return lanes.spread(
                 isNumbered ? split.substring(0, dash).hashCode() + Integer.parseInt(number) : split.hashCode());
     }
 
     int laneOf(int pipeline, InstanceId instance) {
-        return instance.shard() >= 0 ? instance.shard() : laneOfSplit(pipeline, instance.source(), instance.split());
+        return instance.shard() >= 0
+                ? lanes.ofShard(instance.shard(), pipeline(pipeline).position().shards())
+                : laneOfSplit(pipeline, instance.source(), instance.split());
     }
 
     int stageOfSource(int pipeline, int source) {

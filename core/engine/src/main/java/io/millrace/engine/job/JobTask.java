@@ -16,9 +16,9 @@ public abstract sealed class JobTask implements AutoCloseable permits Stage, Tai
     private int weight;
     private @Nullable Tick tick;
 
-    /** @param lanes how many get the end of each round */
-    JobTask(int lanes) {
-        this.roundWeight = lanes * Lanes.COUNT;
+    /** @param lanes those that get the end of each round */
+    JobTask(Lanes lanes) {
+        this.roundWeight = lanes.count() * lanes.total();
     }
 
     public final void receive(byte[] frame) throws Exception {

@@ -45,7 +45,7 @@ public final class Stage extends JobTask {
             LaneDeliveries deliveries) {
         /** Differs from that of the pipeline's slices in all other tasks. */
         int sliceId() {
-            return stage * Lanes.COUNT + lanes.first();
+            return stage * lanes.total() + lanes.first();
         }
 
         /** By way of its own lanes, which are usually in the same slot in the later stages. */
@@ -57,12 +57,12 @@ public final class Stage extends JobTask {
     /** @param out takes the frames for the next stage */
     public Stage(JobPlan plan, int stage, Lanes lanes, BlobStore store, MemoryBudget budget, Consumer<byte[]> out)
             throws IOException {
-        super(lanes.count());
+        super(lanes);
         this.plan = plan;
         this.stage = stage;
         this.lanes = lanes;
         this.budget = budget;
-        this.frames = new Frames(out, stage == plan.stageCount() - 1);
+        this.frames = new Frames(out, stage == plan.stageCount() - 1 ? 1 : lanes.total());
         for (int lane : lanes) {
             blobs.put(lane, new Blobs(store, lane));
         }
@@ -100,7 +100,7 @@ public final class Stage extends JobTask {
                     Message.of(Message.Type.REPORT, plan.stageCount(), 0, Message.json(new Report(taken, reports))));
         }
         Message forwarded = Message.of(Message.Type.TICK, stage + 1, 0, Message.json(tick));
-        for (int lane : stage + 1 == plan.stageCount() ? new Lanes(lanes.first(), lanes.first()) : lanes) {
+        for (int lane : stage + 1 == plan.stageCount() ? lanes.only(lanes.first()) : lanes) {
             frames.send(lane, forwarded);
         }
         frames.endRound(lanes);

@@ -10,7 +10,6 @@ import io.millrace.engine.recovery.Frontier;
 import io.millrace.engine.recovery.SettledState;
 import io.millrace.engine.run.DataflowPosition;
 import io.millrace.engine.run.GraphSlice;
-import io.millrace.engine.run.Lanes;
 import io.millrace.engine.run.PartName;
 import io.millrace.engine.run.TableCalls;
 import io.millrace.spill.MemoryBudget;
@@ -151,7 +150,7 @@ public final class StateExport implements AutoCloseable {
             DataflowPosition position,
             Map<Integer, Frontier> sources,
             Map<PartName, Supplier<StateOutput>> parts) {
-        GraphSlice.Setup setup = new GraphSlice.Setup(plan.pipeline(pipeline).name(), 0, 0, Lanes.ALL, position);
+        GraphSlice.Setup setup = new GraphSlice.Setup(plan.pipeline(pipeline).name(), 0, 0, plan.lanes(), position);
         try (GraphSlice empty =
                 new GraphSlice(plan.graph(pipeline), setup, MemoryBudget.ofProcess(), plan.newCodec())) {
             sources.forEach((source, frontier) -> {

@@ -9,10 +9,10 @@ import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.recovery.Frontier;
 import io.millrace.engine.recovery.PartKinds;
 import io.millrace.engine.recovery.SettledState;
-import io.millrace.engine.run.DataflowPosition;
 import io.millrace.engine.run.InstanceId;
 import io.millrace.engine.run.Lanes;
 import io.millrace.engine.run.PartName;
+import io.millrace.engine.run.ShardSplit;
 import io.millrace.engine.run.SliceInput;
 import io.millrace.engine.run.StateParts;
 import io.millrace.spill.ColdStore;
@@ -26,6 +26,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -108,11 +109,22 @@ public final class StateImport {
         return true;
     }
 
-    /** Hands over the chunks, and returns where the state is. */
-    public DataflowPosition write(Consumer<byte[]> chunks) throws IOException {
+    /** Why the state cannot be split into more shards, as a clause; null if it can. */
+    public @Nullable String obstacleToSplit() throws IOException {
+        List<String> found = new ArrayList<>();
+        Optional.ofNullable(ShardSplit.obstacle(graph)).ifPresent(found::add);
+        if (found.isEmpty()) {
+            state.read((kind, part) ->
+                    Optional.ofNullable(ShardSplit.obstacle(graph, kind, part)).ifPresent(found::add));
+        }
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    /** Hands over the chunks. If the plan gives the pipeline more shards than the state has, they are split. */
+    public void write(Consumer<byte[]> chunks) throws IOException {
         for (GraphNode.SourceNode node : plan.externalSources(pipeline)) {
             Frontier frontier = state.sources().get(node.index());
-            for (int lane : Lanes.ALL) {
+            for (int lane : plan.lanes()) {
                 Frontier own =
                         frontier == null ? null : SliceState.inLane(plan, pipeline, node.index(), frontier, lane);
                 if (own != null) {
@@ -122,56 +134,70 @@ public final class StateImport {
                 }
             }
         }
-        List<DataflowPosition> position = new ArrayList<>();
         try (SpillFolder spill = new SpillFolder()) {
-            state.read((kind, part) -> {
-                if (kind == PartKinds.DATAFLOW) {
-                    position.add(DataflowPosition.read(part));
-                } else {
-                    write(kind, part, spill, chunks);
+            spill.cancelWaiting();
+            ShardSplit split = new ShardSplit(
+                    graph, state.position(), plan.pipeline(pipeline).position().shards(), spill);
+            state.read((kind, rest) -> {
+                if (kind != PartKinds.DATAFLOW) {
+                    write(kind, rest, split, spill, chunks);
                 }
             });
         }
-        return position.get(0);
     }
 
-    private void write(byte kind, StateInput rest, SpillFolder spill, Consumer<byte[]> chunks) throws IOException {
-        StateOutput part = StateOutput.of(out -> {
+    private void write(byte kind, StateInput rest, ShardSplit split, SpillFolder spill, Consumer<byte[]> chunks)
+            throws IOException {
+        StateOutput whole = StateOutput.of(out -> {
             out.writeByte(kind);
             rest.transferTo(out);
         });
+        List<StateOutput> parts = split.split(whole, file -> state.openSpilled(file, spill));
+        for (StateOutput part : parts) {
+            write(part, part.files(), chunks);
+            part.release();
+        }
+        if (parts.isEmpty()) {
+            try (ColdStore store = ColdStore.in(spill)) {
+                write(whole, PartKinds.isSpilled(kind) ? openFiles(whole, store, spill) : List.of(), chunks);
+            }
+        }
+        whole.release();
+    }
+
+    /** The spilled files that a part names, which stay open with the store. */
+    private List<SpillFile> openFiles(StateOutput part, ColdStore store, SpillFolder spill) throws IOException {
+        StateInput in = part.toInput();
+        byte kind = in.readByte();
+        var unusedName = PartName.read(graph, kind, in);
+        in.skipBytes(StateParts.INSTANCE_HEADER_BYTES);
+        if (PartKinds.isCounting(kind)) {
+            var unused = LengthPrefixed.read(in);
+        }
+        List<SpillFile> files = new ArrayList<>();
+        store.restore(in, file -> {
+            files.add(state.openSpilled(file, spill));
+            return files.get(files.size() - 1);
+        });
+        return files;
+    }
+
+    private void write(StateOutput part, List<SpillFile> files, Consumer<byte[]> chunks) throws IOException {
         StateInput in = part.toInput();
         PartName name = PartName.read(graph, in.readByte(), in);
         InstanceId instance = name.instance();
         int stage = plan.stageOf(pipeline, name);
-        Lanes lanes = instance == null
-                ? Lanes.ALL
-                : new Lanes(plan.laneOf(pipeline, instance), plan.laneOf(pipeline, instance));
+        Lanes lanes = instance == null ? plan.lanes() : plan.lanes().only(plan.laneOf(pipeline, instance));
         for (int lane : lanes) {
             try (OutputStream out = blob(stage, lane, BlobNames.parts(pipeline) + name, chunks)) {
                 part.toInput().transferTo(out);
             }
         }
-        if (PartKinds.isSpilled(kind)) {
-            in.skipBytes(StateParts.INSTANCE_HEADER_BYTES);
-            if (PartKinds.isCounting(kind)) {
-                var unused = LengthPrefixed.read(in);
-            }
-            List<SpillFile> files = new ArrayList<>();
-            try (ColdStore store = ColdStore.in(spill)) {
-                store.restore(in, file -> {
-                    files.add(state.openSpilled(file, spill));
-                    return files.get(files.size() - 1);
-                });
-                for (SpillFile file : files) {
-                    try (OutputStream out =
-                            blob(stage, lanes.first(), BlobNames.files(pipeline) + file.name(), chunks)) {
-                        file.copyTo(out);
-                    }
-                }
+        for (SpillFile file : files) {
+            try (OutputStream out = blob(stage, lanes.first(), BlobNames.files(pipeline) + file.name(), chunks)) {
+                file.copyTo(out);
             }
         }
-        part.release();
     }
 
     private static OutputStream blob(int stage, int lane, String name, Consumer<byte[]> chunks) {

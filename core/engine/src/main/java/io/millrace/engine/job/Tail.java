@@ -39,7 +39,7 @@ public final class Tail extends JobTask {
 
     /** @param log closed with this */
     public Tail(JobPlan plan, BlobStore store, JobLog log) throws IOException {
-        super(1);
+        super(plan.lanes().only(0));
         this.log = log;
         this.blobs = new Blobs(store, 0);
         this.pending = new PendingOutput(blobs);

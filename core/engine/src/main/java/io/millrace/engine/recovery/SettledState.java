@@ -2,11 +2,13 @@ package io.millrace.engine.recovery;
 
 import io.millrace.base.AtomicFile;
 import io.millrace.dataflow.Lineage;
+import io.millrace.engine.run.DataflowPosition;
 import io.millrace.spill.SpillFile;
 import io.millrace.spill.SpillFolder;
 import io.millrace.state.StateOutput;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -21,11 +23,18 @@ public final class SettledState implements AutoCloseable {
     private final List<String> nodes;
     private final SnapshotExtent extent;
     private final Transition transition;
+    private final DataflowPosition position;
 
     private SettledState(StateFolder folder, List<String> nodes) throws IOException {
         this.folder = folder;
         this.nodes = nodes;
-        this.extent = SavedState.read(folder, folder.newestSnapshot(), nodes, (kind, part) -> {});
+        List<DataflowPosition> found = new ArrayList<>();
+        this.extent = SavedState.read(folder, folder.newestSnapshot(), nodes, (kind, part) -> {
+            if (kind == PartKinds.DATAFLOW) {
+                found.add(DataflowPosition.read(part));
+            }
+        });
+        this.position = found.get(0);
         this.transition = Transition.read(folder.files());
     }
 
@@ -64,6 +73,10 @@ public final class SettledState implements AutoCloseable {
     /** By index of the source. */
     public Map<Integer, Frontier> sources() {
         return extent.sources();
+    }
+
+    public DataflowPosition position() {
+        return position;
     }
 
     public Transition transition() {

@@ -1,6 +1,7 @@
 package io.millrace.engine.run;
 
 import io.millrace.data.Batch;
+import io.millrace.data.Limits;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.EpochClock;
 import io.millrace.dataflow.Operator;
@@ -125,10 +126,10 @@ public final class Dataflow implements AutoCloseable {
 
     /** @param workerCount threads that run an epoch, the caller's included */
     public Dataflow(String name, Graph graph, int workerCount) {
-        this(name, graph, workerCount, Placement.WHOLE);
+        this(name, graph, workerCount, Placement.WHOLE, Limits.SHARDS);
     }
 
-    Dataflow(String name, Graph graph, int workerCount, Placement placement) {
+    Dataflow(String name, Graph graph, int workerCount, Placement placement, int shards) {
         this.placement = placement;
         this.memory = new MemoryShare(name);
         this.stateMemory = new StateMemory(name);
@@ -138,7 +139,7 @@ public final class Dataflow implements AutoCloseable {
         this.parts = new StateParts(graph, instances.byNode(), instances.exchanges());
         graph.sinks().forEach(sink -> sinkTimes.add(new SinkTime(sink, Watermarks.UNKNOWN)));
         try {
-            instances.addShards();
+            instances.useShards(shards);
         } catch (RuntimeException | Error e) {
             close();
             throw e;
@@ -503,7 +504,8 @@ public final class Dataflow implements AutoCloseable {
 
     /** Begins to take the state while epochs go on. */
     Capture capture() {
-        StateOutput own = parts.ofDataflow(clock.epoch, clock.processingTimeMillis, randomKey, endedSources);
+        StateOutput own =
+                parts.ofDataflow(clock.epoch, clock.processingTimeMillis, randomKey, endedSources, instances.shards());
         return new Capture(graph, parts, own, clock.epoch, instances.byNode(), instances.exchanges());
     }
 
@@ -537,6 +539,7 @@ public final class Dataflow implements AutoCloseable {
                 for (int left = part.readInt(); left > 0; left--) {
                     endedSources.add(parts.node(part.readUTF()));
                 }
+                instances.useShards(StateParts.readShards(part));
             }
             case PartKinds.EXCHANGE -> parts.restoreExchange(part);
             case PartKinds.INSTANCE,

@@ -15,6 +15,14 @@ public final class DataflowSnapshot {
         }
     }
 
+    private DataflowSnapshot(List<StateOutput> parts) {
+        this.parts = parts;
+    }
+
+    public static DataflowSnapshot of(List<StateOutput> parts) {
+        return new DataflowSnapshot(List.copyOf(parts));
+    }
+
     public long sizeBytes() {
         return parts.stream().mapToLong(StateOutput::size).sum();
     }

@@ -1,10 +1,11 @@
 package io.millrace.engine.run;
 
+import io.millrace.data.Limits;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.recovery.Transition;
 
 /** Tells the instances of a forked dataflow which part they take in its copied epochs and in its {@link Transition.Fill fill}. */
-final class FillSchedule {
+public final class FillSchedule {
     private final Graph graph;
     private final long forkedAt;
     private final Transition.Fill fill;
@@ -13,6 +14,11 @@ final class FillSchedule {
         this.graph = graph;
         this.forkedAt = forkedAt;
         this.fill = fill;
+    }
+
+    /** Shards emit their results in {@link Limits#SHARDS} turns, and the instances of splits in the first. */
+    public static int turnOf(int shard) {
+        return Math.max(0, shard) % Limits.SHARDS;
     }
 
     /** Returns whether a later epoch needs this, too. */
@@ -26,7 +32,7 @@ final class FillSchedule {
             }
             if (part >= 0
                     && fill.emitting().contains(key)
-                    && Math.max(0, instance.id().shard()) == part / chunks) {
+                    && turnOf(instance.id().shard()) == part / chunks) {
                 instance.assignResult(part % chunks, chunks);
             } else if (part >= 0
                     ? fill.idle().contains(key)

@@ -69,7 +69,8 @@ public final class GraphSlice implements AutoCloseable {
         this.graph = graph.withSinks(node -> new MutedSink());
         this.id = setup.id();
         this.placement = new Placement(setup.level(), setup.lanes());
-        this.dataflow = new Dataflow(setup.name(), this.graph, 1, placement);
+        this.dataflow = new Dataflow(
+                setup.name(), this.graph, 1, placement, setup.position().shards());
         this.instances = dataflow.instances();
         this.exchanges = List.copyOf(instances.exchanges());
         this.messages = new SliceMessages(

@@ -1,6 +1,5 @@
 package io.millrace.engine.run;
 
-import io.millrace.data.Limits;
 import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphEdge;
@@ -35,6 +34,8 @@ final class Instances {
     /** By node, what its removed instances had counted. */
     private final List<NodeCounters.Removed> removed = new ArrayList<>();
 
+    private final BatchStore store;
+    private int shards;
     private long changes;
 
     /** Creates an instance that is neither connected nor open. */
@@ -47,14 +48,10 @@ final class Instances {
         this.graph = graph;
         this.placement = placement;
         this.factory = factory;
-        for (GraphNode node : graph.nodes()) {
+        this.store = store;
+        for (int node = 0; node < graph.nodes().size(); node++) {
             byNode.add(new TreeMap<>());
             removed.add(new NodeCounters.Removed());
-            for (GraphEdge edge : node.inputs()) {
-                if (!edge.isForward()) {
-                    exchanges.put(edge, new Exchange(edge, Limits.SHARDS, store));
-                }
-            }
         }
     }
 
@@ -83,24 +80,46 @@ final class Instances {
         return changes;
     }
 
-    void addShards() {
+    int shards() {
+        return shards;
+    }
+
+    /** Creates the instances of so many shards, in place of any others. Called before any has state. */
+    void useShards(int count) {
+        if (count == shards) {
+            return;
+        }
+        shards = count;
+        List<InstanceId> splits = graph.sources().stream()
+                .flatMap(source -> of(source.index()).stream())
+                .map(Instance::id)
+                .toList();
+        for (SortedMap<InstanceId, Instance> ofNode : byNode) {
+            ofNode.values().forEach(Instance::release);
+            ofNode.clear();
+        }
+        graph.nodes().stream()
+                .flatMap(node -> node.inputs().stream())
+                .filter(edge -> !edge.isForward())
+                .forEach(edge -> exchanges.put(edge, new Exchange(edge, shards, store)));
         for (GraphNode node : graph.nodes()) {
             for (int shard = 0; shard < shardCount(node); shard++) {
-                if (placement.hasShard(shard)) {
+                if (placement.hasShard(shard, shards)) {
                     add(node.index(), InstanceId.ofShard(shard));
                 }
             }
         }
+        splits.forEach(split -> add(split.source(), split));
     }
 
     /** Where all rows go to one shard, there are no others: what counts everything must not be there sixteen times. */
-    private static int shardCount(GraphNode node) {
+    private int shardCount(GraphNode node) {
         List<GraphEdge> exchanged =
                 node.inputs().stream().filter(edge -> !edge.isForward()).toList();
         if (exchanged.isEmpty()) {
             return 0;
         }
-        return exchanged.stream().allMatch(edge -> edge.routing() instanceof Routing.Single) ? 1 : Limits.SHARDS;
+        return exchanged.stream().allMatch(edge -> edge.routing() instanceof Routing.Single) ? 1 : shards;
     }
 
     void openSplit(int source, String split) {

@@ -1,27 +1,38 @@
 package io.millrace.engine.run;
 
-import io.millrace.data.Limits;
 import java.util.Iterator;
 import java.util.stream.IntStream;
 
 /**
- * A range of lanes. A lane is one shard and the splits that are assigned to it; it is the unit in which a cluster places state.
+ * A range of the lanes of a job. A lane has at most one shard of each pipeline, and the splits that are assigned to it; it is the unit in which a
+ * cluster places state.
  *
  * @param last inclusive
+ * @param total how many lanes the job has; a power of two
  */
-public record Lanes(int first, int last) implements Iterable<Integer> {
-    public static final int COUNT = Limits.SHARDS;
-    public static final Lanes ALL = new Lanes(0, COUNT - 1);
-
+public record Lanes(int first, int last, int total) implements Iterable<Integer> {
     public Lanes {
-        if (first < 0 || first > last || last >= COUNT) {
-            throw new IllegalArgumentException("there are no lanes from " + first + " to " + last);
+        if (first < 0 || first > last || last >= total || Integer.bitCount(total) != 1) {
+            throw new IllegalArgumentException("there are no lanes from " + first + " to " + last + " of " + total);
         }
     }
 
+    public static Lanes all(int total) {
+        return new Lanes(0, total - 1, total);
+    }
+
+    public Lanes only(int lane) {
+        return new Lanes(lane, lane, total);
+    }
+
     /** The lane of the n-th of some things. Tasks get ranges, so consecutive numbers go to lanes that are far apart. */
-    public static int spread(int number) {
-        return Integer.reverse(number) >>> (Integer.SIZE - Integer.numberOfTrailingZeros(COUNT));
+    public int spread(int number) {
+        return Integer.reverse(number) >>> (Integer.SIZE - Integer.numberOfTrailingZeros(total));
+    }
+
+    /** @param shards how many its pipeline has; at most as many as there are lanes */
+    public int ofShard(int shard, int shards) {
+        return shard * (total / shards);
     }
 
     public boolean contains(int lane) {

@@ -1,5 +1,6 @@
 package io.millrace.engine.run;
 
+import io.millrace.data.Limits;
 import io.millrace.engine.graph.Graph;
 
 /**
@@ -10,15 +11,15 @@ import io.millrace.engine.graph.Graph;
 record Placement(int level, Lanes lanes) {
     private static final int EVERY_LEVEL = -1;
 
-    static final Placement WHOLE = new Placement(EVERY_LEVEL, Lanes.ALL);
+    static final Placement WHOLE = new Placement(EVERY_LEVEL, Lanes.all(Limits.MAX_SHARDS));
 
     static int levelOf(Graph graph, int node, InstanceId id) {
         return id.shard() < 0 ? 0 : graph.level(node);
     }
 
     /** Whether the instances of a shard exist. Those that do not {@linkplain #runs run} only carry what forward edges need. */
-    boolean hasShard(int shard) {
-        return level != 0 && lanes.contains(shard);
+    boolean hasShard(int shard, int shards) {
+        return level != 0 && lanes.contains(lanes.ofShard(shard, shards));
     }
 
     boolean runs(Graph graph, int node, InstanceId id) {

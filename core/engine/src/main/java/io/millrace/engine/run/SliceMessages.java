@@ -91,7 +91,7 @@ final class SliceMessages {
             int node = receiver.node().index();
             receiver.drainInbox((batch, input) -> channel.send(
                     graph.level(node),
-                    receiver.id().shard(),
+                    laneOf(receiver.id().shard()),
                     codec.encode(1 + 2 * Integer.BYTES, batch)
                             .put(FORWARD_ROWS)
                             .putInt(node)
@@ -104,7 +104,7 @@ final class SliceMessages {
             if (!time.equals(sent)) {
                 byte[] message = timeMessage(FORWARD_TIME, sender.node().index(), sliceId, time);
                 levelsAbove(sender.node().index())
-                        .forEach(level -> channel.send(level, sender.id().shard(), message));
+                        .forEach(level -> channel.send(level, laneOf(sender.id().shard()), message));
             }
             return time;
         });
@@ -116,14 +116,23 @@ final class SliceMessages {
         Watermarks.Summary time = exchange.localTime();
         byte[] timeMessage = time.equals(sentTimes[index]) ? null : timeMessage(EXCHANGE_TIME, index, sliceId, time);
         sentTimes[index] = time;
-        for (int lane = 0; lane < Lanes.COUNT; lane++) {
-            int shard = lane;
+        for (int shard = 0; shard < instances.shards(); shard++) {
+            int lane = laneOf(shard);
             exchange.drainBySender(
-                    shard, (sender, batch) -> channel.send(level, shard, rowsMessage(index, sender, batch)));
-            if (timeMessage != null) {
-                channel.send(level, shard, timeMessage);
-            }
+                    shard, (sender, batch) -> channel.send(level, lane, rowsMessage(index, sender, batch)));
         }
+        // Also to the lanes without a shard: each keeps the exchange's watermark.
+        for (int lane = 0; timeMessage != null && lane < placement.lanes().total(); lane++) {
+            channel.send(level, lane, timeMessage);
+        }
+    }
+
+    private int laneOf(int shard) {
+        return placement.lanes().ofShard(shard, instances.shards());
+    }
+
+    private int shardOf(int lane) {
+        return lane / laneOf(1);
     }
 
     private byte[] rowsMessage(int exchange, InstanceId sender, Batch batch) {
@@ -178,7 +187,7 @@ final class SliceMessages {
         byte[] split = new byte[in.getInt()];
         Batch batch = codec.decode(in.get(split));
         InstanceId sender = new InstanceId(source, new String(split, StandardCharsets.UTF_8), shard);
-        received.add(new Received(exchange, lane, sender, store.hold(batch), batch.nextTruncation(0) >= 0));
+        received.add(new Received(exchange, shardOf(lane), sender, store.hold(batch), batch.nextTruncation(0) >= 0));
     }
 
     private static Watermarks.Summary readTime(ByteBuffer in) {
@@ -186,7 +195,7 @@ final class SliceMessages {
     }
 
     private Instance shard(int node, int lane) {
-        return Objects.requireNonNull(instances.byNode().get(node).get(InstanceId.ofShard(lane)), "instance");
+        return Objects.requireNonNull(instances.byNode().get(node).get(InstanceId.ofShard(shardOf(lane))), "instance");
     }
 
     /** All messages of the epoch have arrived: gives the exchanges their rows, in the order of the senders' names. */

@@ -1,6 +1,7 @@
 package io.millrace.engine.run;
 
 import io.millrace.data.ErrorCode;
+import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.epoch.SplitName;
@@ -55,8 +56,9 @@ public final class StateParts {
         files = byName;
     }
 
-    /** What belongs to no instance: the epoch, the clock, the key of random numbers, the sources that have ended. */
-    StateOutput ofDataflow(long epoch, long clockMillis, RandomKey randomKey, Collection<Integer> endedSources) {
+    /** What belongs to no instance: the epoch, the clock, the key of random numbers, the sources that have ended, and the number of shards. */
+    StateOutput ofDataflow(
+            long epoch, long clockMillis, RandomKey randomKey, Collection<Integer> endedSources, int shards) {
         return StateOutput.of(out -> {
             out.writeByte(PartKinds.DATAFLOW);
             out.writeLong(epoch);
@@ -66,7 +68,16 @@ public final class StateParts {
             for (int source : endedSources) {
                 out.writeUTF(graph.keys().get(source));
             }
+            if (shards != Limits.SHARDS) {
+                out.writeByte(shards);
+            }
         });
+    }
+
+    /** Reads the end of that part: one byte, which only a state that was split has. */
+    static int readShards(StateInput part) throws IOException {
+        byte[] rest = part.readRest();
+        return rest.length == 0 ? Limits.SHARDS : Byte.toUnsignedInt(rest[0]);
     }
 
     StateOutput ofExchange(Exchange exchange) {

@@ -153,7 +153,7 @@ final class DistinctRecords {
 
     void read(int[] groups, int count, RecordReader[] records) {
         for (int i = 0; i < count; i++) {
-            setId(groups[i], records[i].readCount());
+            setId(groups[i], cold.readListId(records[i]));
         }
         Members.In members = Members.In.ofLists(groups, count, records);
         Column[] values = codec.read(members.records(), members.count());

@@ -182,7 +182,7 @@ final class ColdLists {
     /** The rows of the lists come in order, and are in no list yet. */
     Read read(int[] keys, int count, RecordReader[] records) {
         for (int i = 0; i < count; i++) {
-            setId(keys[i], records[i].readCount());
+            setId(keys[i], cold.readListId(records[i]));
         }
         Members.In members = Members.In.ofLists(keys, count, records);
         return new Read(members.owners(), rows.read(members.records(), members.count()));

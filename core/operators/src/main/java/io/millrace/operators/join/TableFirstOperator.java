@@ -1,7 +1,9 @@
 package io.millrace.operators.join;
 
 import io.millrace.data.Batch;
+import io.millrace.data.ErrorCode;
 import io.millrace.data.Limits;
+import io.millrace.data.MillraceException;
 import io.millrace.dataflow.EpochClock;
 import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorContext;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.RowType;
 
@@ -153,6 +156,19 @@ final class TableFirstOperator extends WrappedOperator {
         waiting.restore(in);
         kinds = SlotArrays.read(waiting.size(), 0, in);
         operator.restore(in);
+    }
+
+    @Override
+    public void split(List<Operator> parts, Function<Batch, int[]> partOfKeys) {
+        if (waiting.size() > 0) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "The state of a join cannot be split while events wait for its table to load",
+                    "Try again when the pipeline has caught up.",
+                    null);
+        }
+        parts.forEach(part -> ((TableFirstOperator) part).outputWatermark = outputWatermark);
+        super.split(parts, partOfKeys);
     }
 
     @Override

@@ -147,6 +147,9 @@ final class NativeQuery {
                 evictEverything();
                 compareWithSlices(seed);
             }
+            if (cut == Cut.RANDOM || cut == Cut.RESTORED) {
+                splitShardsAtRandom(seed);
+            }
         }
 
         List<Row> changes() throws Exception {

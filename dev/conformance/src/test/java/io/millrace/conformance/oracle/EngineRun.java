@@ -57,6 +57,9 @@ final class EngineRun extends StreamRun {
             evictEverything();
             compareWithSlices(graph.nodes().size());
         }
+        if (mode == Mode.RANDOM || mode == Mode.RESTORED) {
+            splitShardsAtRandom(graph.keys().hashCode());
+        }
     }
 
     /** The table that the program makes, sorted; throws what an epoch or a restore throws. */

@@ -12,10 +12,10 @@ import io.millrace.backbone.Topics;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.data.BrokerLogins;
 import io.millrace.data.ErrorCode;
+import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.engine.recovery.StateFolder;
-import io.millrace.engine.run.Lanes;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.flink.job.JobJar;
 import io.millrace.planner.PlannedScript;
@@ -200,10 +200,10 @@ public final class JobDeployer {
             Map<String, PlannedScript> scripts) {
         FlinkDeployer.check(there, address, wishes);
         Integer parallelism = wishes.parallelism();
-        if (parallelism != null && (parallelism < 1 || parallelism > Lanes.COUNT)) {
+        if (parallelism != null && (parallelism < 1 || parallelism > Limits.SHARDS)) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "--parallelism must be between 1 and " + Lanes.COUNT
+                    "--parallelism must be between 1 and " + Limits.SHARDS
                             + ", the number of shards of a pipeline's state",
                     "For more workers, deploy files as several jobs, or use --engine flink.",
                     null);

@@ -69,7 +69,8 @@ final class StateMoves {
             Upload upload = new Upload(log, deployment.name());
             for (Map.Entry<Integer, SettledState> each : opened.entrySet()) {
                 SettledState state = each.getValue();
-                DataflowPosition position = new StateImport(plan, each.getKey(), state).write(upload);
+                new StateImport(plan, each.getKey(), state).write(upload);
+                DataflowPosition position = state.position();
                 origins.put(
                         plan.pipeline(each.getKey()).name(),
                         new JobStart.Origin(

@@ -2,7 +2,6 @@ package io.millrace.app.job;
 
 import io.millrace.data.Secrets;
 import io.millrace.engine.job.JobPlan;
-import io.millrace.engine.run.Lanes;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -44,8 +43,9 @@ public final class JobMain {
                         .orElseThrow(() -> new IllegalArgumentException("Submit this jar with 'millrace deploy'.")),
                 option(cluster, JobStart.EXPORT_OPTION).orElse(null));
         flink.configure(settings(submission, cluster));
-        flink.setMaxParallelism(Lanes.COUNT)
-                .setParallelism(Math.min(Lanes.COUNT, flink.getParallelism()))
+        int lanes = submission.plan().lanes().total();
+        flink.setMaxParallelism(lanes)
+                .setParallelism(Math.min(lanes, flink.getParallelism()))
                 .setBufferTimeout(0);
         if (submission.exportTopic() != null) {
             flink.getCheckpointConfig().disableCheckpointing();
@@ -97,7 +97,7 @@ public final class JobMain {
         for (int stage = 0; stage <= plan.stageCount(); stage++) {
             boolean isTail = stage == plan.stageCount();
             String work = isTail ? "deliver" : plan.describe(stage);
-            frames = frames.keyBy(new LaneKeys(), Types.INT)
+            frames = frames.keyBy(new LaneKeys(plan.lanes().total()), Types.INT)
                     .transform(
                             work.length() > LONGEST_NAME ? work.substring(0, LONGEST_NAME) + "..." : work,
                             FRAMES,

@@ -1,7 +1,6 @@
 package io.millrace.app.job;
 
 import io.millrace.engine.job.Frames;
-import io.millrace.engine.run.Lanes;
 import java.util.stream.IntStream;
 import org.apache.flink.api.java.functions.KeySelector;
 import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
@@ -10,15 +9,19 @@ import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
 final class LaneKeys implements KeySelector<byte[], Integer> {
     private static final long serialVersionUID = 1;
 
-    private static final int[] KEYS = IntStream.range(0, Lanes.COUNT)
-            .map(lane -> IntStream.iterate(0, key -> key + 1)
-                    .filter(key -> KeyGroupRangeAssignment.assignToKeyGroup(key, Lanes.COUNT) == lane)
-                    .findFirst()
-                    .orElseThrow())
-            .toArray();
+    private final int[] keys;
 
-    static int of(int lane) {
-        return KEYS[lane];
+    LaneKeys(int lanes) {
+        this.keys = IntStream.range(0, lanes)
+                .map(lane -> IntStream.iterate(0, key -> key + 1)
+                        .filter(key -> KeyGroupRangeAssignment.assignToKeyGroup(key, lanes) == lane)
+                        .findFirst()
+                        .orElseThrow())
+                .toArray();
+    }
+
+    int of(int lane) {
+        return keys[lane];
     }
 
     @Override

@@ -45,13 +45,15 @@ final class TaskOperator extends AbstractStreamOperator<byte[]> implements OneIn
     /** The blobs in Flink's keyed state. */
     private final class KeyedBlobs implements BlobStore {
         private final MapState<String, byte[]> blobs;
+        private final LaneKeys keys;
 
-        KeyedBlobs(MapState<String, byte[]> blobs) {
+        KeyedBlobs(MapState<String, byte[]> blobs, LaneKeys keys) {
+            this.keys = keys;
             this.blobs = blobs;
         }
 
         private <T> T inLane(int lane, Callable<T> access) throws IOException {
-            setCurrentKey(LaneKeys.of(lane));
+            setCurrentKey(keys.of(lane));
             try {
                 return access.call();
             } catch (Exception e) {
@@ -89,17 +91,20 @@ final class TaskOperator extends AbstractStreamOperator<byte[]> implements OneIn
 
     @Override
     public void initializeState(StateInitializationContext context) throws Exception {
-        BlobStore store = new KeyedBlobs(context.getKeyedStateStore()
-                .getMapState(new MapStateDescriptor<>(
-                        "blobs", Types.STRING, PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO)));
         JobPlan plan = submission.plan();
+        BlobStore store = new KeyedBlobs(
+                context.getKeyedStateStore()
+                        .getMapState(new MapStateDescriptor<>(
+                                "blobs", Types.STRING, PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO)),
+                new LaneKeys(plan.lanes().total()));
+
         if (stage == plan.stageCount()) {
             task = new Tail(plan, store, submission.openLog());
             return;
         }
         TaskInfo info = getRuntimeContext().getTaskInfo();
         KeyGroupRange range = KeyGroupRangeAssignment.computeKeyGroupRangeForOperatorIndex(
-                Lanes.COUNT, info.getNumberOfParallelSubtasks(), info.getIndexOfThisSubtask());
+                plan.lanes().total(), info.getNumberOfParallelSubtasks(), info.getIndexOfThisSubtask());
         int slots = getContainingTask()
                 .getEnvironment()
                 .getTaskManagerInfo()
@@ -108,7 +113,10 @@ final class TaskOperator extends AbstractStreamOperator<byte[]> implements OneIn
         task = new Stage(
                 plan,
                 stage,
-                new Lanes(range.getStartKeyGroup(), range.getEndKeyGroup()),
+                new Lanes(
+                        range.getStartKeyGroup(),
+                        range.getEndKeyGroup(),
+                        plan.lanes().total()),
                 store,
                 Submission.budgetOfSlot(info.getIndexOfThisSubtask(), slots),
                 frame -> output.collect(new StreamRecord<>(frame)));
