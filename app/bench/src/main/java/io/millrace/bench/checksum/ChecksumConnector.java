@@ -52,6 +52,12 @@ public final class ChecksumConnector implements Connector {
     }
 
     private record ChecksumSink(String table, int[] columns, int[] keys) implements Sink {
+        /** Sums can be added up, so a deployed job need not send all rows to one task. */
+        @Override
+        public boolean isDivisible() {
+            return true;
+        }
+
         @Override
         public void open() {}
 

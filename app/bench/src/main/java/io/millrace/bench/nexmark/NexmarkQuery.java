@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -138,6 +137,17 @@ public enum NexmarkQuery {
      * @param given the values that the files leave open
      */
     public Script script(EventInput source, @Nullable String topic, Map<String, String> given) {
+        return script(file(source == EventInput.KAFKA ? "events-kafka.sql" : "events-memory.sql"), topic, given);
+    }
+
+    /** The same over a topic that is read without an end. */
+    public Script unboundedScript(@Nullable String topic, Map<String, String> given) {
+        SqlFile bounded = file("events-kafka.sql");
+        return script(
+                new SqlFile(bounded.name(), bounded.text().replace("'latest-offset'", "'unbounded'")), topic, given);
+    }
+
+    private Script script(SqlFile events, @Nullable String topic, Map<String, String> given) {
         Map<String, String> variables = new HashMap<>(given);
         boolean needsKey = topic != null && changesRows();
         variables.put("KEY", needsKey ? ",\n  PRIMARY KEY (" + key() + ") NOT ENFORCED" : "");
@@ -150,11 +160,7 @@ public enum NexmarkQuery {
                                   'sink.transactional-id-prefix' = '%s',
                                   'topic' = '%s',
                                   'properties.bootstrap.servers' = '%s'""".formatted(topic, topic, given.get("BOOTSTRAP_SERVERS")));
-        List<SqlFile> files = new ArrayList<>();
-        files.add(file(source == EventInput.KAFKA ? "events-kafka.sql" : "events-memory.sql"));
-        files.add(file("views.sql"));
-        files.add(file(id() + ".sql"));
-        return Script.read(files, variables);
+        return Script.read(List.of(events, file("views.sql"), file(id() + ".sql")), variables);
     }
 
     private static SqlFile file(String name) {

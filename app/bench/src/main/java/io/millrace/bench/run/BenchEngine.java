@@ -20,7 +20,10 @@ public enum BenchEngine {
     FLINK,
 
     /** The same with two-phase aggregation and mini-batches, by the settings of nexmark-flink. */
-    FLINK_MINIBATCH;
+    FLINK_MINIBATCH,
+
+    /** The native engine inside Flink's tasks, with checkpoints, as {@code millrace deploy} runs it. */
+    DEPLOYED;
 
     private static final Map<String, String> MINI_BATCHES = Map.of(
             "table.exec.mini-batch.enabled", "true",
@@ -54,13 +57,14 @@ public enum BenchEngine {
         return this == FLINK_MINIBATCH ? MINI_BATCHES : Map.of();
     }
 
-    /** Options of its JVM: of the native engine what the launcher has for it; Flink is faster with the JVM's own. */
+    /** Options of its JVM: of the native engine what the launcher has for it; Flink is faster with the JVM's own, and a cluster has those. */
     public List<String> jvmOptions() {
-        return isFlink() ? List.of() : NATIVE_OPTIONS;
+        return this == NATIVE ? NATIVE_OPTIONS : List.of();
     }
 
+    /** Whether Flink's own SQL operators run the query. */
     public boolean isFlink() {
-        return this != NATIVE;
+        return this == FLINK || this == FLINK_MINIBATCH;
     }
 
     public static BenchEngine of(String id) {

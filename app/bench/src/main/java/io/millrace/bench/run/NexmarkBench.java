@@ -1,19 +1,13 @@
 package io.millrace.bench.run;
 
-import io.millrace.backbone.TopicSpec;
-import io.millrace.backbone.Topics;
 import io.millrace.base.FileTrees;
 import io.millrace.bench.nexmark.EventInput;
 import io.millrace.bench.nexmark.NexmarkQuery;
-import io.millrace.bench.nexmark.SideInput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -24,13 +18,8 @@ public final class NexmarkBench {
     /** Another run of an engine is worth its time if it takes at most this share of the longest. */
     private static final double SHORT = 0.25;
 
-    private static final Duration TOPIC_TIMEOUT = Duration.ofSeconds(30);
-
     private final NexmarkSettings settings;
     private final Consumer<String> progress;
-
-    /** Where queries find their input, and what may be written to. */
-    private record Places(String bootstrapServers, Path sideInput, Path folder) {}
 
     /** @param progress told what is going on, a line at a time */
     public NexmarkBench(NexmarkSettings settings, Consumer<String> progress) {
@@ -70,28 +59,26 @@ public final class NexmarkBench {
     private void runQueries(
             EventInput input, String bootstrapServers, Path folder, Consumer<List<QueryResult>> listener)
             throws IOException, InterruptedException {
-        Path sideInput = folder.resolve("side-input.csv");
-        SideInput.write(sideInput);
-        Places places = new Places(bootstrapServers, sideInput, folder);
+        QueryRunner runner = new QueryRunner(settings, input, bootstrapServers, settings.workers(), folder, progress);
         RunSize sizing = new RunSize(settings.seconds(), settings.heap());
         for (NexmarkQuery query : settings.queries()) {
             List<QueryResult> results = new ArrayList<>();
             long events = settings.events();
             if (input == EventInput.MEMORY && settings.seconds() > 0 && query.isPlannable()) {
-                events = sizing.enough(runOne(query, input, BenchEngine.NATIVE, events, places));
+                events = sizing.enough(runner.run(query, BenchEngine.NATIVE, events, settings.workers()));
                 if (events / 4 > settings.events()) {
                     // Once more, since the JVM had not compiled all in so short a run.
-                    events = sizing.enough(runOne(query, input, BenchEngine.NATIVE, events / 4, places));
+                    events = sizing.enough(runner.run(query, BenchEngine.NATIVE, events / 4, settings.workers()));
                 }
             }
             for (BenchEngine engine : settings.engines()) {
-                results.add(runOne(query, input, engine, events, places));
+                results.add(runner.run(query, engine, events, settings.workers()));
             }
             double shortMillis = SHORT * longestMillis(results);
             for (int i = 0; i < results.size() - 1; i++) {
                 QueryResult first = results.get(i);
                 if (first.measured() != null && first.wallMillis() < shortMillis) {
-                    results.set(i, first.mean(runOne(query, input, first.engine(), events, places)));
+                    results.set(i, first.mean(runner.run(query, first.engine(), events, settings.workers())));
                 }
             }
             listener.accept(results);
@@ -100,63 +87,5 @@ public final class NexmarkBench {
 
     private static long longestMillis(List<QueryResult> results) {
         return results.stream().mapToLong(QueryResult::wallMillis).max().orElse(0);
-    }
-
-    private QueryResult runOne(NexmarkQuery query, EventInput input, BenchEngine engine, long events, Places places)
-            throws IOException, InterruptedException {
-        Path output = Files.createTempDirectory(places.folder(), "output");
-        Path state = places.folder().resolve("state");
-        String topic = query.id() + "-" + engine.id();
-        QueryRun run = new QueryRun(
-                query,
-                input,
-                engine,
-                events,
-                settings.workers(),
-                variables(events, places, output),
-                places.folder().resolve("plans").toString(),
-                output.toString(),
-                settings.isExactlyOnce()
-                        ? new QueryRun.Lasting(state.toString(), NativeJob.SNAPSHOT_MILLIS, topic)
-                        : null);
-        if (!query.isPlannable()) {
-            return unplannable(run);
-        }
-        if (!settings.isExactlyOnce()) {
-            return runOne(run, places.folder(), output);
-        }
-        try (Topics topics = new Topics(places.bootstrapServers(), TOPIC_TIMEOUT)) {
-            topics.create(TopicSpec.of(topic).withPartitions(settings.workers()));
-            QueryResult result = runOne(run, places.folder(), output);
-            topics.delete(topic);
-            FileTrees.delete(state);
-            return result;
-        }
-    }
-
-    private static QueryResult unplannable(QueryRun run) {
-        return QueryResult.problem(run, "Flink's planner does not take it: OVER aggregates cannot consume updates");
-    }
-
-    private Map<String, String> variables(long events, Places places, Path output) {
-        Map<String, String> variables = new HashMap<>();
-        variables.put("EVENTS", String.valueOf(events));
-        variables.put("EVENT_RATE", String.valueOf(settings.eventsPerSecond()));
-        variables.put("SPLITS", String.valueOf(settings.workers()));
-        variables.put("BOOTSTRAP_SERVERS", places.bootstrapServers());
-        variables.put("TOPIC", BrokerProcess.TOPIC);
-        variables.put("SIDE_INPUT", places.sideInput().toString());
-        variables.put("OUTPUT", output.toString());
-        return variables;
-    }
-
-    private QueryResult runOne(QueryRun run, Path folder, Path output) throws IOException, InterruptedException {
-        progress.accept(
-                run.query().id() + " " + run.input().id() + " " + run.engine().id() + " ...");
-        try {
-            return QueryProcess.start(run, settings.heap(), settings.jvmOptions(), settings.timeoutSeconds(), folder);
-        } finally {
-            FileTrees.delete(output);
-        }
     }
 }

@@ -18,6 +18,9 @@ public final class NexmarkReport {
     /** Ratios of the native engine to the better Flink, by input. */
     private final Map<EventInput, List<Ratios>> ratios = new EnumMap<>(EventInput.class);
 
+    /** CPU time of the deployed job to that of each other engine, for each query that both have run. */
+    private final Map<BenchEngine, List<Double>> deployedRatios = new EnumMap<>(BenchEngine.class);
+
     private boolean isAllEqual = true;
 
     /**
@@ -90,7 +93,32 @@ public final class NexmarkReport {
                             ratio(results, true).orElse(Double.NaN),
                             memoryRatio(results).orElse(Double.NaN)));
         }
+        results.stream()
+                .filter(result -> result.engine() == BenchEngine.DEPLOYED)
+                .forEach(deployed -> text.append(addDeployed(deployed, results)));
         return text.toString();
+    }
+
+    /** The line that compares the CPU time of a deployed job with that of the other engines; empty if there are none. */
+    private String addDeployed(QueryResult deployed, List<QueryResult> all) {
+        List<String> parts = new ArrayList<>();
+        for (QueryResult other : all) {
+            if (other.engine() != BenchEngine.DEPLOYED && other.measured() != null && deployed.measured() != null) {
+                double ratio = other.eventsPerCpuSecond() / deployed.eventsPerCpuSecond();
+                deployedRatios
+                        .computeIfAbsent(other.engine(), first -> new ArrayList<>())
+                        .add(ratio);
+                parts.add(
+                        String.format(Locale.ROOT, "to %s %.2f", other.engine().id(), ratio));
+            }
+        }
+        return parts.isEmpty()
+                ? ""
+                : String.format(
+                        Locale.ROOT,
+                        "%-11s CPU time of deployed %s\n",
+                        deployed.query().id(),
+                        String.join(", ", parts));
     }
 
     private static String problem(QueryResult result) {
@@ -114,7 +142,7 @@ public final class NexmarkReport {
     }
 
     private String measured(QueryResult result, QueryResult.Measured measured, List<QueryResult> all) {
-        boolean isNative = !result.engine().isFlink();
+        boolean isNative = result.engine() == BenchEngine.NATIVE;
         return line(
                 result.query().id(),
                 result.input().id(),
@@ -124,7 +152,9 @@ public final class NexmarkReport {
                 seconds(measured.cpuMillis()),
                 seconds(measured.processCpuMillis()),
                 String.format(Locale.ROOT, "%.0f", result.eventsPerCpuSecond()),
-                String.format(Locale.ROOT, "%.0f", result.secondHalfEventsPerCpuSecond()),
+                result.engine() == BenchEngine.DEPLOYED
+                        ? ""
+                        : String.format(Locale.ROOT, "%.0f", result.secondHalfEventsPerCpuSecond()),
                 measured.peakMemoryBytes() / MEBIBYTE,
                 measured.heapBytes() / MEBIBYTE,
                 measured.content().rows(),
@@ -141,14 +171,15 @@ public final class NexmarkReport {
         return ratio.isPresent() ? String.format(Locale.ROOT, "%.2f", ratio.getAsDouble()) : "";
     }
 
-    /** Whether a result is that of Flink: the first of Flink's that there is. */
+    /** Whether a result is that of Flink: the first of Flink's that there is, or else the native engine's. */
     private String comparison(QueryResult result, QueryResult.Measured measured, List<QueryResult> all) {
         if (result.query().result() == NexmarkQuery.Result.DEPENDS_ON_CLOCK) {
             return "(clock)";
         }
+        boolean hasFlink = all.stream().anyMatch(other -> other.engine().isFlink() && other.measured() != null);
         for (QueryResult other : all) {
             QueryResult.Measured reference = other.measured();
-            if (other.engine().isFlink() && reference != null) {
+            if ((hasFlink ? other.engine().isFlink() : other.engine() == BenchEngine.NATIVE) && reference != null) {
                 if (other.engine() == result.engine()) {
                     return "";
                 }
@@ -168,7 +199,7 @@ public final class NexmarkReport {
             double speed = secondHalf ? result.secondHalfEventsPerCpuSecond() : result.eventsPerCpuSecond();
             if (result.engine().isFlink()) {
                 flink = Math.max(flink, speed);
-            } else {
+            } else if (result.engine() == BenchEngine.NATIVE) {
                 ours = speed;
             }
         }
@@ -184,7 +215,7 @@ public final class NexmarkReport {
                 double bytes = result.measured().peakMemoryBytes();
                 if (result.engine().isFlink()) {
                     flink = Math.min(flink, bytes);
-                } else {
+                } else if (result.engine() == BenchEngine.NATIVE) {
                     ours = bytes;
                 }
             }
@@ -212,6 +243,18 @@ public final class NexmarkReport {
                     halves.length == 0 ? Double.NaN : halves[0],
                     geometricMean(memories),
                     memories.length == 0 ? Double.NaN : memories[memories.length - 1]));
+        });
+        deployedRatios.forEach((engine, all) -> {
+            double[] sorted =
+                    all.stream().mapToDouble(Double::doubleValue).sorted().toArray();
+            text.append(String.format(
+                    Locale.ROOT,
+                    "CPU time of deployed to %s, %d queries: %.2f (from %.2f to %.2f); geometric mean%n",
+                    engine.id(),
+                    sorted.length,
+                    geometricMean(sorted),
+                    sorted[0],
+                    sorted[sorted.length - 1]));
         });
         return text.toString();
     }

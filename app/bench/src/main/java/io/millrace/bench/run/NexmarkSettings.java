@@ -2,6 +2,7 @@ package io.millrace.bench.run;
 
 import io.millrace.bench.nexmark.EventInput;
 import io.millrace.bench.nexmark.NexmarkQuery;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -16,6 +17,7 @@ import java.util.List;
  * @param heap largest heap of each engine's process, such as {@code 4g}
  * @param jvmOptions further options of these processes
  * @param timeoutSeconds a query that runs longer is stopped, and shown as failed
+ * @param rocksDbJars Flink's RocksDB backend, for {@link BenchEngine#DEPLOYED}; empty to checkpoint from the heap
  */
 public record NexmarkSettings(
         List<NexmarkQuery> queries,
@@ -28,11 +30,13 @@ public record NexmarkSettings(
         int workers,
         String heap,
         List<String> jvmOptions,
-        long timeoutSeconds) {
+        long timeoutSeconds,
+        List<Path> rocksDbJars) {
     public NexmarkSettings {
         queries = List.copyOf(queries);
         inputs = List.copyOf(inputs);
         engines = List.copyOf(engines);
         jvmOptions = List.copyOf(jvmOptions);
+        rocksDbJars = List.copyOf(rocksDbJars);
     }
 }

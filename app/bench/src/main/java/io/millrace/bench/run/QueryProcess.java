@@ -12,14 +12,11 @@ import io.millrace.engine.graph.Graph;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
+import io.millrace.planner.Script;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** Runs one query on one engine and measures it; the main class of a process of its own. */
 public final class QueryProcess {
@@ -38,42 +35,6 @@ public final class QueryProcess {
         System.exit(0);
     }
 
-    /**
-     * Runs a query in a process of its own.
-     *
-     * @param heap its largest heap, such as {@code 4g}
-     * @param jvmOptions further options of its JVM
-     * @param timeoutSeconds after which it is stopped, and has failed
-     * @param folder for the files through which the two talk
-     */
-    static QueryResult start(QueryRun run, String heap, List<String> jvmOptions, long timeoutSeconds, Path folder)
-            throws IOException, InterruptedException {
-        plan(run);
-        ObjectMapper json = Json.mapper();
-        Path request = folder.resolve("run.json");
-        Path answer = folder.resolve("result.json");
-        Files.deleteIfExists(answer);
-        json.writeValue(request.toFile(), run);
-        List<String> options = new ArrayList<>(run.engine().jvmOptions());
-        options.addAll(jvmOptions);
-        options.add(0, "-Xmx" + heap);
-        Process process = ChildJvm.start(
-                QueryProcess.class,
-                options,
-                List.of(request.toString(), answer.toString()),
-                ProcessBuilder.Redirect.DISCARD);
-        try {
-            if (!process.waitFor(timeoutSeconds, TimeUnit.SECONDS)) {
-                return QueryResult.problem(run, "stopped after " + timeoutSeconds + " s");
-            }
-        } finally {
-            process.destroyForcibly();
-        }
-        return Files.exists(answer)
-                ? json.readValue(answer.toFile(), QueryResult.class)
-                : QueryResult.problem(run, "its process ended with exit code " + process.exitValue());
-    }
-
     /** Plans and runs a query in this process. What makes it fail is in the result. */
     static QueryResult run(QueryRun run) throws InterruptedException, IOException {
         try {
@@ -86,13 +47,17 @@ public final class QueryProcess {
     }
 
     static PlannedScript plan(QueryRun run) {
+        return plan(run, run.query().script(run.input(), run.topic(), run.variables()));
+    }
+
+    static PlannedScript plan(QueryRun run, Script script) {
         Map<String, String> configuration = new HashMap<>(run.engine().configuration());
-        if (run.lasting() != null && run.engine().isFlink()) {
+        if (run.lasting() != null && run.engine() != BenchEngine.NATIVE) {
             configuration.put("execution.checkpointing.interval", FLINK_COMMITS);
         }
         PlannerOptions options =
                 PlannerOptions.defaults().withConfiguration(configuration).withCacheDirectory(Path.of(run.planCache()));
-        return Planner.plan(run.query().script(run.input(), run.topic(), run.variables()), options);
+        return Planner.plan(script, options);
     }
 
     private static QueryResult measure(QueryRun run, PlannedScript planned) throws InterruptedException, IOException {
@@ -101,10 +66,12 @@ public final class QueryProcess {
         Job job;
         long startNanos;
         long startCpuNanos;
-        if (run.engine().isFlink()) {
+        if (run.engine() != BenchEngine.NATIVE) {
             // Translating the plan into operators is not held against either engine; Flink does it by its planner, and
             // submits the job in the same call.
-            job = FlinkJob.start(planned, run.workers());
+            job = run.engine().isFlink()
+                    ? FlinkJob.start(planned, run.workers())
+                    : DeployedJob.start(run.broker(), run.workers());
             startNanos = System.nanoTime();
             startCpuNanos = ProcessUsage.cpuNanos();
         } else {
@@ -132,7 +99,8 @@ public final class QueryProcess {
                     ProcessUsage.peakMemoryBytes(),
                     ProcessUsage.heapBytes(),
                     ProcessUsage.collectionMillis(),
-                    content(run));
+                    content(run),
+                    job instanceof DeployedJob deployed ? deployed.bytesBetweenTasks() : null);
             return new QueryResult(run.query(), run.input(), run.engine(), run.events(), null, measured);
         }
     }
@@ -150,9 +118,6 @@ public final class QueryProcess {
         String topic = run.topic();
         return topic == null
                 ? Checksums.take(run.query().sink())
-                : TopicChecksum.of(
-                        run.variables().get("BOOTSTRAP_SERVERS"),
-                        topic,
-                        run.query().changesRows());
+                : TopicChecksum.of(run.broker(), topic, run.query().changesRows());
     }
 }

@@ -26,11 +26,12 @@ public record QueryResult(
      * @param wallMillis from the start of the job to its end; planning and the start of the engine's process are before it
      * @param cpuMillis CPU time of the process in that time, all threads: compilation and garbage collection as well
      * @param processCpuMillis CPU time of the process from its start to its end
-     * @param secondHalf the part of the job after half of the input was read
+     * @param secondHalf the part of the job after half of the input was read; empty for a deployed job
      * @param peakMemoryBytes the most memory that the process had (VmHWM); 0 where the system does not say
      * @param heapBytes the most heap that the JVM had committed
      * @param collectionMillis time in garbage collections
      * @param content what the query wrote
+     * @param bytesBetweenTasks what the tasks of a deployed job sent each other; null for other engines
      */
     public record Measured(
             long wallMillis,
@@ -40,8 +41,9 @@ public record QueryResult(
             long peakMemoryBytes,
             long heapBytes,
             long collectionMillis,
-            Checksum content) {
-        /** The means of times, the peaks of memory; what this one wrote. */
+            Checksum content,
+            @Nullable Long bytesBetweenTasks) {
+        /** The means of times, the peaks of memory; what this one wrote and sent. */
         private Measured mean(Measured other) {
             return new Measured(
                     (wallMillis + other.wallMillis) / 2,
@@ -51,7 +53,8 @@ public record QueryResult(
                     Math.max(peakMemoryBytes, other.peakMemoryBytes),
                     Math.max(heapBytes, other.heapBytes),
                     (collectionMillis + other.collectionMillis) / 2,
-                    content);
+                    content,
+                    bytesBetweenTasks);
         }
     }
 

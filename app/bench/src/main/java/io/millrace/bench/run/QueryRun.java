@@ -3,6 +3,7 @@ package io.millrace.bench.run;
 import io.millrace.bench.nexmark.EventInput;
 import io.millrace.bench.nexmark.NexmarkQuery;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,11 @@ public record QueryRun(
 
     public QueryRun {
         variables = Map.copyOf(variables);
+    }
+
+    /** The address of the broker, for a run that reads from Kafka. */
+    String broker() {
+        return Objects.requireNonNull(variables.get("BOOTSTRAP_SERVERS"));
     }
 
     /** The topic that results go to; null if there is none. */

@@ -69,7 +69,9 @@ public final class SnapshotsBench {
                 folder.resolve("plans").toString(),
                 folder.toString(),
                 lasting);
-        QueryResult result = QueryProcess.start(run, settings.heap(), settings.jvmOptions(), TIMEOUT_SECONDS, folder);
+        QueryProcess.plan(run);
+        QueryResult result = new EngineProcesses(settings.heap(), settings.jvmOptions(), TIMEOUT_SECONDS, folder)
+                .run(run, List.of());
         FileTrees.delete(state);
         return result;
     }

@@ -16,16 +16,19 @@ public final class RocksDbJars {
 
     private RocksDbJars() {}
 
-    /** @throws MillraceException if one is missing; it says how to get them */
-    public static List<Path> in(Path folder) throws IOException {
+    /**
+     * @param otherwise what the user can do without them, as a clause
+     * @throws MillraceException if one is missing; it says how to get them
+     */
+    public static List<Path> in(Path folder, String otherwise) throws IOException {
         List<Path> jars = new ArrayList<>();
         for (String artifact : ARTIFACTS) {
-            jars.add(find(folder, artifact.split(":")[1]));
+            jars.add(find(folder, artifact.split(":")[1], otherwise));
         }
         return jars;
     }
 
-    private static Path find(Path folder, String name) throws IOException {
+    private static Path find(Path folder, String name, String otherwise) throws IOException {
         if (Files.isDirectory(folder)) {
             try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, name + "-*.jar")) {
                 for (Path file : files) {
@@ -33,8 +36,7 @@ public final class RocksDbJars {
                 }
             }
         }
-        StringBuilder hint = new StringBuilder(
-                "Fetch two jars (53 MB) from Maven Central, or leave Flink out with --engines native:");
+        StringBuilder hint = new StringBuilder("Fetch two jars (53 MB) from Maven Central, or " + otherwise + ":");
         ARTIFACTS.forEach(artifact ->
                 hint.append("\n  mvn dependency:copy -DoutputDirectory=" + folder + " -Dartifact=" + artifact));
         throw new MillraceException(

@@ -43,7 +43,8 @@ class QueryResultTest {
                 memory,
                 memory,
                 0,
-                new Checksum(1, sum, 1));
+                new Checksum(1, sum, 1),
+                null);
         return new QueryResult(NexmarkQuery.Q0, EventInput.MEMORY, BenchEngine.NATIVE, 100, null, measured);
     }
 }

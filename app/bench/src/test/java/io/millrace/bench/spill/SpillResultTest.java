@@ -24,10 +24,11 @@ class SpillResultTest {
     @Test
     void aMissingJarIsNamed(@TempDir Path folder) throws Exception {
         Path backend = Files.createFile(folder.resolve("flink-statebackend-rocksdb-2.3.0.jar"));
-        assertThatThrownBy(() -> RocksDbJars.in(folder)).hasMessageContaining(folder + " has no jar of frocksdbjni");
+        assertThatThrownBy(() -> RocksDbJars.in(folder, "do without"))
+                .hasMessageContaining(folder + " has no jar of frocksdbjni");
 
         Path natives = Files.createFile(folder.resolve("frocksdbjni-8.10.0-ververica-1.0.jar"));
-        assertThat(RocksDbJars.in(folder)).containsExactly(backend, natives);
+        assertThat(RocksDbJars.in(folder, "do without")).containsExactly(backend, natives);
     }
 
     private static SpillResult result(Checksum inMemory, Checksum flink) {

@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
             BenchNexmarkCommand.class,
             BenchLatencyCommand.class,
             BenchScalingCommand.class,
+            BenchTasksCommand.class,
             BenchSqlCommand.class,
             BenchRecoveryCommand.class,
             BenchEditCommand.class,

@@ -46,23 +46,9 @@ final class BenchNexmarkCommand implements Callable<Integer> {
             names = "--source",
             paramLabel = "SOURCE",
             defaultValue = "both",
-            description = "kafka: JSON in a topic; memory: generated in the process; both. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "kafka: JSON in a topic; memory: generated in the process; both. Default: ${DEFAULT-VALUE}. The engine 'deployed' and --exactly-once read only from Kafka.")
     private From source = From.BOTH;
-
-    @Option(
-            names = "--exactly-once",
-            description = {
-                "From Kafka to Kafka: use durable state and write results in transactions; Flink commits every"
-                        + " second. The committed events in the topics are compared. q10 writes files."
-            })
-    private boolean isExactlyOnce;
-
-    @Option(
-            names = "--events",
-            paramLabel = "N",
-            defaultValue = "5000000",
-            description = "Events that every query reads. Default: ${DEFAULT-VALUE}.")
-    private long events;
 
     @Option(
             names = "--seconds",
@@ -75,19 +61,8 @@ final class BenchNexmarkCommand implements Callable<Integer> {
             })
     private long seconds;
 
-    @Option(
-            names = "--event-rate",
-            paramLabel = "N",
-            defaultValue = "10000",
-            description = "Events per second of event time. Default: ${DEFAULT-VALUE}.")
-    private long eventRate;
-
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            defaultValue = "900",
-            description = "Timeout for each query. Default: ${DEFAULT-VALUE}.")
-    private long timeoutSeconds;
+    @Mixin
+    private BenchNexmarkOptions nexmark = new BenchNexmarkOptions();
 
     @Mixin
     private BenchEngineOption compared = new BenchEngineOption();
@@ -97,32 +72,30 @@ final class BenchNexmarkCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (events < 1 || eventRate < 1 || seconds < 0) {
-            throw new MillraceException(
-                    ErrorCode.USAGE, "--events and --event-rate must be at least 1, --seconds at least 0", null, null);
+        if (seconds < 0) {
+            throw new MillraceException(ErrorCode.USAGE, "--seconds must be at least 0");
         }
-        if (isExactlyOnce && source == From.MEMORY) {
+        List<BenchEngine> engines =
+                compared.anyEngines(BenchEngine.NATIVE, BenchEngine.FLINK, BenchEngine.FLINK_MINIBATCH);
+        boolean needsKafka = nexmark.isExactlyOnce() || engines.contains(BenchEngine.DEPLOYED);
+        if (needsKafka && source == From.MEMORY) {
             throw new MillraceException(
-                    ErrorCode.USAGE, "--exactly-once reads from Kafka, not from memory", null, null);
+                    ErrorCode.USAGE,
+                    (nexmark.isExactlyOnce() ? "--exactly-once" : "The engine 'deployed'")
+                            + " reads from Kafka, not from memory");
         }
-        NexmarkSettings settings = new NexmarkSettings(
+        NexmarkSettings settings = nexmark.settings(
                 queries.isEmpty()
                         ? List.of(NexmarkQuery.values())
                         : queries.stream().map(NexmarkQuery::of).toList(),
-                switch (isExactlyOnce ? From.KAFKA : source) {
+                switch (needsKafka ? From.KAFKA : source) {
                     case KAFKA -> List.of(EventInput.KAFKA);
                     case MEMORY -> List.of(EventInput.MEMORY);
                     case BOTH -> List.of(EventInput.KAFKA, EventInput.MEMORY);
                 },
-                compared.engines(BenchEngine.values()),
-                isExactlyOnce,
-                events,
+                engines,
                 seconds,
-                eventRate,
-                options.workers(),
-                options.heap(),
-                options.jvmOptions(),
-                timeoutSeconds);
+                options);
         Terminal terminal = new Terminal();
         NexmarkReport report = new NexmarkReport();
         List<QueryResult> all = new ArrayList<>();

@@ -103,7 +103,7 @@ final class BenchSpillCommand implements Callable<Integer> {
                 options.workers(),
                 options.heap(),
                 options.jvmOptions(),
-                needsFlink ? RocksDbJars.in(rocksDb) : List.of());
+                needsFlink ? RocksDbJars.in(rocksDb, "leave Flink out with --engines native") : List.of());
         try (SpillBench bench = new SpillBench(settings)) {
             if (!bench.isCacheLimited()) {
                 System.out.println("The page cache is not limited, so state may never be read from the disk."
