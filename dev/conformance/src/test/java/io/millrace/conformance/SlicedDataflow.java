@@ -144,7 +144,7 @@ final class SlicedDataflow implements AutoCloseable {
         int deadLetters = 0;
         for (Placed each : slices) {
             each.slice().followExchanges(watermarks);
-            written.addAll(each.slice().run(epoch, clockMillis, (level, lane, message) -> sliceAt(level, lane)
+            written.addAll(each.slice().run(epoch, clockMillis, (level, lane, size, message) -> sliceAt(level, lane)
                     .receive(lane, ByteBuffer.wrap(message))));
             deadLetters += each.slice().takeDeadLetters().size();
         }

@@ -11,12 +11,13 @@ import java.util.function.Consumer;
  * Packs the {@link Message}s of one task into frames for the next stage, and reads them there. The host has to bring each frame to the task
  * that has its {@linkplain #laneOf lane}, in order.
  *
- * <p>A frame is the lane (int), a weight (int), and messages: type (byte), stage (short), pipeline (short), length (int) and body. The last
+ * <p>A frame is the lane (int), a weight (int), its rows (int), and messages: type (byte), stage (short), pipeline (short), rows (int), length (int) and body. The last
  * frame of a round for each lane has the number of the sender's lanes as its weight, and all others 0.
  */
 public final class Frames {
-    private static final int HEADER_BYTES = 2 * Integer.BYTES;
-    private static final int MESSAGE_HEADER_BYTES = 1 + 2 * Short.BYTES + Integer.BYTES;
+    private static final int ROWS_AT = 2 * Integer.BYTES;
+    private static final int HEADER_BYTES = 3 * Integer.BYTES;
+    private static final int MESSAGE_HEADER_BYTES = 1 + 2 * Short.BYTES + 2 * Integer.BYTES;
     private static final int FULL_BYTES = 256 << 10;
     private static final int FIRST_BYTES = 1 << 10;
     private static final Message.Type[] TYPES = Message.Type.values();
@@ -35,6 +36,10 @@ public final class Frames {
         return ByteBuffer.wrap(frame).getInt();
     }
 
+    public static int rowsOf(byte[] frame) {
+        return ByteBuffer.wrap(frame).getInt(ROWS_AT);
+    }
+
     static int weightOf(byte[] frame) {
         return ByteBuffer.wrap(frame).getInt(Integer.BYTES);
     }
@@ -46,8 +51,9 @@ public final class Frames {
             Message.Type type = TYPES[in.get()];
             int stage = in.getShort();
             int pipeline = in.getShort();
+            int rows = in.getInt();
             int length = in.getInt();
-            messages.add(new Message(type, stage, pipeline, in.slice(in.position(), length)));
+            messages.add(new Message(type, stage, pipeline, rows, in.slice(in.position(), length)));
             in.position(in.position() + length);
         }
         return messages;
@@ -64,9 +70,11 @@ public final class Frames {
                     .put(buffer.flip());
             byLane[lane] = buffer;
         }
-        buffer.put((byte) message.type().ordinal())
+        buffer.putInt(ROWS_AT, buffer.getInt(ROWS_AT) + message.rows())
+                .put((byte) message.type().ordinal())
                 .putShort((short) message.stage())
                 .putShort((short) message.pipeline())
+                .putInt(message.rows())
                 .putInt(message.body().remaining())
                 .put(message.body().duplicate());
         if (buffer.position() >= FULL_BYTES) {
@@ -94,6 +102,7 @@ public final class Frames {
                 byLane[lane].putInt(0, lane).putInt(Integer.BYTES, weight).flip();
         byte[] frame = Message.rest(buffer);
         byLane[lane] = (buffer.capacity() > 2 * FULL_BYTES ? ByteBuffer.allocate(FIRST_BYTES) : buffer.clear())
+                .putInt(ROWS_AT, 0)
                 .position(HEADER_BYTES);
         out.accept(frame);
     }

@@ -145,8 +145,11 @@ final class HostedSlice implements AutoCloseable {
         List<GraphSlice.SinkRows> written = slice.run(
                 plan.pipeline(pipeline).position().epoch() + tick.epoch(),
                 tick.clockMillis(),
-                (level, lane, body) -> context.frames()
-                        .send(lane, Message.of(Message.Type.SLICE, plan.stageOf(pipeline, level), pipeline, body)));
+                (level, lane, rows, body) -> context.frames()
+                        .send(
+                                lane,
+                                Message.of(Message.Type.SLICE, plan.stageOf(pipeline, level), pipeline, body)
+                                        .withRows(rows)));
         output.sendDeadLetters(tick.epoch(), input == null ? slice.takeDeadLetters() : input.takeDeadLetters(slice));
         written.forEach(rows -> output.send(tick.epoch(), rows));
         output.sendTimes(slice);
@@ -181,6 +184,7 @@ final class HostedSlice implements AutoCloseable {
         context.sendToTail(
                 Message.Type.PROGRESS,
                 pipeline,
+                0,
                 ByteBuffer.allocate(Integer.BYTES + json.length)
                         .putInt(context.sliceId())
                         .put(json)

@@ -10,8 +10,9 @@ import java.nio.ByteBuffer;
  *
  * @param stage that of the receiver
  * @param pipeline its index in the job, if the message is about one
+ * @param rows how many the body has; only for metrics
  */
-record Message(Type type, int stage, int pipeline, ByteBuffer body) {
+record Message(Type type, int stage, int pipeline, int rows, ByteBuffer body) {
     enum Type {
         /** A {@link Tick} as JSON. */
         TICK,
@@ -31,7 +32,11 @@ record Message(Type type, int stage, int pipeline, ByteBuffer body) {
     }
 
     static Message of(Type type, int stage, int pipeline, byte[] body) {
-        return new Message(type, stage, pipeline, ByteBuffer.wrap(body));
+        return new Message(type, stage, pipeline, 0, ByteBuffer.wrap(body));
+    }
+
+    Message withRows(int count) {
+        return new Message(type, stage, pipeline, count, body);
     }
 
     static byte[] json(Object value) {

@@ -50,13 +50,14 @@ final class SliceOutput {
         for (Batch batch : rows.batches()) {
             for (TableLink link : links) {
                 if (link.columnsBySink().containsKey(sink)) {
-                    sendToReader(link, Message.Type.LINK_ROWS, LinkedInput.rows(link, rows, batch, codec));
+                    sendToReader(
+                            link, Message.Type.LINK_ROWS, batch.size(), LinkedInput.rows(link, rows, batch, codec));
                 }
             }
             if (plan.isSinkDivided(pipeline, sink)) {
                 context.deliveries().add(lane, PendingOutput.rows(pipeline, sink, epoch, batch, codec));
             } else if (changes == null) {
-                sendToTail(PendingOutput.rows(pipeline, sink, epoch, batch, codec));
+                sendToTail(sink, epoch, batch);
             } else if (!changes.add(epoch, batch)) {
                 flush(sink, changes);
             }
@@ -70,7 +71,8 @@ final class SliceOutput {
             for (int sink : link.columnsBySink().keySet()) {
                 Watermarks.Summary time = times.computeIfAbsent(sink, slice::sinkTime);
                 if (!time.equals(sentTimes.getOrDefault(sink, Watermarks.Summary.NONE))) {
-                    sendToReader(link, Message.Type.LINK_TIME, LinkedInput.time(link, sink, context.sliceId(), time));
+                    sendToReader(
+                            link, Message.Type.LINK_TIME, 0, LinkedInput.time(link, sink, context.sliceId(), time));
                 }
             }
         }
@@ -81,7 +83,8 @@ final class SliceOutput {
         FailedEvents.check(plan.graph(pipeline), letters);
         if (!letters.isEmpty()) {
             deadLetters += letters.size();
-            sendToTail(PendingOutput.deadLetters(pipeline, epoch, letters));
+            context.sendToTail(
+                    Message.Type.OUTPUT, pipeline, letters.size(), PendingOutput.deadLetters(pipeline, epoch, letters));
         }
     }
 
@@ -95,19 +98,19 @@ final class SliceOutput {
     }
 
     private void flush(int sink, LastChanges changes) {
-        changes.take()
-                .forEach(change ->
-                        sendToTail(PendingOutput.rows(pipeline, sink, change.epoch(), change.batch(), codec)));
+        changes.take().forEach(change -> sendToTail(sink, change.epoch(), change.batch()));
     }
 
-    private void sendToReader(TableLink link, Message.Type type, byte[] body) {
+    private void sendToReader(TableLink link, Message.Type type, int rows, byte[] body) {
         context.frames()
                 .send(
                         plan.laneOfSource(link.reader(), link.source()),
-                        Message.of(type, plan.stageOf(link.reader(), 0), link.reader(), body));
+                        Message.of(type, plan.stageOf(link.reader(), 0), link.reader(), body)
+                                .withRows(rows));
     }
 
-    private void sendToTail(byte[] entry) {
-        context.sendToTail(Message.Type.OUTPUT, pipeline, entry);
+    private void sendToTail(int sink, long epoch, Batch batch) {
+        context.sendToTail(
+                Message.Type.OUTPUT, pipeline, batch.size(), PendingOutput.rows(pipeline, sink, epoch, batch, codec));
     }
 }

@@ -49,8 +49,10 @@ public final class Stage extends JobTask {
         }
 
         /** By way of its own lanes, which are usually in the same slot in the later stages. */
-        void sendToTail(Message.Type type, int pipeline, byte[] body) {
-            frames.send(lanes.first(), Message.of(type, plan.stageCount(), pipeline, body));
+        void sendToTail(Message.Type type, int pipeline, int rows, byte[] body) {
+            frames.send(
+                    lanes.first(),
+                    Message.of(type, plan.stageCount(), pipeline, body).withRows(rows));
         }
     }
 

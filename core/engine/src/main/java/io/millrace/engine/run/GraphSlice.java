@@ -45,7 +45,8 @@ public final class GraphSlice implements AutoCloseable {
     /** Carries messages to the slice of a higher level that has a lane. */
     @FunctionalInterface
     public interface Channel {
-        void send(int level, int lane, byte[] message);
+        /** @param rows how many the message has */
+        void send(int level, int lane, int rows, byte[] message);
     }
 
     /**

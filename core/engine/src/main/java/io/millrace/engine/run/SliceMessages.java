@@ -92,6 +92,7 @@ final class SliceMessages {
             receiver.drainInbox((batch, input) -> channel.send(
                     graph.level(node),
                     laneOf(receiver.id().shard()),
+                    batch.size(),
                     codec.encode(1 + 2 * Integer.BYTES, batch)
                             .put(FORWARD_ROWS)
                             .putInt(node)
@@ -104,7 +105,7 @@ final class SliceMessages {
             if (!time.equals(sent)) {
                 byte[] message = timeMessage(FORWARD_TIME, sender.node().index(), sliceId, time);
                 levelsAbove(sender.node().index())
-                        .forEach(level -> channel.send(level, laneOf(sender.id().shard()), message));
+                        .forEach(level -> channel.send(level, laneOf(sender.id().shard()), 0, message));
             }
             return time;
         });
@@ -119,11 +120,12 @@ final class SliceMessages {
         for (int shard = 0; shard < instances.shards(); shard++) {
             int lane = laneOf(shard);
             exchange.drainBySender(
-                    shard, (sender, batch) -> channel.send(level, lane, rowsMessage(index, sender, batch)));
+                    shard,
+                    (sender, batch) -> channel.send(level, lane, batch.size(), rowsMessage(index, sender, batch)));
         }
         // Also to the lanes without a shard: each keeps the exchange's watermark.
         for (int lane = 0; timeMessage != null && lane < placement.lanes().total(); lane++) {
-            channel.send(level, lane, timeMessage);
+            channel.send(level, lane, 0, timeMessage);
         }
     }
 

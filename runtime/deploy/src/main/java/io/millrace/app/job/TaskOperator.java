@@ -1,6 +1,7 @@
 package io.millrace.app.job;
 
 import io.millrace.engine.job.BlobStore;
+import io.millrace.engine.job.Frames;
 import io.millrace.engine.job.JobPlan;
 import io.millrace.engine.job.JobTask;
 import io.millrace.engine.job.Stage;
@@ -18,6 +19,8 @@ import org.apache.flink.api.common.state.MapStateDescriptor;
 import org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.configuration.TaskManagerOptions;
+import org.apache.flink.metrics.Counter;
+import org.apache.flink.runtime.metrics.groups.TaskIOMetricGroup;
 import org.apache.flink.runtime.state.KeyGroupRange;
 import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
 import org.apache.flink.runtime.state.StateInitializationContext;
@@ -119,7 +122,21 @@ final class TaskOperator extends AbstractStreamOperator<byte[]> implements OneIn
                         plan.lanes().total()),
                 store,
                 Submission.budgetOfSlot(info.getIndexOfThisSubtask(), slots),
-                frame -> output.collect(new StreamRecord<>(frame)));
+                this::emit);
+    }
+
+    private void emit(byte[] frame) {
+        output.collect(new StreamRecord<>(frame));
+        countRows(taskMetrics().getNumRecordsOutCounter(), frame);
+    }
+
+    /** Flink has counted the frame as one record. Its page is to show rows. */
+    private static void countRows(Counter records, byte[] frame) {
+        records.inc(Frames.rowsOf(frame) - 1L);
+    }
+
+    private TaskIOMetricGroup taskMetrics() {
+        return getContainingTask().getEnvironment().getMetricGroup().getIOMetricGroup();
     }
 
     private JobTask task() {
@@ -128,6 +145,7 @@ final class TaskOperator extends AbstractStreamOperator<byte[]> implements OneIn
 
     @Override
     public void processElement(StreamRecord<byte[]> frame) throws Exception {
+        countRows(taskMetrics().getNumRecordsInCounter(), frame.getValue());
         task().receive(frame.getValue());
     }
 
