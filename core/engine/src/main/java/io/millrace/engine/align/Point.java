@@ -40,15 +40,27 @@ record Point(
 
     /** The name of an observed partition as other pipelines have it; any other key as it is. */
     static String plainKeyOf(String key) {
-        return key.startsWith(OBSERVED) ? key.substring(OBSERVED.length()) : key;
+        return key.startsWith(OBSERVED) ? plainKeyOf(key.substring(OBSERVED.length())) : key;
     }
 
-    /** Adds a frontier to another one; false if they disagree. Of two observed offsets, the smaller one counts. */
+    /** Whether it includes a partition up to different offsets by different ways, one of which leads through a job. */
+    boolean isMixed() {
+        return frontier.entrySet().stream()
+                .anyMatch(entry -> entry.getKey().startsWith(OBSERVED)
+                        && !entry.getValue()
+                                .equals(frontier.getOrDefault(
+                                        entry.getKey().substring(OBSERVED.length()), entry.getValue())));
+    }
+
+    /** Adds a frontier to another one; false if they disagree. Of two observed offsets, the smaller one counts; the other one is kept as observed twice. */
     static boolean merge(Map<String, Long> frontier, Map<String, Long> into) {
         for (Map.Entry<String, Long> entry : frontier.entrySet()) {
             Long other = into.putIfAbsent(entry.getKey(), entry.getValue());
             if (other != null && entry.getKey().startsWith(OBSERVED)) {
                 into.put(entry.getKey(), Math.min(other, entry.getValue()));
+                if (!other.equals(entry.getValue())) {
+                    into.merge(observedKeyOf(entry.getKey()), Math.max(other, entry.getValue()), Math::max);
+                }
             } else if (other != null && !other.equals(entry.getValue())) {
                 return false;
             }

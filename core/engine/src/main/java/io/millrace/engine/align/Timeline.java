@@ -153,6 +153,13 @@ public final class Timeline {
         return writer != null && versionsOf(writer).stream().anyMatch(Member::showsPartialResults);
     }
 
+    /** Whether a table combines rows of a job with others that come from another point of the same source. */
+    public synchronized boolean mixesPoints(String topic) {
+        String writer = writerOf(topic);
+        Point last = writer == null ? null : history(writer).last();
+        return last != null && last.isMixed();
+    }
+
     /** Starts to read tables at one point; see {@link Read}. */
     public Read read(Set<String> topics) {
         return new Read(this, topics);

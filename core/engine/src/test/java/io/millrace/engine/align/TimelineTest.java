@@ -14,11 +14,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Random graphs of pipelines take turns on one timeline, at different speeds and with crashes. Each table remembers which offsets of
@@ -74,6 +76,55 @@ class TimelineTest {
                     .isEqualTo(ends.get(source)));
             assertThat(pipeline.member.isWaiting()).isFalse();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTableOverAJobAndAnotherReaderOfItsSourceSaysWhenTheyDiffer(boolean isOtherInAJob) {
+        ends.put("a", 0L);
+        pipelines.put("hosted", new Pipeline("hosted", List.of("a")));
+        pipelines.put("other", new Pipeline("other", List.of("a")));
+        pipelines.put("both", new Pipeline("both", List.of("hosted", "other")));
+        pipelines.values().forEach(each -> timeline.declare(each.name, Set.of(each.name), Set.copyOf(each.inputs)));
+        Pipeline both = pipelines.get("both");
+        both.start();
+        LongConsumer hosted = jobOf("hosted");
+        LongConsumer other = isOtherInAJob ? jobOf("other") : locally("other");
+
+        hosted.accept(5);
+        other.accept(9);
+        both.settle();
+        assertThat(timeline.mixesPoints("both")).isTrue();
+        assertThat(timeline.mixesPoints("hosted")).isFalse();
+
+        hosted.accept(9);
+        both.settle();
+        assertThat(timeline.mixesPoints("both")).isFalse();
+    }
+
+    /** Has a job deliver the table of a pipeline up to an offset of its source. */
+    private LongConsumer jobOf(String name) {
+        RemoteWriters job = new RemoteWriters(
+                timeline, name, List.of(new RemoteWriters.Writer(name, Set.of(name), "")), Map::of, Map::of);
+        return offset -> {
+            pipelines.get(name).committed.put(offset, new Epoch(null, offset, Map.of(), new long[1]));
+            job.publish(new RemoteWriters.Delivery(
+                    offset,
+                    Map.of(name, new LogEnds(name, Map.of("0", offset))),
+                    Map.of(),
+                    Map.of(SplitState.keyOf("a", "0"), offset),
+                    null,
+                    true,
+                    true));
+        };
+    }
+
+    private LongConsumer locally(String name) {
+        pipelines.get(name).start();
+        return offset -> {
+            ends.put("a", offset);
+            pipelines.get(name).settle();
+        };
     }
 
     private Timeline newTimeline() {
@@ -162,6 +213,12 @@ class TimelineTest {
                             .allMatch(limit -> fetched[limit.getKey().source()] >= limit.getValue())) {
                 goal = null;
                 runEpoch(cut);
+            }
+        }
+
+        void settle() {
+            for (int i = 0; i < 100; i++, nowMillis++) {
+                step(false);
             }
         }
 

@@ -208,12 +208,19 @@ final class ProjectReads implements ReadPoints {
     }
 
     private List<String> betweenPoints(List<ServedTable> tables) {
-        return tables.stream()
-                .filter(table -> timeline.isBetweenPoints(table.descriptor().topic()))
-                .map(table -> "Table " + table.descriptor().name()
+        List<String> warnings = new ArrayList<>();
+        for (ServedTable table : tables) {
+            if (timeline.isBetweenPoints(table.descriptor().topic())) {
+                warnings.add("Table " + table.descriptor().name()
                         + " is catching up with more input than fits into one epoch. Until it has, its rows may mix"
-                        + " different points of its inputs.")
-                .toList();
+                        + " different points of its inputs.");
+            } else if (timeline.mixesPoints(table.descriptor().topic())) {
+                warnings.add("Table " + table.descriptor().name()
+                        + " combines a table of a Flink job with other rows from the same source, and they are"
+                        + " at different points of it. Deploy all its inputs in one job to keep them at one point.");
+            }
+        }
+        return warnings;
     }
 
     private static String names(List<ServedTable> tables) {
