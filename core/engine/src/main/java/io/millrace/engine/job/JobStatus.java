@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * What a job publishes after each checkpoint.
  *
  * @param checkpoint the number of the last one that is known to be complete; 0 if there is none
+ * @param epoch that of {@code pipelines}; later than the point's while that checkpoint is not delivered
  * @param pipelines by name
  * @param waitingFor the destination that keeps the job from delivering; null if none does
  * @param point null until the job has delivered anything
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 public record JobStatus(
         long checkpoint,
         long atMillis,
+        long epoch,
         Map<String, PipelineProgress> pipelines,
         @Nullable String waitingFor,
         @Nullable Point point) {

@@ -113,7 +113,8 @@ final class TailDeliveries implements AutoCloseable {
                 .forEach((pipeline, progress) ->
                         byName.put(plan.pipeline(pipeline).name(), progress));
         lastCheckpoint = id == 0 ? lastCheckpoint : id;
-        log.publish(new JobStatus(lastCheckpoint, System.currentTimeMillis(), byName, waitingFor, point));
+        log.publish(new JobStatus(
+                lastCheckpoint, System.currentTimeMillis(), checkpoint.epoch(), byName, waitingFor, point));
     }
 
     @Override

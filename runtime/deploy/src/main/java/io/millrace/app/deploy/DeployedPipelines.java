@@ -122,6 +122,12 @@ public final class DeployedPipelines extends RecordedPipelines {
     }
 
     @Override
+    public @Nullable Published published(String pipeline) {
+        JobLink link = linksByPipeline.get(pipeline);
+        return link == null ? null : link.published();
+    }
+
+    @Override
     public Map<String, Long> leftOutRows(String pipeline) {
         JobLink link = linksByPipeline.get(pipeline);
         return link == null ? Map.of() : link.leftOutRows(pipeline);

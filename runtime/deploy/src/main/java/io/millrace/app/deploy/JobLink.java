@@ -101,6 +101,12 @@ final class JobLink implements AutoCloseable {
                                 : ofCluster);
     }
 
+    RemotePipelines.@Nullable Published published() {
+        HostedStatuses known = statuses;
+        JobStatus newest = status;
+        return known == null || newest == null ? null : new RemotePipelines.Published(known.plan(), newest);
+    }
+
     Map<String, Long> leftOutRows(String pipeline) {
         JobStatus newest = status;
         return newest == null

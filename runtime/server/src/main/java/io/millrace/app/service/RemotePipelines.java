@@ -1,6 +1,8 @@
 package io.millrace.app.service;
 
 import io.millrace.engine.align.Timeline;
+import io.millrace.engine.job.JobPlan;
+import io.millrace.engine.job.JobStatus;
 import io.millrace.engine.run.Alignment;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
@@ -84,6 +86,14 @@ public interface RemotePipelines extends AutoCloseable {
     /** See {@link io.millrace.app.pipeline.RunningPipeline#leftOutRows}; for a hosted pipeline. */
     default Map<String, Long> leftOutRows(String pipeline) {
         return Map.of();
+    }
+
+    /** What a job has published last, with the plan whose nodes it describes. */
+    record Published(JobPlan plan, JobStatus status) {}
+
+    /** That of the job of a hosted pipeline; null if there is none yet. */
+    default @Nullable Published published(String pipeline) {
+        return null;
     }
 
     /** As they were last. Never waits for another machine. */
