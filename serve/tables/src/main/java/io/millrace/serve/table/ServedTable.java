@@ -61,6 +61,7 @@ public final class ServedTable {
     private long malformed;
     private @Nullable String lastMalformed;
     private @Nullable Refill refill;
+    private boolean isReleased;
     private volatile boolean hasEnded;
 
     /** It ended while it was loading, so it has only some of its rows. */
@@ -130,6 +131,7 @@ public final class ServedTable {
     public void release() {
         memory.release();
         synchronized (lock) {
+            isReleased = true;
             if (refill != null) {
                 refill.discard();
             }
@@ -373,6 +375,9 @@ public final class ServedTable {
      */
     void beginRefill(String pipeline, Map<Integer, Long> ends) {
         synchronized (lock) {
+            if (isReleased) {
+                return; // it was replaced while the caller asked for the ends, and nothing would discard the refill
+            }
             long now = System.currentTimeMillis();
             refill = refill == null
                     ? new Refill(pipeline, now, ends, memory.pendingChanges())

@@ -148,8 +148,11 @@ public final class ServedTables {
     }
 
     private void replace(ServedTable old, TableDescriptor descriptor) {
-        ServedTable table = newTable(descriptor);
-        if (tables.replace(descriptor.name(), old, table)) {
+        // Checked first, because a new table that is held takes a share of the budget, which only its follower gives
+        // back.
+        if (old.equals(tables.get(descriptor.name()))) {
+            ServedTable table = newTable(descriptor);
+            tables.put(descriptor.name(), table);
             old.end();
             topics.unfollow(old);
             topics.follow(table);
