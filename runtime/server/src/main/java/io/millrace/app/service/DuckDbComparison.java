@@ -92,9 +92,7 @@ final class DuckDbComparison {
                 && declared.columns().equals(stored.columns())
                 && declared.primaryKey().equals(stored.primaryKey())
                 && table.options().keySet().stream().noneMatch(option -> option.startsWith("scan."))
-                && (table.isSink()
-                        || !stored.appendOnly()
-                        || factory.changeContext().history().loss(table, pipeline, script) == null);
+                && (table.isSink() || !stored.appendOnly() || factory.inputLoss(table, pipeline, script) == null);
     }
 
     /** Whether the user has asked to skip events, or to let state expire. */

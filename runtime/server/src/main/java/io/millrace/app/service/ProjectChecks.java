@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -31,14 +30,13 @@ final class ProjectChecks {
     private final ProjectPipelineFactory factory;
     private final TableTraits traits;
     private final Supplier<List<PipelineStatus>> statuses;
-    private final Predicate<String> runsElsewhere;
+    private final RemotePipelines elsewhere;
 
-    ProjectChecks(
-            ProjectPipelineFactory factory, Supplier<List<PipelineStatus>> statuses, Predicate<String> runsElsewhere) {
+    ProjectChecks(ProjectPipelineFactory factory, Supplier<List<PipelineStatus>> statuses, RemotePipelines elsewhere) {
         this.factory = factory;
         this.traits = factory.changeContext().runtime().traits();
         this.statuses = statuses;
-        this.runsElsewhere = runsElsewhere;
+        this.elsewhere = elsewhere;
     }
 
     /** CDC tables come first, so that the others are compared after their repair; a view follows its inputs. It connects to nothing. */
@@ -49,7 +47,7 @@ final class ProjectChecks {
         for (PipelineStatus status : statuses.get()) {
             String pipeline = status.name();
             PlannedScript script = shown.get(pipeline);
-            if (script == null || (runsElsewhere.test(pipeline) && !isHosted(pipeline))) {
+            if (script == null || (elsewhere.has(pipeline) && !isHosted(pipeline))) {
                 checks.add(ofAbsent(pipeline));
                 continue;
             }
@@ -76,7 +74,7 @@ final class ProjectChecks {
 
     private TableCheck ofAbsent(String pipeline) {
         TableCheck.Comparison none = pace -> {
-            if (runsElsewhere.test(pipeline)) {
+            if (elsewhere.has(pipeline)) {
                 return Finding.unverifiable("it runs on a cluster");
             }
             throw failure("it has not started");
@@ -162,12 +160,9 @@ final class ProjectChecks {
         boolean isWhole = status.nodes().stream().allMatch(node -> node.leftOutRows() == 0);
         Finding found =
                 isWhole ? new DuckDbComparison(factory, duckDb, status.name(), script, view).compare(pace) : null;
-        if (found == null && isHosted(status.name())) {
-            return Finding.unverifiable("it runs on a cluster, and DuckDB cannot compute it from served tables");
-        }
         return found != null
                 ? found
-                : new ViewComparison(factory, status.name(), script, view)
+                : new ViewComparison(factory, elsewhere, status.name(), script, view)
                         .compare(status.state() == PipelineStatus.State.FINISHED, pace);
     }
 

@@ -97,6 +97,15 @@ final class ProjectPipelineFactory implements PipelineFactory {
         return context;
     }
 
+    /** Why a source, read from its start now, would not give every event that the rows of a pipeline include; null if it would. */
+    @Nullable
+    String inputLoss(PlannedTable source, String pipeline, PlannedScript script) {
+        // The state that a pipeline has left here when it moved into a job says nothing about later events.
+        return plans.hosted().containsKey(pipeline)
+                ? context.history().loss(source, script)
+                : context.history().loss(source, pipeline, script);
+    }
+
     ProjectGraph graph() {
         return graph;
     }

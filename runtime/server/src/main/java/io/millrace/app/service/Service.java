@@ -249,7 +249,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                         factory, elsewhere, expiry, (name, given) -> order(name, its -> changing(its, given))));
         all.forEach(change -> save(change.pipeline(), factory, ""));
         startup.waitsFor(supervisors.keySet(), name -> isStarting(name) && !factory.servesTablesOf(name));
-        checks = new ProjectChecks(factory, this::statuses, elsewhere::has);
+        checks = new ProjectChecks(factory, this::statuses, elsewhere);
         sayWhatDoesNotRun(factory.plans().catalog());
         Threads.startDaemon("sql-files", liveness.vital(() -> follow(files, factory, rebuilds, jobs)));
     }

@@ -39,9 +39,14 @@ final class ViewComparison {
 
     private static final Duration ROWS_TIMEOUT = Duration.ofSeconds(30);
     private static final int ATTEMPTS = 20;
+
+    /** A job has a new point only at each checkpoint. */
+    private static final int ATTEMPTS_IN_JOB = 120;
+
     private static final long RETRY_MILLIS = 250;
 
     private final ProjectPipelineFactory factory;
+    private final RemotePipelines elsewhere;
     private final VersionChange.Context context;
     private final TableTraits traits;
     private final String pipeline;
@@ -51,8 +56,14 @@ final class ViewComparison {
     /** @param input what the rows include; null for all */
     private record Point(TableMoment rows, @Nullable InputProgress input) {}
 
-    ViewComparison(ProjectPipelineFactory factory, String pipeline, PlannedScript script, PlannedTable table) {
+    ViewComparison(
+            ProjectPipelineFactory factory,
+            RemotePipelines elsewhere,
+            String pipeline,
+            PlannedScript script,
+            PlannedTable table) {
         this.factory = factory;
+        this.elsewhere = elsewhere;
         this.context = factory.changeContext();
         this.traits = context.runtime().traits();
         this.pipeline = pipeline;
@@ -88,7 +99,7 @@ final class ViewComparison {
             return Finding.unverifiable(loss);
         }
         ServedTable served = factory.servedTables().find(table.name()).orElseThrow(() -> failure("it is not served"));
-        Point point = hasFinished ? finalPoint(served) : point(served);
+        Point point = hasFinished ? finalPoint(served) : point(served, names);
         List<String> key =
                 table.primaryKey().stream().anyMatch(ServedFormat::isHidden) ? List.of() : table.primaryKey();
         try (ViewRows rows = new ViewRows(table.name(), columns(false), Set.copyOf(columns(true)), key)) {
@@ -117,7 +128,7 @@ final class ViewComparison {
 
     private @Nullable String loss(List<PlannedTable> sources) {
         for (PlannedTable source : sources) {
-            String loss = context.history().loss(source, pipeline, script);
+            String loss = factory.inputLoss(source, pipeline, script);
             if (loss != null) {
                 return "its input is not stored in full: " + loss;
             }
@@ -158,15 +169,36 @@ final class ViewComparison {
         return new Point(served.moment(), null);
     }
 
-    private Point point(ServedTable served) throws IOException, InterruptedException {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            Point point = tryPoint(served);
+    private Point point(ServedTable served, Set<String> sources) throws IOException, InterruptedException {
+        boolean isInJob = factory.plans().hosted().containsKey(pipeline);
+        for (int attempt = 0; attempt < (isInJob ? ATTEMPTS_IN_JOB : ATTEMPTS); attempt++) {
+            Point point = isInJob ? tryPointOfJob(served, sources) : tryPoint(served);
             if (point != null) {
                 return point;
             }
             TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }
         throw failure("it cannot be read at one point of its sources, because a pipeline is behind or does not run");
+    }
+
+    private @Nullable Point tryPointOfJob(ServedTable served, Set<String> sources) throws InterruptedException {
+        RemotePipelines.Published job = elsewhere.published(pipeline);
+        DeliveredPoint point = job == null
+                ? null
+                : DeliveredPoint.of(job, pipeline, served.descriptor().topic(), sources);
+        if (point == null) {
+            return null;
+        }
+        CompletableFuture<TableMoment> moment = served.momentAt(ProjectReads.byPartition(point.ends()));
+        try {
+            return new Point(moment.get(ROWS_TIMEOUT.toSeconds(), TimeUnit.SECONDS), point.input());
+        } catch (ExecutionException e) {
+            return null; // the rows of the next checkpoint have arrived before its status
+        } catch (TimeoutException e) {
+            throw failure("it has not loaded its rows");
+        } finally {
+            moment.cancel(false);
+        }
     }
 
     private @Nullable Point tryPoint(ServedTable served) throws IOException, InterruptedException {
