@@ -33,7 +33,6 @@ import org.apache.flink.runtime.jobmaster.JobResult;
 import org.apache.flink.runtime.minicluster.MiniCluster;
 import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
 import org.apache.flink.streaming.api.graph.StreamGraph;
-import org.apache.flink.streaming.api.graph.StreamNode;
 
 /**
  * A query as {@code millrace deploy} runs it, on a cluster of one TaskManager in this process. The job finds its query on the class path,
@@ -79,15 +78,8 @@ final class DeployedJob implements Job {
     /** Compiles the {@linkplain #describe described} query, starts a cluster and submits the job. */
     static DeployedJob start(String broker, int tasks) throws InterruptedException {
         String run = UUID.randomUUID().toString();
-        Configuration options = options(JobStart.fromScratch(run, List.of(PIPELINE)));
+        Configuration options = options(JobStart.fromScratch(run, List.of(PIPELINE), tasks));
         StreamGraph graph = call(() -> graph(options, tasks));
-        int parallelism = graph.getStreamNodes().stream()
-                .mapToInt(StreamNode::getParallelism)
-                .max()
-                .orElseThrow();
-        if (parallelism != tasks) {
-            throw new MillraceException(ErrorCode.USAGE, "A job runs at most " + parallelism + " tasks, not " + tasks);
-        }
         // Each task has a channel to each task of the next stage, with buffers at both ends.
         long buffers = 2L * graph.getStreamNodes().size() * tasks * (tasks + 8);
         String network = Math.max(MIN_NETWORK_KIBIBYTES, buffers * BUFFER_KIBIBYTES) + "k";

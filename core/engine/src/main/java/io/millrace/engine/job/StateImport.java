@@ -9,6 +9,7 @@ import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.recovery.Frontier;
 import io.millrace.engine.recovery.PartKinds;
 import io.millrace.engine.recovery.SettledState;
+import io.millrace.engine.run.DataflowPosition;
 import io.millrace.engine.run.InstanceId;
 import io.millrace.engine.run.Lanes;
 import io.millrace.engine.run.PartName;
@@ -109,6 +110,11 @@ public final class StateImport {
         return true;
     }
 
+    /** Where the state is, before any split. */
+    public DataflowPosition position() throws IOException {
+        return DataflowPosition.read(state.dataflowPart());
+    }
+
     /** Why the state cannot be split into more shards, as a clause; null if it can. */
     public @Nullable String obstacleToSplit() throws IOException {
         List<String> found = new ArrayList<>();
@@ -137,7 +143,7 @@ public final class StateImport {
         try (SpillFolder spill = new SpillFolder()) {
             spill.cancelWaiting();
             ShardSplit split = new ShardSplit(
-                    graph, state.position(), plan.pipeline(pipeline).position().shards(), spill);
+                    graph, position(), plan.pipeline(pipeline).position().shards(), spill);
             state.read((kind, rest) -> {
                 if (kind != PartKinds.DATAFLOW) {
                     write(kind, rest, split, spill, chunks);

@@ -2,13 +2,13 @@ package io.millrace.engine.recovery;
 
 import io.millrace.base.AtomicFile;
 import io.millrace.dataflow.Lineage;
-import io.millrace.engine.run.DataflowPosition;
 import io.millrace.spill.SpillFile;
 import io.millrace.spill.SpillFolder;
+import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -23,18 +23,18 @@ public final class SettledState implements AutoCloseable {
     private final List<String> nodes;
     private final SnapshotExtent extent;
     private final Transition transition;
-    private final DataflowPosition position;
+    private byte[] dataflowPart = {};
 
     private SettledState(StateFolder folder, List<String> nodes) throws IOException {
         this.folder = folder;
         this.nodes = nodes;
-        List<DataflowPosition> found = new ArrayList<>();
+
         this.extent = SavedState.read(folder, folder.newestSnapshot(), nodes, (kind, part) -> {
             if (kind == PartKinds.DATAFLOW) {
-                found.add(DataflowPosition.read(part));
+                dataflowPart = part.readRest();
             }
         });
-        this.position = found.get(0);
+
         this.transition = Transition.read(folder.files());
     }
 
@@ -75,8 +75,9 @@ public final class SettledState implements AutoCloseable {
         return extent.sources();
     }
 
-    public DataflowPosition position() {
-        return position;
+    /** The part of kind {@link PartKinds#DATAFLOW}, behind its first byte. */
+    public StateInput dataflowPart() {
+        return new StateInput(new ByteArrayInputStream(dataflowPart));
     }
 
     public Transition transition() {

@@ -146,7 +146,12 @@ final class Deployments {
         Deployment.Engine engine = deployment.engine();
         return engine == null
                 ? deployment.with(progress)
-                : deployment.with(progress).with(engine.with(JobStart.fromScratch(progress.run(), engine.pipelines())));
+                : deployment
+                        .with(progress)
+                        .with(engine.with(JobStart.fromScratch(
+                                progress.run(),
+                                engine.pipelines(),
+                                spec(deployment).maxParallelism(deployment.parallelism()))));
     }
 
     List<Deployment> all() {

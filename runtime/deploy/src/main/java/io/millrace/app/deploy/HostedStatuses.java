@@ -31,7 +31,7 @@ final class HostedStatuses {
 
     HostedStatuses(JobSpec spec, ClassLoader userClasses) {
         this.spec = spec;
-        this.plan = spec.compile(JobStart.fromScratch("", spec.pipelineNames()), userClasses);
+        this.plan = spec.compile(JobStart.fromScratch("", spec.pipelineNames(), 1), userClasses);
         for (int index = 0; index < plan.size(); index++) {
             JobSpec.Pipeline pipeline = spec.pipelines().get(index);
             views.add(new JobPipelineView(pipeline.name(), pipeline.script(), plan.graph(index), userClasses));

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -49,7 +50,8 @@ final class StateMoves {
     JobStart upload(Deployment deployment) throws Exception {
         JobSpec spec = folder.spec(deployment);
         String run = deployment.progress().run();
-        JobStart blank = JobStart.fromScratch(run, spec.pipelineNames());
+        int workers = spec.maxParallelism(deployment.parallelism());
+        JobStart blank = JobStart.fromScratch(run, spec.pipelineNames(), workers);
         JobPlan plan = spec.compile(blank, runtime.userClasses());
         Map<String, JobStart.Origin> origins = new TreeMap<>(blank.pipelines());
         Map<Integer, SettledState> opened = new TreeMap<>();
@@ -61,26 +63,56 @@ final class StateMoves {
             }
             // Only now have all writers stopped.
             for (Map.Entry<Integer, SettledState> each : opened.entrySet()) {
-                String obstacle = new StateImport(plan, each.getKey(), each.getValue()).obstacle();
-                if (obstacle != null) {
-                    throw cannotMove(plan.pipeline(each.getKey()).name(), obstacle);
-                }
-            }
-            Upload upload = new Upload(log, deployment.name());
-            for (Map.Entry<Integer, SettledState> each : opened.entrySet()) {
                 SettledState state = each.getValue();
-                new StateImport(plan, each.getKey(), state).write(upload);
-                DataflowPosition position = state.position();
+                String name = plan.pipeline(each.getKey()).name();
+                DataflowPosition position = positionInJob(name, new StateImport(plan, each.getKey(), state), workers);
                 origins.put(
-                        plan.pipeline(each.getKey()).name(),
+                        name,
                         new JobStart.Origin(
                                 state.lineage().id(),
                                 position,
                                 state.transition().skips()));
             }
+            requireRoom(deployment, new JobStart(run, 0, origins), workers);
+            JobPlan target = plan.from(spec.pipelineNames().stream()
+                    .map(name -> Objects.requireNonNull(origins.get(name)).position())
+                    .toList());
+            Upload upload = new Upload(log, deployment.name());
+            for (Map.Entry<Integer, SettledState> each : opened.entrySet()) {
+                new StateImport(target, each.getKey(), each.getValue()).write(upload);
+            }
             return new JobStart(run, upload.count, origins);
         } finally {
             opened.values().forEach(SettledState::close);
+        }
+    }
+
+    /** With enough shards for the workers, if the state can be split. */
+    private DataflowPosition positionInJob(String pipeline, StateImport state, int workers) throws Exception {
+        String obstacle = state.obstacle();
+        if (obstacle != null) {
+            throw cannotMove(pipeline, obstacle);
+        }
+        DataflowPosition position = state.position();
+        if (position.shards() >= workers) {
+            return position;
+        }
+        String reason = state.obstacleToSplit();
+        if (reason != null) {
+            notices.accept("Warning: at most " + position.shards() + " workers can share the state of " + pipeline
+                    + ", because " + reason + ".");
+        }
+        return reason == null ? position.withShards(JobStart.shardsFor(workers)) : position;
+    }
+
+    private static void requireRoom(Deployment deployment, JobStart start, int workers) {
+        if (start.maxParallelism() < workers) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "The state of " + deployment.name() + " cannot be split for " + workers + " workers",
+                    "It stays here. Ask for at most " + start.maxParallelism()
+                            + ", or compute it again with --begin-anew.",
+                    null);
         }
     }
 

@@ -21,7 +21,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.PipelineOptions;
 import org.apache.flink.table.api.config.TableConfigOptions;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a job computes; it is stored in the job's jar.
@@ -86,6 +88,16 @@ public record JobSpec(
         Map<String, String> all = new TreeMap<>();
         pipelines.forEach(pipeline -> all.putAll(pipeline.script().configuration()));
         return all;
+    }
+
+    /** How many workers the job must be able to have: those that it starts with, or more if a script asks for that. */
+    public int maxParallelism(@Nullable Integer parallelism) {
+        return pipelines.stream()
+                .flatMap(
+                        pipeline -> Configuration.fromMap(pipeline.script().configuration())
+                                .getOptional(PipelineOptions.MAX_PARALLELISM)
+                                .stream())
+                .reduce(parallelism == null ? 1 : parallelism, Math::max);
     }
 
     /** The shortest one that a script asks for. */

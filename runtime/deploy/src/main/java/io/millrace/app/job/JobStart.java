@@ -1,6 +1,9 @@
 package io.millrace.app.job;
 
 import io.millrace.base.Json;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.Limits;
+import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.Transition;
 import io.millrace.engine.run.DataflowPosition;
 import java.io.IOException;
@@ -10,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.apache.flink.configuration.PipelineOptions;
 
 /**
  * The state that a job has begun with. It is the same in every submission that continues that job.
@@ -28,15 +32,38 @@ public record JobStart(String run, long importCount, Map<String, Origin> pipelin
     /** @param lineage see {@link io.millrace.dataflow.Lineage#id} */
     public record Origin(String lineage, DataflowPosition position, List<Transition.Skip> skips) {
         /** Of a pipeline without state. */
-        public static Origin initial(List<Transition.Skip> skips) {
-            return new Origin(UUID.randomUUID().toString(), DataflowPosition.initial(), skips);
+        static Origin initial(int shards) {
+            return new Origin(
+                    UUID.randomUUID().toString(), DataflowPosition.initial().withShards(shards), List.of());
         }
     }
 
-    public static JobStart fromScratch(String run, Collection<String> pipelines) {
+    /** @param workers how many the job must be able to have */
+    public static JobStart fromScratch(String run, Collection<String> pipelines, int workers) {
         Map<String, Origin> origins = new TreeMap<>();
-        pipelines.forEach(name -> origins.put(name, Origin.initial(List.of())));
+        pipelines.forEach(name -> origins.put(name, Origin.initial(shardsFor(workers))));
         return new JobStart(run, 0, origins);
+    }
+
+    /** How many shards give each of so many workers one. */
+    public static int shardsFor(int workers) {
+        if (workers < 1 || workers > Limits.MAX_SHARDS) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "The parallelism of a job must be between 1 and " + Limits.MAX_SHARDS + ", not " + workers,
+                    "Check --parallelism and '" + PipelineOptions.MAX_PARALLELISM.key()
+                            + "'. For more workers, deploy files as several jobs.",
+                    null);
+        }
+        return Math.max(Limits.SHARDS, Integer.highestOneBit(2 * workers - 1));
+    }
+
+    /** The most workers that the job can have. */
+    public int maxParallelism() {
+        return pipelines.values().stream()
+                .mapToInt(origin -> origin.position().shards())
+                .max()
+                .orElse(Limits.SHARDS);
     }
 
     public Origin of(String pipeline) {
