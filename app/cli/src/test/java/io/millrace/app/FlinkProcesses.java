@@ -5,6 +5,7 @@ import io.millrace.testkit.ServerProcess;
 import io.millrace.testkit.ShortLivedJvm;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,8 +15,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.ConfigurationUtils;
+import org.apache.flink.configuration.GlobalConfiguration;
 
 /** A Flink cluster as people have it: a JobManager and a TaskManager, each a process, with the libraries of Flink and no others. */
 final class FlinkProcesses implements AutoCloseable {
@@ -65,18 +70,43 @@ final class FlinkProcesses implements AutoCloseable {
 
     /** @param state where it keeps savepoints and checkpoints */
     static FlinkProcesses start(Path state) throws Exception {
+        return start(
+                state,
+                (folder, settings) -> command(
+                        "org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint", folder, settings));
+    }
+
+    /** A cluster in application mode. Its options reach it as the Kubernetes operator writes them. */
+    static FlinkProcesses startApplication(Path state, Map<String, String> options) throws Exception {
+        return start(state, (folder, settings) -> {
+            String file = ApplicationEntryPoint.class.getName().replace('.', '/') + ".class";
+            Files.createDirectories(folder.resolve(file).getParent());
+            try (InputStream bytes = ApplicationEntryPoint.class.getResourceAsStream("/" + file)) {
+                Files.copy(bytes, folder.resolve(file));
+            }
+            Files.writeString(folder.resolve("config.yaml"), settings);
+            Configuration all = GlobalConfiguration.loadConfiguration(folder.toString());
+            options.forEach(all::setString);
+            String written = String.join("\n", ConfigurationUtils.convertConfigToWritableLines(all, false));
+            return command(ApplicationEntryPoint.class.getName(), folder, written);
+        });
+    }
+
+    private interface JobManagerCommand {
+        List<String> in(Path folder, String settings) throws Exception;
+    }
+
+    private static FlinkProcesses start(Path state, JobManagerCommand command) throws Exception {
         int rpc = ServerProcess.freePort();
-        ServerProcess jobManager = ServerProcess.startAsSelf((port, folder) -> command(
-                "org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint",
-                folder,
-                SETTINGS.formatted(rpc, port, 0, state.toUri(), folder)));
+        ServerProcess jobManager = ServerProcess.startAsSelf(
+                (port, folder) -> command.in(folder, SETTINGS.formatted(rpc, port, 0, state.toUri(), folder)));
         try {
             Callable<ServerProcess> taskManagers = () -> ServerProcess.startAsSelf((port, folder) -> command(
                     "org.apache.flink.runtime.taskexecutor.TaskManagerRunner",
                     folder,
                     SETTINGS.formatted(rpc, jobManager.port(), port, state.toUri(), folder)));
             FlinkProcesses started = new FlinkProcesses(jobManager, taskManagers);
-            Await.until("the cluster has slots", () -> started.ask("/overview").contains("\"slots-available\":4"));
+            Await.until("the cluster has slots", () -> started.ask("/overview").contains("\"slots-total\":4"));
             return started;
         } catch (Throwable e) {
             jobManager.close();
@@ -103,7 +133,7 @@ final class FlinkProcesses implements AutoCloseable {
         command.add("-cp");
         command.add(Arrays.stream(all.split(File.pathSeparator))
                 .filter(entry -> entry.matches(LIBRARIES))
-                .collect(Collectors.joining(File.pathSeparator)));
+                .collect(Collectors.joining(File.pathSeparator, "", File.pathSeparator + folder)));
         command.addAll(List.of(main, "--configDir", folder.toString()));
         return command;
     }
@@ -127,10 +157,13 @@ final class FlinkProcesses implements AutoCloseable {
 
     /** What the cluster answers. */
     String ask(String path) throws Exception {
-        URI address = URI.create("http://127.0.0.1:" + jobManager.port() + path);
         return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(address).build(), HttpResponse.BodyHandlers.ofString())
+                .send(HttpRequest.newBuilder(address().resolve(path)).build(), HttpResponse.BodyHandlers.ofString())
                 .body();
+    }
+
+    URI address() {
+        return URI.create("http://127.0.0.1:" + jobManager.port());
     }
 
     /** As {@code millrace deploy --to} takes it. */

@@ -41,7 +41,8 @@ final class MovingProject implements AutoCloseable {
     private long fee = 1;
     private long bonus;
 
-    MovingProject(Path folder) throws Exception {
+    /** @param options for {@code millrace up} */
+    MovingProject(Path folder, String... options) throws Exception {
         this.folder = folder;
         CommandRun.file(folder, "sources.sql", """
                 CREATE TABLE transfers (id INT, payer INT, payee INT, cents BIGINT) WITH (KAFKA, 'topic' = 'transfers');
@@ -52,7 +53,7 @@ final class MovingProject implements AutoCloseable {
         CommandRun.file(folder, "audit.sql", CHECKPOINTS + """
                 CREATE MATERIALIZED VIEW gap AS SELECT SUM(cents) AS cents FROM (SELECT cents FROM debits UNION ALL SELECT -cents FROM credits);
                 CREATE MATERIALIZED VIEW copied AS SELECT COUNT(*) AS n, COUNT(DISTINCT id) AS ids FROM copies;""");
-        up = new RunningFolder(folder, PIPELINES);
+        up = new RunningFolder(folder, PIPELINES, options);
         sql = DriverManager.getConnection("jdbc:" + up.place().sql() + "?sslmode=disable");
         execute("INSERT INTO fees VALUES (1, 1)");
         send(500);
@@ -97,11 +98,16 @@ final class MovingProject implements AutoCloseable {
     }
 
     CommandRun tryDeploy(List<String> files, String... options) {
+        return CommandRun.of(arguments(files, options));
+    }
+
+    /** The command line of {@link #deploy}. */
+    String[] arguments(List<String> files, String... options) {
         Stream<Path> paths =
                 files.isEmpty() ? Stream.of(folder) : files.stream().map(file -> folder.resolve(file + ".sql"));
-        return CommandRun.of(Stream.of(Stream.of("deploy"), paths.map(Path::toString), Stream.of(options))
+        return Stream.of(Stream.of("deploy"), paths.map(Path::toString), Stream.of(options))
                 .flatMap(words -> words)
-                .toArray(String[]::new));
+                .toArray(String[]::new);
     }
 
     /** An edit that needs no earlier events. If books.sql is deployed, it has to be deployed again. */

@@ -83,6 +83,7 @@ class ProjectCommandsTest {
                 "deploy",
                 folder.resolve(name + ".sql").toString(),
                 "--to=kubernetes",
+                "--engine=flink",
                 "--broker=kafka:9092",
                 "--savepoints=s3://bucket/flink",
                 "--output=" + folder.resolve(name + ".yaml"));

@@ -61,7 +61,7 @@ final class DeployCommand implements Callable<Integer> {
             paramLabel = "PLACE",
             description =
                     "flink://HOST:PORT, the address of the cluster's REST API. Default: the cluster where it already runs."
-                            + " 'here' stops the job and returns it to millrace up. 'kubernetes' submits nothing, and writes a manifest for the Flink Kubernetes Operator.")
+                            + " 'here' stops the job and returns it to millrace up. 'kubernetes' submits nothing, and writes a jar and a manifest for the Flink Kubernetes Operator.")
     private @Nullable String place;
 
     @Option(
@@ -128,7 +128,7 @@ final class DeployCommand implements Callable<Integer> {
             names = "--jar-uri",
             paramLabel = "URI",
             description =
-                    "With --to kubernetes: where the cluster finds the jar, such as s3://bucket/NAME.jar. Default: in the"
+                    "With --to kubernetes: where the cluster finds the jar, such as s3://bucket/jars/; for Flink SQL, with the name of the jar. Default: in the"
                             + " folder /opt/flink/usrlib of the image.")
     private @Nullable String jarUri;
 
@@ -140,17 +140,12 @@ final class DeployCommand implements Callable<Integer> {
         Terminal terminal = new Terminal();
         Path first = script.files().get(0).toAbsolutePath().normalize();
         boolean isProject = Files.isDirectory(first);
-        if (isProject && (script.files().size() > 1 || engine == EngineChoice.FLINK || KUBERNETES.equals(place))) {
+        if (isProject && (script.files().size() > 1 || engine == EngineChoice.FLINK)) {
             throw new MillraceException(
                     ErrorCode.USAGE,
-                    "A project is deployed by itself, to a Flink cluster, on the native engine",
+                    "A project is deployed by itself, on the native engine",
                     "Name its SQL files instead.",
                     null);
-        } else if (!KUBERNETES.equals(place)
-                && !HERE.equals(place)
-                && (output != null || image != null || jarUri != null)) {
-            throw new MillraceException(
-                    ErrorCode.USAGE, "--output, --image and --jar-uri are for --to kubernetes", null, null);
         }
         Path folder = isProject ? first : StandaloneScript.projectOf(first);
         String name = isProject ? Objects.toString(folder.getFileName(), "project") : nameIn(folder, first);
@@ -165,28 +160,51 @@ final class DeployCommand implements Callable<Integer> {
             FlinkDeployer deployer = new FlinkDeployer(folder, runtime.userClasses(), notices);
             JobDeployer jobs = new JobDeployer(
                     target(folder, name, isProject, addresses), runtime, notices, harm -> agrees(harm, notices));
-            boolean isRequired =
-                    isProject || engine == EngineChoice.NATIVE || (jobs.place() != null && !KUBERNETES.equals(place));
-            boolean mayBeHosted =
-                    engine != EngineChoice.FLINK && !KUBERNETES.equals(place) && (isRequired || !deployer.has(name));
+            if (place == null && jobs.isOnKubernetes()) {
+                place = KUBERNETES;
+            }
+            checkKubernetesOptions();
+            URI known = jobs.place() == null ? deployer.placeOf(name) : jobs.place();
+            boolean isRequired = isProject || engine == EngineChoice.NATIVE || jobs.place() != null;
+            boolean isFlinkSql = deployer.has(name)
+                    || (KUBERNETES.equals(place) && KubernetesFiles.hasFlinkSqlJar(outputFolder(), name));
+            boolean mayBeHosted = engine != EngineChoice.FLINK && (isRequired || !isFlinkSql);
             if (HERE.equals(place) && jobs.place() != null) {
                 jobs.takeBack(isAnew);
                 AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, HERE));
             } else if (isRequired && !mayBeHosted) {
                 throw new MillraceException(
                         ErrorCode.USAGE,
-                        KUBERNETES.equals(place)
-                                ? "--to kubernetes writes only jobs of Flink SQL"
-                                : name + " is deployed on the native engine",
-                        KUBERNETES.equals(place)
-                                ? "Leave out --engine, or deploy to a session cluster with --to flink://HOST:PORT."
-                                : "Move it back first, with --to here.",
+                        name + " is deployed on the native engine",
+                        "Move it back first, with --to here.",
                         null);
-            } else if (HERE.equals(place) || !mayBeHosted || !deployHosted(folder, name, jobs, isRequired, addresses)) {
+            } else if (HERE.equals(place)
+                    || !mayBeHosted
+                    || !deployHosted(folder, name, jobs, known, isRequired, addresses)) {
                 deployAsFlinkSql(folder, name, deployer, addresses, runtime, notices);
             }
         }
         return 0;
+    }
+
+    private void checkKubernetesOptions() {
+        if (!KUBERNETES.equals(place) && !HERE.equals(place) && (output != null || image != null || jarUri != null)) {
+            throw new MillraceException(
+                    ErrorCode.USAGE, "--output, --image and --jar-uri are for --to kubernetes", null, null);
+        }
+    }
+
+    /** A jar comes beside the manifest, or into the current folder. */
+    private Path outputFolder() {
+        return (output == null ? Path.of("") : output.resolveSibling("")).toAbsolutePath();
+    }
+
+    private void writeManifest(String yaml) throws IOException {
+        if (output == null) {
+            System.out.print(yaml);
+        } else {
+            Files.writeString(output, yaml);
+        }
     }
 
     private static String nameIn(Path folder, Path file) {
@@ -218,12 +236,13 @@ final class DeployCommand implements Callable<Integer> {
     }
 
     /** Returns false if the files have to run as Flink SQL. */
-    private boolean deployHosted(Path folder, String name, JobDeployer jobs, boolean isRequired, Addresses addresses)
+    private boolean deployHosted(
+            Path folder, String name, JobDeployer jobs, @Nullable URI known, boolean isRequired, Addresses addresses)
             throws Exception {
-        URI cluster = cluster(jobs.place());
+        URI cluster = KUBERNETES.equals(place) ? null : cluster(known);
         String obstacle;
         try {
-            obstacle = jobs.obstacle(cluster);
+            obstacle = cluster == null ? jobs.operator().obstacle() : jobs.obstacle(cluster);
         } catch (SqlError e) {
             if (isRequired) {
                 throw e;
@@ -231,8 +250,14 @@ final class DeployCommand implements Callable<Integer> {
             obstacle = "it cannot be planned with the other files of " + folder + " (" + e.getMessage() + ")";
         }
         if (obstacle == null) {
-            jobs.deploy(cluster, new FlinkDeployer.Wishes(addresses.log(), savepoints, parallelism, isAnew));
-            AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, cluster.toString()));
+            FlinkDeployer.Wishes wishes = new FlinkDeployer.Wishes(addresses.log(), savepoints, parallelism, isAnew);
+            if (cluster == null) {
+                jobs.operator()
+                        .deploy(wishes, new KubernetesFiles.Places(image, jarUri), outputFolder(), this::writeManifest);
+            } else {
+                jobs.deploy(cluster, wishes);
+            }
+            AuditSpool.of(folder).add(AuditEntry.ofCommand("deploy", name, Objects.toString(cluster, KUBERNETES)));
         } else if (isRequired) {
             throw new MillraceException(
                     ErrorCode.USAGE,
@@ -296,18 +321,12 @@ final class DeployCommand implements Callable<Integer> {
         return agrees;
     }
 
-    /** The jar comes beside the file, or into the current folder. */
     private void write(
             String name, PlannedScript planned, KubernetesFiles files, FlinkDeployer.Wishes wishes, Terminal terminal)
             throws IOException {
         Path jar = output == null ? Path.of(name + ".jar") : output.resolveSibling(name + ".jar");
-        String deployment =
-                files.write(name, planned, jar.toAbsolutePath(), wishes, new KubernetesFiles.Places(image, jarUri));
-        if (output == null) {
-            System.out.print(deployment);
-        } else {
-            Files.writeString(output, deployment);
-        }
+        writeManifest(
+                files.write(name, planned, jar.toAbsolutePath(), wishes, new KubernetesFiles.Places(image, jarUri)));
         terminal.say("Wrote " + jar + ". Put it "
                 + (jarUri == null ? "into /opt/flink/usrlib/ of the image" : "to " + jarUri)
                 + " before the FlinkDeployment is applied, and keep it: the next version takes over its state.");

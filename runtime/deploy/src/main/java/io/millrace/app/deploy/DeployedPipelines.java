@@ -9,6 +9,7 @@ import io.millrace.base.Threads;
 import io.millrace.connect.kafka.DefaultBroker;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.engine.job.JobStatus;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.flink.cluster.JobView;
 import io.millrace.serve.pipeline.PipelineControl;
@@ -93,7 +94,10 @@ public final class DeployedPipelines extends RecordedPipelines {
         PipelineStatus job = DeployedStatus.of(deployment, System.currentTimeMillis())
                 .catchingUp(CatchUpWatch.isCatchingUp(folder, deployment));
         JobLink link = links.get(deployment.name());
-        return link != null && link.isOf(deployment) ? link.statuses(job) : HostedStatuses.plain(deployment, job);
+        return link != null && link.isOf(deployment)
+                ? link.statuses(deployment, job)
+                : HostedStatuses.plain(
+                        deployment, HostedStatuses.ofJob(deployment, folder.spec(deployment), job, null));
     }
 
     @Override
@@ -180,6 +184,9 @@ public final class DeployedPipelines extends RecordedPipelines {
     public static List<Journal.Entry> exceptions(Path folder) {
         List<Journal.Entry> entries = new ArrayList<>();
         for (Deployment deployment : new Deployments(folder).all()) {
+            if (deployment.operator() != null) {
+                continue;
+            }
             try {
                 new FlinkCluster(deployment.address())
                         .exceptions(deployment.jobId())
@@ -215,8 +222,9 @@ public final class DeployedPipelines extends RecordedPipelines {
         System.setProperty(DefaultBroker.PROPERTY, spec.broker());
         try (UserLibraries libraries = UserLibraries.load();
                 KafkaJobLog log = folder.openLog(deployment)) {
+            JobStatus status = log.lastStatus();
             return new HostedStatuses(spec, libraries.classLoader())
-                    .of(job, log.lastStatus(), HostedStatuses.Input.NOTHING);
+                    .of(HostedStatuses.ofJob(deployment, spec, job, status), status, HostedStatuses.Input.NOTHING);
         } catch (KafkaException | MillraceException e) {
             PipelineStatus.Problem problem = new PipelineStatus.Problem(
                     "The job's status at " + spec.broker() + " cannot be read: " + e.getMessage(),
@@ -270,6 +278,8 @@ public final class DeployedPipelines extends RecordedPipelines {
                     name + " is moving to a cluster",
                     "If 'millrace deploy' was interrupted, run it again, or undo it with --to here.",
                     null);
+        } else if (deployment.operator() != null) {
+            throw OperatorJob.refusal(deployment, name);
         }
         ClusterPipeline pipeline = new ClusterPipeline(folder, deployment);
         switch (action) {

@@ -28,6 +28,8 @@ final class DeployedStatus {
             return empty(deployment, State.STARTING, null);
         } else if (deployment.isStopped()) {
             return empty(deployment, State.STOPPED, null);
+        } else if (deployment.operator() != null) {
+            return empty(deployment, State.RUNNING, null); // see OperatorJob.status
         }
         try {
             FlinkCluster cluster = new FlinkCluster(deployment.address());
@@ -144,8 +146,13 @@ final class DeployedStatus {
 
     private static String note(Deployment deployment) {
         if (deployment.awaitsFirstJob()) {
-            return "Moves to the Flink cluster at " + deployment.cluster()
+            return "Moves to "
+                    + (deployment.operator() == null ? "the Flink cluster at " + deployment.cluster() : "Kubernetes")
                     + ". If 'millrace deploy' was interrupted, run it again.";
+        } else if (deployment.operator() != null) {
+            return deployment.isStopped()
+                    ? "Moves back from Kubernetes. If 'millrace deploy --to here' was interrupted, run it again."
+                    : "Runs on Kubernetes while " + OperatorJob.resource(deployment) + " is applied.";
         }
         return "Runs on the Flink cluster at " + deployment.cluster() + ", job " + deployment.jobId() + ".";
     }

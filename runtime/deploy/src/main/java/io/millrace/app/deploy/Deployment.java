@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A pipeline that runs on a Flink cluster, as its folder remembers it.
  *
- * @param cluster the address of its page and REST API
+ * @param cluster the address of its page and REST API, or {@link OperatorJob#PLACE}
  * @param jobId Flink's id of the job that runs, or did last
  * @param jar the file beside this one that was sent
  * @param isStopped whether somebody has stopped it
@@ -62,14 +62,38 @@ record Deployment(
      *
      * @param files named as for {@link io.millrace.app.service.RemotePipelines#hasFile}
      * @param start null until the state that it takes over has been uploaded
+     * @param operator null on a session cluster
      */
     record Engine(
             List<String> files,
             List<String> pipelines,
-            @Nullable JobStart start) {
+            @Nullable JobStart start,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Operator operator) {
         Engine with(JobStart newStart) {
-            return new Engine(files, pipelines, newStart);
+            return new Engine(files, pipelines, newStart, operator);
         }
+    }
+
+    /**
+     * What an {@link OperatorJob} has besides. Its {@code jobId} is the name of its {@code FlinkDeployment}, and it counts as stopped only
+     * when its state is back.
+     *
+     * @param image null: Flink's own
+     * @param jarFolder where the cluster finds the jar, with a slash at the end; null: within the image
+     * @param returnCount how often it has been asked for its state
+     */
+    record Operator(@Nullable String image, @Nullable String jarFolder, int returnCount) {}
+
+    @Nullable
+    Operator operator() {
+        return engine == null ? null : engine.operator();
+    }
+
+    Deployment with(Operator newOperator) {
+        Engine own = Objects.requireNonNull(engine);
+        return with(new Engine(own.files(), own.pipelines(), own.start(), newOperator));
     }
 
     /** The same before its first job: the file is being taken from {@code millrace up}, or {@code deploy} was interrupted then. */

@@ -42,12 +42,22 @@ final class HostedStatuses {
         return plan;
     }
 
+    static long stallMillis(JobSpec spec) {
+        return Math.max(MIN_STALL_MILLIS, 3 * spec.checkpointInterval().toMillis());
+    }
+
+    /** A job of the Kubernetes operator has no cluster that could be asked, so its own status says whether it runs. */
+    static PipelineStatus ofJob(
+            Deployment deployment, JobSpec spec, PipelineStatus ofCluster, @Nullable JobStatus status) {
+        return deployment.operator() == null
+                ? ofCluster
+                : OperatorJob.status(deployment, spec, ofCluster, status, System.currentTimeMillis());
+    }
+
     /** Null unless the job is stalled. */
     static @Nullable Long stalledSinceMillis(JobSpec spec, @Nullable JobStatus status, long nowMillis) {
         JobStatus.Point point = status == null ? null : status.point();
-        long limitMillis =
-                Math.max(MIN_STALL_MILLIS, 3 * spec.checkpointInterval().toMillis());
-        return point == null || point.hasEnded() || nowMillis - point.clockMillis() <= limitMillis
+        return point == null || point.hasEnded() || nowMillis - point.clockMillis() <= stallMillis(spec)
                 ? null
                 : point.clockMillis();
     }

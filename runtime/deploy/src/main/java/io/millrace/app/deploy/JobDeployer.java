@@ -34,6 +34,7 @@ public final class JobDeployer {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final JobFiles files;
+    private final OperatorDeployer operator;
     private final Deployments folder;
     private final StateMoves moves;
     private final Consumer<String> notices;
@@ -58,6 +59,7 @@ public final class JobDeployer {
     /** @param consent gets a description of a harm, and says whether the user accepts it */
     public JobDeployer(Target target, PipelineRuntime runtime, Consumer<String> notices, Predicate<String> consent) {
         this.files = new JobFiles(target, runtime, notices, consent);
+        this.operator = new OperatorDeployer(files, notices, consent);
         this.folder = files.folder();
         this.moves = files.moves();
         this.notices = notices;
@@ -68,6 +70,16 @@ public final class JobDeployer {
     /** The cluster of the job that has the files already; null if there is none. */
     public @Nullable URI place() {
         return jobs.isEmpty() ? null : jobs.get(0).address();
+    }
+
+    /** Whether the job that has the files already is one of Flink's Kubernetes operator. */
+    public boolean isOnKubernetes() {
+        return !jobs.isEmpty() && jobs.get(0).operator() != null;
+    }
+
+    /** Deploys the same files through that operator. */
+    public OperatorDeployer operator() {
+        return operator;
     }
 
     /** Why the files cannot run in such a job on a cluster, as a clause; null if they can. */
@@ -276,6 +288,9 @@ public final class JobDeployer {
             if (each.awaitsFirstJob()) {
                 files.remove(each);
                 notices.accept(each.name() + " has not started on the cluster. 'millrace up' resumes it.");
+                continue;
+            } else if (each.operator() != null) {
+                operator.takeBack(each, isAnew);
                 continue;
             } else if (isAnew) {
                 job.discard();

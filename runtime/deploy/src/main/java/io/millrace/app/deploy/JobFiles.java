@@ -1,6 +1,7 @@
 package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
+import io.millrace.app.job.JobStart;
 import io.millrace.app.job.KafkaJobLog;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
@@ -12,6 +13,7 @@ import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.data.BrokerLogins;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.Steps;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.flink.job.JobJar;
 import io.millrace.planner.PlannedScript;
@@ -331,7 +333,7 @@ final class JobFiles {
                         servedTables(scripts.values()),
                         new Deployment.Origin(broker, List.of(), List.of(), List.of()),
                         Progress.at(Map.of()),
-                        new Deployment.Engine(List.copyOf(files()), spec.pipelineNames(), null))
+                        new Deployment.Engine(List.copyOf(files()), spec.pipelineNames(), null, null))
                 .inHandOver();
     }
 
@@ -341,6 +343,7 @@ final class JobFiles {
      * @return the record from which their job can start
      */
     Deployment takeOver(Deployment next, boolean isAnew) throws Exception {
+        Steps.done("move recorded");
         MoveProgress progress = new MoveProgress(notices);
         while (!folder.has(next, Deployments.Mark.RELEASED) && LocalServer.acknowledges(project.folder())) {
             progress.waitFor("'millrace up' to stop the pipelines of " + name);
@@ -349,7 +352,9 @@ final class JobFiles {
             discardState(next);
             return next;
         }
-        return next.with(Objects.requireNonNull(next.engine()).with(moves.upload(next)));
+        JobStart start = moves.upload(next);
+        Steps.done("state uploaded");
+        return next.with(Objects.requireNonNull(next.engine()).with(start));
     }
 
     /** Deletes the state that the pipelines of a job have here, and the rows of their served tables. */

@@ -87,8 +87,9 @@ final class JobLink implements AutoCloseable {
                 && deployment.progress().run().equals(other.progress().run());
     }
 
-    /** @param ofCluster the status of the whole job; its tables are stale unless it runs */
-    List<PipelineStatus> statuses(PipelineStatus ofCluster) {
+    /** @param reported the status of the whole job; its tables are stale unless it runs */
+    List<PipelineStatus> statuses(Deployment now, PipelineStatus reported) {
+        PipelineStatus ofCluster = HostedStatuses.ofJob(now, spec, reported, status);
         isRunning =
                 ofCluster.state() == PipelineStatus.State.RUNNING || ofCluster.state() == PipelineStatus.State.FINISHED;
         HostedStatuses known = statuses;
@@ -143,6 +144,9 @@ final class JobLink implements AutoCloseable {
         try {
             HostedStatuses known = statuses == null ? compile() : statuses;
             JobStatus newest = log.newestStatus();
+            if (OperatorJob.isFence(newest)) {
+                return true; // the record is about to be removed
+            }
             status = newest;
             publishPoint(log, newest == null ? null : newest.point());
             cutInput(log, known.plan(), newest);

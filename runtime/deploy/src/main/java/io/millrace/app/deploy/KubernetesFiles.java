@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.app.deploy.FlinkDeployer.Wishes;
 import io.millrace.app.flink.FlinkPlan;
+import io.millrace.app.job.JobStart;
 import io.millrace.base.Json;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 public final class KubernetesFiles {
     /** Of names of objects that the operator makes others for. */
     private static final int LONGEST_NAME = 45;
+
+    private static final String IN_IMAGE = "local:///opt/flink/usrlib/";
+    private static final String CHECKPOINTS = "execution.checkpointing.dir";
 
     private static final String TEXT = """
             apiVersion: flink.apache.org/v1beta1
@@ -88,21 +93,24 @@ public final class KubernetesFiles {
      */
     public record Places(@Nullable String image, @Nullable String jarUri) {}
 
+    /** Where a {@code FlinkDeployment} goes. */
+    public interface Output {
+        void write(String yaml) throws IOException;
+    }
+
+    /** Whether a folder has the jar that {@link #write} has left there for a file. Those of the native engine have other names. */
+    public static boolean hasFlinkSqlJar(Path folder, String name) {
+        return Files.exists(folder.resolve(name + ".jar"));
+    }
+
     /**
-     * Writes the jar; one that is there already is the version before, whose state is to be taken over.
+     * Writes the jar of a Flink SQL job; one that is there already is the version before, whose state is to be taken over.
      *
      * @return the {@code FlinkDeployment}, as YAML
      */
     public String write(String name, PlannedScript script, Path jar, Wishes wishes, Places places) throws IOException {
         UnreachableTables.refuse(script, wishes.bootstrapServers(), List.of("kubernetes"), userClasses);
-        String state = wishes.savepoints();
-        if (state == null) {
-            throw new MillraceException(
-                    ErrorCode.USAGE,
-                    "No location for the cluster's state is given",
-                    "Give a location that all its machines can reach, such as --savepoints s3://bucket/flink.",
-                    null);
-        }
+        String folder = stateFolder(wishes.savepoints());
         int parallelism = wishes.parallelism() == null ? 1 : wishes.parallelism();
         PlannedScript planned = FlinkPlan.ofCluster(
                 FlinkDeployer.withCheckpoints(script), name, wishes.bootstrapServers(), parallelism);
@@ -115,10 +123,44 @@ public final class KubernetesFiles {
                     harms -> HandOver.confirm(name, "with the new SQL", harms, consent));
         }
         ClusterJar.of(planned, userClasses, List.of()).write(jar);
+        String jarUri = places.jarUri() == null ? IN_IMAGE + jar.getFileName() : places.jarUri();
+        return manifest(
+                objectName(name, LONGEST_NAME),
+                options(name, folder),
+                new Places(places.image(), jarUri),
+                parallelism,
+                wishes.isAnew());
+    }
 
-        String folder = state.replaceFirst("/+$", "");
-        Map<String, String> options = new TreeMap<>(Map.of(
-                "execution.checkpointing.dir",
+    /** The {@code FlinkDeployment} of an {@link OperatorJob}. It is never stateless: a job without state has another name. */
+    static String manifest(Deployment job) {
+        Deployment.Operator operator = Objects.requireNonNull(job.operator());
+        Map<String, String> options = options(job.name(), stateFolder(job.savepoints()));
+        options.put(JobStart.OPTION, job.start().toOption());
+        String jarUri = Objects.requireNonNullElse(operator.jarFolder(), IN_IMAGE) + job.jar();
+        return manifest(
+                job.jobId(),
+                options,
+                new Places(operator.image(), jarUri),
+                Objects.requireNonNullElse(job.parallelism(), 1),
+                false);
+    }
+
+    /** The value of {@code --savepoints}, which is required, without a slash at the end. */
+    static String stateFolder(@Nullable String state) {
+        if (state == null) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "No location for the cluster's state is given",
+                    "Give a location that all its machines can reach, such as --savepoints s3://bucket/flink.",
+                    null);
+        }
+        return state.replaceFirst("/+$", "");
+    }
+
+    private static Map<String, String> options(String name, String folder) {
+        return new TreeMap<>(Map.of(
+                CHECKPOINTS,
                 folder + "/checkpoints",
                 "execution.checkpointing.savepoint-dir",
                 folder + "/savepoints",
@@ -130,18 +172,23 @@ public final class KubernetesFiles {
                 name,
                 "taskmanager.numberOfTaskSlots",
                 "1"));
+    }
+
+    private static String manifest(
+            String objectName, Map<String, String> options, Places places, int parallelism, boolean isStateless) {
+        String jarUri = Objects.requireNonNull(places.jarUri());
         String version = EnvironmentInformation.getVersion();
         return TEXT.formatted(
-                text(objectName(name)),
+                text(objectName),
                 text(places.image() == null ? "flink:" + version : places.image()),
                 "v" + version.replaceFirst("^(\\d+)\\.(\\d+).*$", "$1_$2"),
                 options.entrySet().stream()
                         .map(option -> "    " + option.getKey() + ": " + text(option.getValue()))
                         .collect(Collectors.joining("\n")),
-                text(plugins(version, folder, String.valueOf(places.jarUri()))),
-                text(places.jarUri() == null ? "local:///opt/flink/usrlib/" + jar.getFileName() : places.jarUri()),
+                text(plugins(version, Objects.requireNonNull(options.get(CHECKPOINTS)), jarUri)),
+                text(jarUri),
                 parallelism,
-                wishes.isAnew() ? "stateless" : "savepoint");
+                isStateless ? "stateless" : "savepoint");
     }
 
     /** Those that the addresses need, as the image takes them. */
@@ -154,12 +201,18 @@ public final class KubernetesFiles {
                 .collect(Collectors.joining(";"));
     }
 
+    /** Differs for each move of a job to the operator. */
+    static String objectName(Deployment job) {
+        String suffix = "-" + job.progress().run().substring(0, 8);
+        return objectName(job.name(), LONGEST_NAME - suffix.length()) + suffix;
+    }
+
     /** What Kubernetes takes: small letters, digits, and hyphens within. */
-    static String objectName(String name) {
+    private static String objectName(String name, int longest) {
         String plain =
                 name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]+", "-").replaceAll("^[-0-9]+|-+$", "");
         String named = plain.isEmpty() ? "pipeline" : plain;
-        return named.substring(0, Math.min(LONGEST_NAME, named.length())).replaceAll("-+$", "");
+        return named.substring(0, Math.min(longest, named.length())).replaceAll("-+$", "");
     }
 
     /** A text of JSON is one of YAML. */

@@ -19,7 +19,6 @@ import io.millrace.engine.run.DataflowPosition;
 import io.millrace.planner.PlannedScript;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -178,27 +177,32 @@ final class StateMoves {
             requireNothingDelivered(job);
             return;
         }
-        JobSpec spec = folder.spec(stopped);
-        JobPlan plan = spec.compile(stopped.start(), runtime.userClasses());
-        try (KafkaJobLog log = folder.openLog(stopped);
-                StateExport export =
-                        new StateExport(plan, states.root().resolveSibling("returning-" + stopped.name()))) {
-            String topic = log.createExport(UUID.randomUUID().toString().substring(0, 8));
-            job.export(topic);
+        try (StateDownload download =
+                openDownload(stopped, UUID.randomUUID().toString().substring(0, 8), "")) {
+            job.export(download.topic());
             job.awaitRunning();
-            read(job, log, topic, export);
-            for (int index = 0; export.hasRun() && index < plan.size(); index++) {
-                int own = index;
-                JobSpec.Pipeline pipeline = spec.pipelines().get(index);
-                if (keepsState(pipeline.script())) {
-                    states.install(
-                            pipeline.name(),
-                            pipeline.script(),
-                            plan.pipeline(index).lineage().id(),
-                            target -> export.write(own, target));
-                }
-            }
+            read(job, download);
+            install(download);
         }
+    }
+
+    /**
+     * Creates the topic for an attempt to hand the state back, unless it exists.
+     *
+     * @param spoolSuffix keeps the files of downloads apart that are open at the same time
+     */
+    StateDownload openDownload(Deployment job, String attempt, String spoolSuffix)
+            throws IOException, InterruptedException {
+        JobSpec spec = folder.spec(job);
+        JobPlan plan = spec.compile(job.start(), runtime.userClasses());
+        KafkaJobLog log = folder.openLog(job);
+        String topic = log.createExport(attempt); // this leaves no connection open
+        Path spool = states.root().resolveSibling("returning-" + job.name() + spoolSuffix);
+        return new StateDownload(spec, plan, log, topic, new StateExport(plan, spool));
+    }
+
+    void install(StateDownload complete) {
+        complete.install(states, this::keepsState);
     }
 
     /** A job without a checkpoint has delivered nothing, so what is here is still right. */
@@ -212,20 +216,12 @@ final class StateMoves {
         }
     }
 
-    private void read(ClusterPipeline job, KafkaJobLog log, String topic, StateExport export)
-            throws IOException, InterruptedException {
+    private void read(ClusterPipeline job, StateDownload download) throws IOException, InterruptedException {
         MoveProgress progress = new MoveProgress(notices);
         String name = job.now().name();
-        long count = 0;
         boolean hasEnded = false;
-        while (!export.isComplete() || !hasEnded) {
-            List<byte[]> chunks = export.isComplete() ? List.of() : log.readChunks(topic, count);
-            for (byte[] chunk : chunks) {
-                export.add(chunk);
-                progress.moved("Downloading the state of " + name, chunk.length);
-            }
-            count += chunks.size();
-            if (chunks.isEmpty()) {
+        while (!download.isComplete() || !hasEnded) {
+            if (!download.readSome(progress)) {
                 String state = job.stateOfJob();
                 hasEnded = "FINISHED".equals(state);
                 if (state == null || state.equals("FAILED") || state.equals("CANCELED")) {

@@ -55,6 +55,23 @@ class JobRecordsTest {
     }
 
     @Test
+    void readsAJobOnKubernetesAndWritesItsManifest() throws IOException {
+        Deployment job = Json.mapper().readValue("""
+                {"name": "books", "cluster": "kubernetes", "jobId": "books-89abcdef", "jar": "books-0123abcd.jar", "isStopped": false, "savepoint": null,
+                 "savepoints": "s3://bucket/flink", "parallelism": 2, "tables": [], "progress": {"run": "r", "catchUp": null, "positions": {}},
+                 "engine": {"files": ["books"], "pipelines": [], "start": {"run": "r", "importCount": 9, "pipelines": {}},
+                   "operator": {"image": null, "jarFolder": "s3://bucket/jars/", "returnCount": 1}}}""", Deployment.class);
+
+        assertThat(KubernetesFiles.manifest(job))
+                .contains(
+                        "name: \"books-89abcdef\"",
+                        "jarURI: \"s3://bucket/jars/books-0123abcd.jar\"",
+                        "millrace.job.start: \"{",
+                        "parallelism: 2",
+                        "upgradeMode: savepoint");
+    }
+
+    @Test
     void readsAStatusAndWritesACut() throws IOException {
         JobStatus status = Json.mapper().readValue("""
                 {"checkpoint": 28, "atMillis": 7, "waitingFor": null, "pipelines": {"copy": {"nodes": [{"index": 0, "planNodeId": 1, "name": "Source", "rowsIn": 282,
