@@ -9,6 +9,7 @@ import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.connect.kafka.TopicPosition;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.Steps;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.flink.job.TrackedTableFactory;
@@ -78,7 +79,8 @@ final class ClusterPipeline {
     private void noteUnrecordedStop() {
         if (now.engine() != null
                 && !now.isStopped()
-                && "FINISHED".equals(stateOfJob())
+                && stateOfJob() != null
+                && cluster.hasFinished(now.jobId())
                 && !lastStatus()
                         .map(JobStatus::point)
                         .map(JobStatus.Point::hasEnded)
@@ -181,8 +183,10 @@ final class ClusterPipeline {
         now.progress()
                 .positions()
                 .forEach((group, position) -> options.put(TrackedTableFactory.START + group, position.asOption()));
+        Steps.done("job recorded");
         try {
             cluster.start(folder.jar(now.jar()), new FlinkCluster.Start(now.jobId(), now.savepoint(), options));
+            Steps.done("job submitted");
         } catch (FileNotFoundException e) {
             throw new MillraceException(
                     ErrorCode.IO,
@@ -213,12 +217,16 @@ final class ClusterPipeline {
         }
         String savepoint;
         try {
-            if (hasEnded) {
-                awaitRunning();
+            if (hasEnded || now.engine() != null) {
+                awaitRunning(); // an interrupted move may just have submitted it
             }
             savepoint = cluster.stop(now.jobId(), now.savepoints());
+            Steps.done("job stopped");
         } catch (MillraceException e) {
-            if (!cluster.isFailing(now.jobId())) {
+            noteUnrecordedStop(); // an interrupted stop may have ended only now
+            if (now.isStopped()) {
+                return;
+            } else if (!cluster.isFailing(now.jobId())) {
                 throw e;
             }
             stopAtCheckpoint(needsState);

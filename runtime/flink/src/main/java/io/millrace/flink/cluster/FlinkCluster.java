@@ -234,6 +234,11 @@ public final class FlinkCluster {
         return client.get("/jobs/" + jobId).path("state").asText();
     }
 
+    /** Whether a job that the cluster knows has ended without a failure. Unlike {@link #state}, this is not cached. */
+    public boolean hasFinished(String jobId) {
+        return client.get("/jobs/" + jobId + "/status").path("status").asText().equals("FINISHED");
+    }
+
     /** A job with its numbers. */
     public JobView job(String jobId) {
         return new JobReader(client, jobId).read();
