@@ -87,6 +87,34 @@ class DeployedJobTest {
 
     @Test
     @Tag("extended")
+    void theAdaptiveSchedulerRescalesAJobWhoseStateWasSplit() throws Exception {
+        String adaptive =
+                "jobmanager.scheduler: adaptive\njobmanager.adaptive-scheduler.executing.cooldown-after-rescaling: 0 s\n";
+        try (FlinkProcesses flink = FlinkProcesses.start(state, adaptive, List.of());
+                MovingProject project = new MovingProject(folder)) {
+            project.expireTransfers();
+            assertThat(project.tryDeploy(PROJECT, "--to", flink.place(), "--parallelism", "129")
+                            .err())
+                    .contains("between 1 and 128");
+            // It runs with the four slots that there are.
+            project.deploy(PROJECT, "--to", flink.place(), "--parallelism", "20");
+            assertThat(flink.askJob("").findValuesAsText("maxParallelism")).contains("32");
+            project.assertRight();
+
+            flink.rescale(3);
+            RunningFolder.until(
+                    "the job has three workers", () -> flink.ask("/overview").contains("\"slots-available\":1"));
+            project.raiseFee();
+            project.assertRight();
+
+            project.deploy(PROJECT, "--to", "here");
+            project.editTurnover();
+            project.assertRight();
+        }
+    }
+
+    @Test
+    @Tag("extended")
     void aJobThatIsResetComputesItsTablesAgain() throws Exception {
         try (FlinkProcesses flink = FlinkProcesses.start(state);
                 MovingProject project = new MovingProject(folder)) {

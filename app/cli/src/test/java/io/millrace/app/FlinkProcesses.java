@@ -1,5 +1,7 @@
 package io.millrace.app;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.serve.log.ExactJson;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.ServerProcess;
 import io.millrace.testkit.ShortLivedJvm;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
@@ -27,7 +30,7 @@ final class FlinkProcesses implements AutoCloseable {
     /** What Flink's distribution has in {@code lib/}. */
     private static final String LIBRARIES =
             ".*/(flink-(?!sql-|connector-jdbc|protobuf|kubernetes|test)|kryo-|minlog-|objenesis-|slf4j-api-"
-                    + "|logback-|commons-|snakeyaml-engine-|snappy-java-|lz4-java-|javassist-|async-profiler-)[^/]*\\.jar";
+                    + "|logback-|commons-|snakeyaml-engine-|snappy-java-|lz4-java-|javassist-|frocksdbjni-|async-profiler-)[^/]*\\.jar";
 
     private static final String SETTINGS = """
             jobmanager.rpc.address: 127.0.0.1
@@ -70,15 +73,27 @@ final class FlinkProcesses implements AutoCloseable {
 
     /** @param state where it keeps savepoints and checkpoints */
     static FlinkProcesses start(Path state) throws Exception {
+        return start(state, "", List.of());
+    }
+
+    /**
+     * @param moreSettings of the JobManager, as YAML
+     * @param jvmOptions of the TaskManager
+     */
+    static FlinkProcesses start(Path state, String moreSettings, List<String> jvmOptions) throws Exception {
         return start(
                 state,
+                jvmOptions,
                 (folder, settings) -> command(
-                        "org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint", folder, settings));
+                        "org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint",
+                        folder,
+                        settings + moreSettings,
+                        List.of()));
     }
 
     /** A cluster in application mode. Its options reach it as the Kubernetes operator writes them. */
     static FlinkProcesses startApplication(Path state, Map<String, String> options) throws Exception {
-        return start(state, (folder, settings) -> {
+        return start(state, List.of(), (folder, settings) -> {
             String file = ApplicationEntryPoint.class.getName().replace('.', '/') + ".class";
             Files.createDirectories(folder.resolve(file).getParent());
             try (InputStream bytes = ApplicationEntryPoint.class.getResourceAsStream("/" + file)) {
@@ -88,7 +103,7 @@ final class FlinkProcesses implements AutoCloseable {
             Configuration all = GlobalConfiguration.loadConfiguration(folder.toString());
             options.forEach(all::setString);
             String written = String.join("\n", ConfigurationUtils.convertConfigToWritableLines(all, false));
-            return command(ApplicationEntryPoint.class.getName(), folder, written);
+            return command(ApplicationEntryPoint.class.getName(), folder, written, List.of());
         });
     }
 
@@ -96,7 +111,8 @@ final class FlinkProcesses implements AutoCloseable {
         List<String> in(Path folder, String settings) throws Exception;
     }
 
-    private static FlinkProcesses start(Path state, JobManagerCommand command) throws Exception {
+    private static FlinkProcesses start(Path state, List<String> jvmOptions, JobManagerCommand command)
+            throws Exception {
         int rpc = ServerProcess.freePort();
         ServerProcess jobManager = ServerProcess.startAsSelf(
                 (port, folder) -> command.in(folder, SETTINGS.formatted(rpc, port, 0, state.toUri(), folder)));
@@ -104,7 +120,8 @@ final class FlinkProcesses implements AutoCloseable {
             Callable<ServerProcess> taskManagers = () -> ServerProcess.startAsSelf((port, folder) -> command(
                     "org.apache.flink.runtime.taskexecutor.TaskManagerRunner",
                     folder,
-                    SETTINGS.formatted(rpc, jobManager.port(), port, state.toUri(), folder)));
+                    SETTINGS.formatted(rpc, jobManager.port(), port, state.toUri(), folder),
+                    jvmOptions));
             FlinkProcesses started = new FlinkProcesses(jobManager, taskManagers);
             Await.until("the cluster has slots", () -> started.ask("/overview").contains("\"slots-total\":4"));
             return started;
@@ -114,7 +131,8 @@ final class FlinkProcesses implements AutoCloseable {
         }
     }
 
-    private static List<String> command(String main, Path folder, String settings) throws Exception {
+    private static List<String> command(String main, Path folder, String settings, List<String> jvmOptions)
+            throws Exception {
         Files.writeString(folder.resolve("config.yaml"), settings);
         Files.writeString(folder.resolve("logback.xml"), """
                 <configuration><appender name="out" class="ch.qos.logback.core.ConsoleAppender"><encoder>
@@ -125,6 +143,7 @@ final class FlinkProcesses implements AutoCloseable {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-Xmx400m", "-XX:+UseSerialGC"));
         command.addAll(ShortLivedJvm.OPTIONS);
+        command.addAll(jvmOptions);
         for (String opened : List.of("java.lang", "java.util", "java.nio", "java.time", "java.util.concurrent")) {
             command.add("--add-opens=java.base/" + opened + "=ALL-UNNAMED");
         }
@@ -160,6 +179,43 @@ final class FlinkProcesses implements AutoCloseable {
         return HttpClient.newHttpClient()
                 .send(HttpRequest.newBuilder(address().resolve(path)).build(), HttpResponse.BodyHandlers.ofString())
                 .body();
+    }
+
+    /** The same about the job that runs, under its path. */
+    JsonNode askJob(String path) throws Exception {
+        return ExactJson.MAPPER.readTree(ask(runningJob() + path));
+    }
+
+    private String runningJob() throws Exception {
+        return "/jobs/"
+                + ExactJson.MAPPER
+                        .readTree(ask("/jobs"))
+                        .path("jobs")
+                        .valueStream()
+                        .filter(job -> job.path("status").asText().equals("RUNNING"))
+                        .findFirst()
+                        .orElseThrow()
+                        .path("id")
+                        .asText();
+    }
+
+    /** Asks the adaptive scheduler for so many tasks in each vertex of the job that can have them. */
+    void rescale(int tasks) throws Exception {
+        Map<String, Object> requirements = new TreeMap<>();
+        for (JsonNode vertex : askJob("").path("vertices")) {
+            int wanted = Math.min(tasks, vertex.path("maxParallelism").asInt());
+            requirements.put(
+                    vertex.path("id").asText(), Map.of("parallelism", Map.of("lowerBound", 1, "upperBound", wanted)));
+        }
+        HttpResponse<String> answer = HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(address().resolve(runningJob() + "/resource-requirements"))
+                                .PUT(HttpRequest.BodyPublishers.ofByteArray(ExactJson.bytes(requirements)))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofString());
+        if (answer.statusCode() != 200) {
+            throw new IllegalStateException(answer.body());
+        }
     }
 
     URI address() {

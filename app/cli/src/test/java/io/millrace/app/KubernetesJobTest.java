@@ -117,7 +117,7 @@ class KubernetesJobTest {
         project.deploy(BOOKS, "--to", "here", "--yes");
         operator.apply(manifest);
         RunningFolder.until(
-                "the job refuses to start", () -> operator.ask("/exceptions").contains("already has epoch"));
+                "the job refuses to start", () -> operator.ask("/exceptions").contains("has been taken back"));
         project.assertRight();
         operator.delete();
 

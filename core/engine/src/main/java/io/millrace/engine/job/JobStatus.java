@@ -42,7 +42,10 @@ public record JobStatus(
             @Nullable String cut,
             Map<String, Long> offsets,
             Map<String, Table> tables,
-            Map<String, Map<String, Long>> refusedRows) {}
+            Map<String, Map<String, Long>> refusedRows) {
+        /** In place of the epoch, for a job that must not start again: no state is as new. */
+        public static final long TAKEN_BACK = Long.MAX_VALUE;
+    }
 
     public record Table(LogEnds ends, long watermarkMillis) {}
 }

@@ -113,7 +113,13 @@ final class SinkWriters implements AutoCloseable {
 
     /** A job does not repeat its epochs with the same input, so an older state would lose or repeat rows. */
     static void requireNotAhead(String destination, long delivered, long restoredEpoch) {
-        if (delivered > restoredEpoch) {
+        if (delivered == JobStatus.Point.TAKEN_BACK) {
+            throw new MillraceException(
+                    ErrorCode.DATA,
+                    "This job has been taken back from its cluster",
+                    "Delete its FlinkDeployment, or deploy the files again.",
+                    null);
+        } else if (delivered > restoredEpoch) {
             throw new MillraceException(
                     ErrorCode.DATA,
                     "The job has started from a state of epoch " + restoredEpoch + ", but " + destination

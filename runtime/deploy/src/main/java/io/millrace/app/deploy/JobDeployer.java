@@ -1,11 +1,11 @@
 package io.millrace.app.deploy;
 
+import io.millrace.app.job.JobSpec;
 import io.millrace.app.job.KafkaJobLog;
 import io.millrace.app.pipeline.Addresses;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.service.Project;
 import io.millrace.data.ErrorCode;
-import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.flink.cluster.FlinkCluster;
@@ -114,30 +114,20 @@ public final class JobDeployer {
             FlinkDeployer.Wishes wishes,
             Map<String, PlannedScript> scripts) {
         FlinkDeployer.check(there, address, wishes);
-        checkParallelism(wishes);
-        files.check(address, there.hosts(), scripts);
+        files.check(address, there.hosts(), scripts, wishes.parallelism());
     }
 
-    static void checkParallelism(FlinkDeployer.Wishes wishes) {
-        Integer parallelism = wishes.parallelism();
-        if (parallelism != null && (parallelism < 1 || parallelism > Limits.SHARDS)) {
-            throw new MillraceException(
-                    ErrorCode.USAGE,
-                    "--parallelism must be between 1 and " + Limits.SHARDS
-                            + ", the number of shards of a pipeline's state",
-                    "For more workers, deploy files as several jobs, or use --engine flink.",
-                    null);
-        }
-    }
-
-    /** Lets a job go on whose SQL has not changed, unless it is to have other pipelines or another release of Millrace. */
+    /** Lets a job go on whose SQL has not changed, unless it is to have other pipelines, more shards or another release of Millrace. */
     private boolean continues(
             Deployment before,
             Map<String, PlannedScript> scripts,
             FlinkCluster.Description there,
             FlinkDeployer.Wishes wishes)
             throws IOException {
-        if (!files.areAllIn(before, scripts) || !files.hasPresentCode(before, there.libraries())) {
+        if (!files.areAllIn(before, scripts)
+                || JobSpec.maxParallelism(scripts.values(), wishes.parallelism())
+                        > before.start().maxParallelism()
+                || !files.hasPresentCode(before, there.libraries())) {
             return false;
         }
         ClusterPipeline job = new ClusterPipeline(folder, before);

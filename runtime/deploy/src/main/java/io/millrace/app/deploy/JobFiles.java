@@ -165,7 +165,8 @@ final class JobFiles {
     }
 
     /** @param hosts where the cluster's tasks run */
-    void check(URI address, List<String> hosts, Map<String, PlannedScript> scripts) {
+    void check(URI address, List<String> hosts, Map<String, PlannedScript> scripts, @Nullable Integer parallelism) {
+        var unused = JobStart.shardsFor(JobSpec.maxParallelism(scripts.values(), parallelism));
         for (Deployment other : folder.all()) {
             boolean isInTheWay = isOwn(other)
                     ? !other.awaitsFirstJob() && !other.address().equals(address)

@@ -110,8 +110,7 @@ public final class OperatorDeployer {
     }
 
     private void check(Wishes wishes, Places places, Path output, Map<String, PlannedScript> scripts) {
-        JobDeployer.checkParallelism(wishes);
-        files.check(ADDRESS, HOSTS, scripts);
+        files.check(ADDRESS, HOSTS, scripts, wishes.parallelism());
         var unused = KubernetesFiles.stateFolder(wishes.savepoints());
         String jarUri = places.jarUri();
         if (jarUri != null && !jarUri.endsWith("/")) {

@@ -19,9 +19,6 @@ final class OperatorJob {
     /** In place of the address of a cluster. */
     static final String PLACE = "kubernetes";
 
-    /** No state is as new, and a job refuses to start from a state that is older than its status. */
-    private static final long FENCE_EPOCH = Long.MAX_VALUE;
-
     private OperatorJob() {}
 
     /** As kubectl takes it. */
@@ -43,12 +40,13 @@ final class OperatorJob {
                 0,
                 Map.of(),
                 null,
-                new JobStatus.Point(FENCE_EPOCH, now, false, false, false, null, Map.of(), Map.of(), Map.of())));
+                new JobStatus.Point(
+                        JobStatus.Point.TAKEN_BACK, now, false, false, false, null, Map.of(), Map.of(), Map.of())));
     }
 
     static boolean isFence(@Nullable JobStatus status) {
         JobStatus.Point point = status == null ? null : status.point();
-        return point != null && point.epoch() == FENCE_EPOCH;
+        return point != null && point.epoch() == JobStatus.Point.TAKEN_BACK;
     }
 
     static boolean hasEnded(@Nullable JobStatus status) {

@@ -97,13 +97,13 @@ public final class JobMain {
         for (int stage = 0; stage <= plan.stageCount(); stage++) {
             boolean isTail = stage == plan.stageCount();
             String work = isTail ? "deliver" : plan.describe(stage);
-            frames = frames.keyBy(new LaneKeys(plan.lanes().total()), Types.INT)
+            frames = frames.keyBy(new LaneKeys(isTail ? 1 : plan.lanes().total()), Types.INT)
                     .transform(
                             work.length() > LONGEST_NAME ? work.substring(0, LONGEST_NAME) + "..." : work,
                             FRAMES,
                             new TaskOperator(submission, stage))
                     .setDescription(work);
-            place(isTail ? frames.setParallelism(1) : frames, "stage " + stage);
+            place(isTail ? frames.setParallelism(1).setMaxParallelism(1) : frames, "stage " + stage);
         }
     }
 

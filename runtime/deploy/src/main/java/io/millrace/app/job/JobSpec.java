@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -92,9 +93,13 @@ public record JobSpec(
 
     /** How many workers the job must be able to have: those that it starts with, or more if a script asks for that. */
     public int maxParallelism(@Nullable Integer parallelism) {
-        return pipelines.stream()
-                .flatMap(
-                        pipeline -> Configuration.fromMap(pipeline.script().configuration())
+        return maxParallelism(pipelines.stream().map(Pipeline::script).toList(), parallelism);
+    }
+
+    public static int maxParallelism(Collection<PlannedScript> scripts, @Nullable Integer parallelism) {
+        return scripts.stream()
+                .flatMap(script ->
+                        Configuration.fromMap(script.configuration())
                                 .getOptional(PipelineOptions.MAX_PARALLELISM)
                                 .stream())
                 .reduce(parallelism == null ? 1 : parallelism, Math::max);

@@ -99,7 +99,7 @@ final class TaskOperator extends AbstractStreamOperator<byte[]> implements OneIn
                 context.getKeyedStateStore()
                         .getMapState(new MapStateDescriptor<>(
                                 "blobs", Types.STRING, PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO)),
-                new LaneKeys(plan.lanes().total()));
+                new LaneKeys(stage == plan.stageCount() ? 1 : plan.lanes().total()));
 
         if (stage == plan.stageCount()) {
             task = new Tail(plan, store, submission.openLog());
