@@ -48,7 +48,7 @@ final class FlinkProcesses implements AutoCloseable {
             taskmanager.memory.task.heap.size: 256m
             taskmanager.memory.framework.off-heap.size: 64m
             taskmanager.memory.task.off-heap.size: 0m
-            taskmanager.memory.managed.size: 32m
+            taskmanager.memory.managed.size: 512m
             taskmanager.memory.network.min: 32m
             taskmanager.memory.network.max: 32m
             taskmanager.memory.jvm-metaspace.size: 256m

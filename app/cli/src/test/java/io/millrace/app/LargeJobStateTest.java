@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LargeJobStateTest {
     private static final int KEYS = Integer.getInteger("state.keys", 200_000);
     private static final int PAD_LENGTH = 256;
-    private static final int MEASURED_CHECKPOINTS = 5;
+    private static final int MEASURED_CHECKPOINTS = 8;
     private static final int UPDATES_PER_CHECKPOINT = KEYS / 1_000;
     private static final String SQL = """
             CREATE TABLE ids (id BIGINT) WITH ('connector' = 'kafka', 'topic' = 'ids', 'properties.bootstrap.servers' = '${BROKER}',
@@ -112,7 +112,15 @@ class LargeJobStateTest {
             throws Exception {
         List<Double> uploaded = new ArrayList<>();
         for (int round = 0; round < MEASURED_CHECKPOINTS; round++) {
-            update(up, producer);
+            send(producer, random.longs(UPDATES_PER_CHECKPOINT, 0, KEYS));
+            long before =
+                    flink.askJob("/checkpoints").at("/latest/completed/id").asLong();
+            RunningFolder.until(
+                    "another checkpoint is complete",
+                    () -> flink.askJob("/checkpoints")
+                                    .at("/latest/completed/id")
+                                    .asLong()
+                            > before);
             JsonNode checkpoint = flink.askJob("/checkpoints").at("/latest/completed");
             long pauseMillis = 0;
             for (JsonNode task : flink.askJob("").path("vertices")) {
@@ -134,10 +142,10 @@ class LargeJobStateTest {
                     pauseMillis,
                     checkpoint.path("end_to_end_duration").asLong());
         }
+        awaitTotals(up);
         // A compaction can make a single checkpoint large.
         assertThat(uploaded).anyMatch(fraction -> fraction < 0.1);
-        assertThat(flink.askJob("").findValues("read-records"))
-                .as("the rows on Flink's page")
-                .anyMatch(rows -> rows.asLong() == events);
+        RunningFolder.until("Flink's page counts rows", () -> flink.askJob("").findValues("read-records").stream()
+                .anyMatch(rows -> rows.asLong() == events));
     }
 }

@@ -1,6 +1,8 @@
 package io.millrace.engine.job;
 
 import io.millrace.engine.recovery.PartChanges;
+import io.millrace.spill.ScratchFile;
+import io.millrace.spill.SpillFolder;
 import io.millrace.state.StateOutput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -8,6 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -15,20 +18,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The named blobs of one lane in a {@link BlobStore}, under the keys {@code NAME|base|N} and {@code NAME|changes|N}. A part of a snapshot is
  * stored as a base and its {@linkplain PartChanges changes} since then, so that an incremental checkpoint uploads little of it.
  */
-final class Blobs {
+final class Blobs implements AutoCloseable {
     private static final String BASE = "|base|";
     private static final String CHANGES = "|changes|";
     private static final int MIN_BYTES_TO_COMPARE = 1 << 12;
+    private static final int MIN_CHUNKS_TO_COPY = 8;
 
-    /** The base is replaced when the changes exceed this fraction of the part. */
-    private static final int CHANGES_DIVISOR = 4;
+    /** Each checkpoint has all changes since the base. That is replaced when they add up to this fraction of the part. */
+    private static final int CHANGES_DIVISOR = 2;
 
     private final BlobStore store;
     private final int lane;
@@ -37,6 +43,16 @@ final class Blobs {
     private final NavigableMap<String, Integer> bases = new TreeMap<>();
 
     private final Map<String, Integer> changes = new HashMap<>();
+
+    /** By name, the bytes of all changes that were stored since the base. */
+    private final Map<String, Long> changedBytes = new HashMap<>();
+
+    /** By name, large bases on local disk. Each checkpoint reads them, which takes several times as long from RocksDB. */
+    private final Map<String, Copy> copies = new HashMap<>();
+
+    private final SpillFolder folder = new SpillFolder();
+
+    private record Copy(ScratchFile file, List<ScratchFile.Block> chunks) {}
 
     Blobs(BlobStore store, int lane) throws IOException {
         this.store = store;
@@ -71,17 +87,35 @@ final class Blobs {
                 : open(name, BASE);
     }
 
-    @SuppressWarnings("JdkObsolete") // SequenceInputStream takes an Enumeration
     private InputStream open(String name, String layer) {
-        Iterator<InputStream> chunks = IntStream.range(0, counts(layer).getOrDefault(name, 0))
-                .<InputStream>mapToObj(index -> {
-                    try {
-                        return new ByteArrayInputStream(store.get(lane, name + layer + index));
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                })
-                .iterator();
+        return joined(chunks(name, layer));
+    }
+
+    private Stream<byte[]> chunks(String name, String layer) {
+        return IntStream.range(0, counts(layer).getOrDefault(name, 0)).mapToObj(index -> {
+            try {
+                return store.get(lane, name + layer + index);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    private InputStream openBaseToCompare(String name) {
+        if (bases.getOrDefault(name, 0) < MIN_CHUNKS_TO_COPY) {
+            return open(name, BASE);
+        }
+        Copy copy = copies.computeIfAbsent(name, first -> new Copy(new ScratchFile(folder), new ArrayList<>()));
+        if (copy.chunks().isEmpty()) {
+            chunks(name, BASE).forEach(bytes -> copy.chunks().add(copy.file().write(bytes, bytes.length)));
+        }
+        return joined(copy.chunks().stream().map(ScratchFile.Block::read));
+    }
+
+    @SuppressWarnings("JdkObsolete") // SequenceInputStream takes an Enumeration
+    private static InputStream joined(Stream<byte[]> bytes) {
+        Iterator<InputStream> chunks =
+                bytes.<InputStream>map(ByteArrayInputStream::new).iterator();
         return new SequenceInputStream(new Enumeration<>() {
             @Override
             public boolean hasMoreElements() {
@@ -126,12 +160,14 @@ final class Blobs {
     }
 
     void put(String name, StateOutput part) throws IOException {
-        StateOutput changed =
-                has(name) && part.size() >= MIN_BYTES_TO_COMPARE ? PartChanges.between(open(name, BASE), part) : null;
-        boolean keepsBase = changed != null && changed.size() <= part.size() / CHANGES_DIVISOR;
+        StateOutput changed = has(name) && part.size() >= MIN_BYTES_TO_COMPARE
+                ? PartChanges.between(openBaseToCompare(name), part)
+                : null;
+        boolean keepsBase =
+                changed != null && changedBytes.merge(name, changed.size(), Long::sum) <= part.size() / CHANGES_DIVISOR;
         remove(name, CHANGES);
         if (!keepsBase) {
-            remove(name, BASE);
+            remove(name);
         }
         try (OutputStream out = create(name, keepsBase ? CHANGES : BASE)) {
             for (StateOutput.Chunk chunk : (changed != null && keepsBase ? changed : part).chunks()) {
@@ -144,6 +180,8 @@ final class Blobs {
     }
 
     void remove(String name) throws IOException {
+        changedBytes.remove(name);
+        Optional.ofNullable(copies.remove(name)).ifPresent(copy -> copy.file().clear());
         remove(name, BASE);
         remove(name, CHANGES);
     }
@@ -153,5 +191,12 @@ final class Blobs {
         for (int index = 0; index < count; index++) {
             store.remove(lane, name + layer + index);
         }
+    }
+
+    /** The store keeps the blobs. */
+    @Override
+    public void close() {
+        copies.values().forEach(copy -> copy.file().clear());
+        folder.close();
     }
 }

@@ -180,6 +180,7 @@ public final class Stage extends JobTask {
         List<Runnable> steps = new ArrayList<>();
         slices.values().forEach(slice -> steps.add(slice::close));
         Optional.ofNullable(deliveries).ifPresent(own -> steps.add(own::close));
+        blobs.values().forEach(lane -> steps.add(lane::close));
         CloseSteps.runAll(steps);
     }
 }

@@ -141,6 +141,6 @@ public final class Tail extends JobTask {
 
     @Override
     public void close() {
-        CloseSteps.runAll(List.of(thread::close, deliveries::close, pending::close, log::close));
+        CloseSteps.runAll(List.of(thread::close, deliveries::close, pending::close, blobs::close, log::close));
     }
 }

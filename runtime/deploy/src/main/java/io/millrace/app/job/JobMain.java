@@ -62,6 +62,11 @@ public final class JobMain {
         Map<String, String> own = new HashMap<>(submission.spec().configuration());
         own.keySet().removeIf(key -> FLINKS_OPTIONS.stream().noneMatch(key::startsWith));
         Configuration settings = Configuration.fromMap(Secrets.resolve(own));
+        defaults(submission.spec()).forEach((key, value) -> {
+            if (!settings.containsKey(key) && option(cluster, key).isEmpty()) {
+                settings.setString(key, value);
+            }
+        });
         // Flink's default backend would keep a second copy of all state on the heap, and write it whole in each
         // checkpoint.
         boolean hasBackend = settings.contains(StateBackendOptions.STATE_BACKEND)
@@ -87,6 +92,17 @@ public final class JobMain {
             settings.set(RestartStrategyOptions.RESTART_STRATEGY, "none"); // a second attempt would repeat chunks
         }
         return settings;
+    }
+
+    /** The options that hold unless a script or the cluster sets them. */
+    private static Map<String, String> defaults(JobSpec spec) {
+        return Map.of(
+                // Leveled compaction rewrites all state every few checkpoints, and they upload it again.
+                "state.backend.rocksdb.compaction.style",
+                "UNIVERSAL",
+                // Tasks stand still during a checkpoint, so slow ones must not follow each other at once.
+                CheckpointingOptions.MIN_PAUSE_BETWEEN_CHECKPOINTS.key(),
+                spec.checkpointInterval().toMillis() / 2 + " ms");
     }
 
     private static void build(StreamExecutionEnvironment flink, Submission submission) throws IOException {
