@@ -100,6 +100,9 @@ public final class JobMain {
                 // Leveled compaction rewrites all state every few checkpoints, and they upload it again.
                 "state.backend.rocksdb.compaction.style",
                 "UNIVERSAL",
+                // Blobs are written often and seldom read.
+                "state.backend.rocksdb.compression.per.level",
+                "NO_COMPRESSION",
                 // Tasks stand still during a checkpoint, so slow ones must not follow each other at once.
                 CheckpointingOptions.MIN_PAUSE_BETWEEN_CHECKPOINTS.key(),
                 spec.checkpointInterval().toMillis() / 2 + " ms");
