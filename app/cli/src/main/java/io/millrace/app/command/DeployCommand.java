@@ -92,7 +92,7 @@ final class DeployCommand implements Callable<Integer> {
     @Option(
             names = "--parallelism",
             paramLabel = "N",
-            description = "Flink's parallelism of the job; on the native engine at most 16. Default: the cluster's.")
+            description = "Flink's parallelism of the job; on the native engine at most 128. Default: the cluster's.")
     private @Nullable Integer parallelism;
 
     @Option(
