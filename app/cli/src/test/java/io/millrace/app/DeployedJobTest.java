@@ -103,7 +103,13 @@ class DeployedJobTest {
 
             flink.rescale(3);
             RunningFolder.until(
-                    "the job has three workers", () -> flink.ask("/overview").contains("\"slots-available\":1"));
+                    "the job has three workers",
+                    () -> flink.askJob("")
+                                    .path("vertices")
+                                    .path(1)
+                                    .path("parallelism")
+                                    .asInt()
+                            == 3);
             project.raiseFee();
             project.assertRight();
 

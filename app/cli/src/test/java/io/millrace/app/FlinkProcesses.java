@@ -181,7 +181,7 @@ final class FlinkProcesses implements AutoCloseable {
                 .body();
     }
 
-    /** The same about the job that runs, under its path. */
+    /** The same about the job that has not ended, under its path. */
     JsonNode askJob(String path) throws Exception {
         return ExactJson.MAPPER.readTree(ask(runningJob() + path));
     }
@@ -192,7 +192,8 @@ final class FlinkProcesses implements AutoCloseable {
                         .readTree(ask("/jobs"))
                         .path("jobs")
                         .valueStream()
-                        .filter(job -> job.path("status").asText().equals("RUNNING"))
+                        .filter(job -> !List.of("FINISHED", "CANCELED", "FAILED")
+                                .contains(job.path("status").asText()))
                         .findFirst()
                         .orElseThrow()
                         .path("id")
