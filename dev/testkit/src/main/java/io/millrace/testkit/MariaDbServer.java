@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** An empty server of MariaDB or MySQL that lets {@code test} in with the password {@code test} and forgets everything when it is closed. */
 public final class MariaDbServer implements AutoCloseable {
@@ -60,12 +61,16 @@ public final class MariaDbServer implements AutoCloseable {
         Path client = RequiredProgram.find("mariadb-client", "mariadb");
         ServerProcess process = ServerProcess.start((port, folder) -> {
             String data = folder.resolve("data").toString();
-            ServerProcess.run(install.apply(data));
+            // A server deletes the temporary tables in this directory when it starts, including those of other servers.
+            String temporary = "--tmpdir=" + folder;
+            ServerProcess.run(Stream.concat(install.apply(data).stream(), Stream.of(temporary))
+                    .toList());
             // What is written need not outlive the machine, only the process.
             List<String> command = new ArrayList<>(List.of(
                     program.toString(),
                     "--no-defaults",
                     "--datadir=" + data,
+                    temporary,
                     "--bind-address=127.0.0.1",
                     "--port=" + port,
                     "--socket=" + folder.resolve("socket"),
