@@ -44,7 +44,7 @@ public interface OperatorContext {
         throw row.failure();
     }
 
-    /** Makes calls to the outside and waits for them, for operators whose node in the plan is such a call. */
+    /** Makes calls to the outside and waits for them, for operators whose node in the plan is such a call. Asked for in {@code open}. */
     default ExternalCalls externalCalls() {
         return ExternalCalls.WAITING;
     }

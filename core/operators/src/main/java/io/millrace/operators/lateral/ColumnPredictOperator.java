@@ -43,6 +43,7 @@ public final class ColumnPredictOperator implements StatelessOperator {
 
     private @Nullable OperatorContext context;
     private @Nullable ColumnModel model;
+    private ExternalCalls externalCalls = ExternalCalls.WAITING;
     private int emittedFrom;
 
     /** For rows of a batch that follow each other: their predictions, or why the one row has none. */
@@ -75,13 +76,14 @@ public final class ColumnPredictOperator implements StatelessOperator {
     @Override
     public void open(OperatorContext newContext) {
         context = newContext;
+        externalCalls = newContext.externalCalls();
         model = shared.acquire();
     }
 
     @Override
     public void process(int input, Batch batch, Output output) {
         OperatorContext known = Objects.requireNonNull(context);
-        for (Answer answer : known.externalCalls().keep(form, () -> ask(batch, known))) {
+        for (Answer answer : externalCalls.keep(form, () -> ask(batch, known))) {
             Batch rows = answer.rows();
             if (rows == null) {
                 MillraceException failure = new MillraceException(ErrorCode.DATA, answer.refusal());
