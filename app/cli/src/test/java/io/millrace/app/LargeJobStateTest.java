@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A job whose state is in RocksDB, and larger than its slot's budget. It also prints what its checkpoints cost, for {@code -Dstate.keys} keys of
+ * A job whose state is larger than its slot's budget. It also prints what its checkpoints cost, for {@code -Dstate.keys} keys of
  * 300 bytes in a TaskManager with {@code -Dstate.heap}, whose four slots share {@code -Dstate.budget}.
  */
 @Tag("slow")
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LargeJobStateTest {
     private static final int KEYS = Integer.getInteger("state.keys", 200_000);
     private static final int PAD_LENGTH = 256;
-    private static final int MEASURED_CHECKPOINTS = 8;
+    private static final int MEASURED_CHECKPOINTS = Integer.getInteger("state.checkpoints", 8);
     private static final int UPDATES_PER_CHECKPOINT = KEYS / 1_000;
     private static final String SQL = """
             CREATE TABLE ids (id BIGINT) WITH ('connector' = 'kafka', 'topic' = 'ids', 'properties.bootstrap.servers' = '${BROKER}',
@@ -143,8 +143,8 @@ class LargeJobStateTest {
                     checkpoint.path("end_to_end_duration").asLong());
         }
         awaitTotals(up);
-        // A compaction can make a single checkpoint large.
-        assertThat(uploaded).anyMatch(fraction -> fraction < 0.1);
+        // The first ones may still have snapshots that the initial load has made due.
+        assertThat(uploaded).filteredOn(fraction -> fraction < 0.01).hasSizeGreaterThan(MEASURED_CHECKPOINTS / 2);
         RunningFolder.until("Flink's page counts rows", () -> flink.askJob("").findValues("read-records").stream()
                 .anyMatch(rows -> rows.asLong() == events));
     }

@@ -68,6 +68,12 @@ public final class ConnectorRegistry implements Connectors {
     }
 
     @Override
+    public boolean discardsRows(TableDefinition table) {
+        Connector connector = find(table);
+        return connector != null && connector.discardsRows();
+    }
+
+    @Override
     public boolean isBounded(TableDefinition table) {
         Connector connector = find(table);
         return connector == null ? others(table).isBounded(table) : connector.isBounded(table);

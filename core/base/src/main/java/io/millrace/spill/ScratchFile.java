@@ -9,25 +9,13 @@ public final class ScratchFile {
     private final SpillFolder folder;
     private @Nullable SpillFile file;
 
-    /** What {@link #write} has written. It can be read until the file is cleared. */
-    public static final class Block {
-        private final SpillFile file;
-        private final long position;
-        private final int length;
-        private final int checksum;
-
-        private Block(SpillFile file, long position, int length, int checksum) {
-            this.file = file;
-            this.position = position;
-            this.length = length;
-            this.checksum = checksum;
-        }
-
+    /** What {@link #write} has written. It can be read until the file is cleared, or for as long as somebody retains its file. */
+    public record Block(SpillFile file, long position, int length, int checksum) {
         /** @throws io.millrace.data.MillraceException if the bytes are not as they were written */
         public byte[] read() {
             byte[] bytes = new byte[length];
             file.read(position, bytes, length);
-            if (checksum(bytes, length) != checksum) {
+            if (ScratchFile.checksum(bytes, length) != checksum) {
                 throw file.damaged("the block at byte " + position + " has a wrong checksum", null);
             }
             return bytes;
@@ -58,7 +46,7 @@ public final class ScratchFile {
         return (int) crc.getValue();
     }
 
-    /** Deletes all blocks. */
+    /** Lets go of all blocks. The next one begins another file. */
     public synchronized void clear() {
         if (file != null) {
             file.release();

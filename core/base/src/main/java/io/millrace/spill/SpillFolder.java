@@ -128,7 +128,7 @@ public final class SpillFolder implements AutoCloseable {
     public SpillFile copy(String name, InputStream bytes) throws IOException {
         SpillFile file = create(name);
         try {
-            byte[] buffer = new byte[1 << 13];
+            byte[] buffer = new byte[1 << 16];
             for (int read = bytes.read(buffer); read >= 0; read = bytes.read(buffer)) {
                 file.append(buffer, read);
             }

@@ -22,12 +22,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchCodec {
     private static final int MAX_CACHED = 256;
+    private static final int MAX_REUSED_BYTES = 2 * Limits.BATCH_BYTES;
 
     private final ClassLoader classes;
 
     // Most references are types, which are the same in each batch of an edge.
     private final Map<List<Object>, byte[]> encodedTypes = new HashMap<>();
     private final Map<ByteBuffer, List<Object>> decodedTypes = new HashMap<>();
+
+    private byte[] reused = {};
 
     /** A value of type RAW, whose own class is not serializable. Exactly one field is set. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -84,22 +87,24 @@ public final class BatchCodec {
         this.classes = classes;
     }
 
-    /** Writes a batch behind {@code headerBytes} bytes that the caller fills. The buffer wraps a whole array, and is at position 0. */
+    /** Writes a batch behind {@code headerBytes} bytes that the caller fills. The buffer is at position 0, and valid until the next call. */
     public ByteBuffer encode(int headerBytes, Batch batch) {
-        BatchPacker packed = new BatchPacker(batch);
+        int start = headerBytes + Integer.BYTES;
+        BatchPacker packed = new BatchPacker(batch, reused, start);
         byte[] references = serialize(packed.references());
-        return ByteBuffer.allocate(headerBytes + Integer.BYTES + packed.length() + references.length)
-                .position(headerBytes)
-                .putInt(packed.length())
-                .put(packed.bytes(), 0, packed.length())
-                .put(references)
-                .rewind();
+        int end = packed.length() + references.length;
+        byte[] bytes = end <= packed.bytes().length ? packed.bytes() : Arrays.copyOf(packed.bytes(), end);
+        reused = bytes.length <= MAX_REUSED_BYTES ? bytes : reused;
+        return ByteBuffer.wrap(bytes, 0, end)
+                .putInt(headerBytes, packed.length() - start)
+                .put(packed.length(), references);
     }
 
-    /** Reads the batch that takes the rest of a buffer. */
+    /** Reads the batch that takes the rest of a buffer. The batch keeps that buffer's array, which must not change. */
     public Batch decode(ByteBuffer in) {
-        byte[] packed = new byte[in.getInt()];
-        byte[] references = new byte[in.get(packed).remaining()];
+        int length = in.getInt();
+        ByteBuffer packed = in.slice(in.position(), length);
+        byte[] references = new byte[in.position(in.position() + length).remaining()];
         in.get(references);
         return BatchUnpacker.unpack(packed, references.length == 0 ? List.of() : deserialize(references));
     }

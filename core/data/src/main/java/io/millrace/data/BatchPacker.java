@@ -1,5 +1,7 @@
 package io.millrace.data;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -29,9 +31,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchPacker {
     private static final int COLUMN_BYTES = 16;
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final List<Object> references = new ArrayList<>();
-    private final IdentityHashMap<Object, Integer> referenceNumbers = new IdentityHashMap<>();
+    private final IdentityHashMap<Object, Integer> referenceNumbers = new IdentityHashMap<>(0);
     private ByteBuffer out;
 
     /** What precedes a column or a value. The first are for both. */
@@ -63,8 +66,17 @@ public final class BatchPacker {
     }
 
     public BatchPacker(Batch batch) {
+        this(batch, new byte[0], 0);
+    }
+
+    /** Packs behind {@code offset} bytes: into this array, or into a new one if it is too small. */
+    BatchPacker(Batch batch, byte[] reused, int offset) {
         int size = batch.size();
-        out = allocate(Math.toIntExact(batch.sizeBytes() + COLUMN_BYTES * (1L + batch.columnCount())));
+        int expected = Math.toIntExact(offset + batch.sizeBytes() + COLUMN_BYTES * (1L + batch.columnCount()));
+        out = expected > reused.length
+                ? allocate(expected)
+                : ByteBuffer.wrap(reused).order(ByteOrder.LITTLE_ENDIAN);
+        out.position(offset);
         byte[] kinds = batch.rowKinds();
         out.putInt(size).putInt(batch.columnCount());
         putFlag(kinds != null);
@@ -121,10 +133,18 @@ public final class BatchPacker {
     }
 
     private void putFlags(boolean[] flags, int size) {
-        ByteBuffer target = room(size);
+        int start = skip(size);
+        byte[] target = bytes();
         for (int row = 0; row < size; row++) {
-            target.put((byte) (flags[row] ? 1 : 0));
+            target[start + row] = (byte) (flags[row] ? 1 : 0);
         }
+    }
+
+    /** Returns where the next so many of the {@link #bytes} begin, for the caller to fill. */
+    private int skip(int count) {
+        int start = room(count).position();
+        out.position(start + count);
+        return start;
     }
 
     private void putBytes(byte[] bytes) {
@@ -180,12 +200,17 @@ public final class BatchPacker {
 
     private void putStrings(BytesColumn strings) {
         int size = strings.size();
-        ByteBuffer target = room(Math.toIntExact((long) size * Integer.BYTES + strings.valueBytes()));
+        int lengthsAt = skip(Math.toIntExact((long) size * Integer.BYTES + strings.valueBytes()));
+        byte[] target = bytes();
+        byte[] values = strings.bytes();
+        int[] starts = strings.starts();
+        int[] ends = strings.ends();
+        int end = lengthsAt + size * Integer.BYTES;
         for (int row = 0; row < size; row++) {
-            target.putInt(strings.length(row));
-        }
-        for (int row = 0; row < size; row++) {
-            target.put(strings.bytes(), strings.start(row), strings.length(row));
+            int length = ends[row] - starts[row];
+            INTS.set(target, lengthsAt + row * Integer.BYTES, length);
+            System.arraycopy(values, starts[row], target, end, length);
+            end += length;
         }
     }
 

@@ -31,12 +31,17 @@ public final class BatchUnpacker {
     private final ByteBuffer in;
     private final List<Object> references;
 
-    private BatchUnpacker(byte[] bytes, List<Object> references) {
-        this.in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    private BatchUnpacker(ByteBuffer bytes, List<Object> references) {
+        this.in = bytes.slice().order(ByteOrder.LITTLE_ENDIAN);
         this.references = references;
     }
 
+    /** The batch keeps the array for its strings, so that must not change. */
     public static Batch unpack(byte[] bytes, List<Object> references) {
+        return unpack(ByteBuffer.wrap(bytes), references);
+    }
+
+    static Batch unpack(ByteBuffer bytes, List<Object> references) {
         return new BatchUnpacker(bytes, references).batch();
     }
 
@@ -62,8 +67,11 @@ public final class BatchUnpacker {
 
     private boolean[] flags(int size) {
         boolean[] flags = new boolean[size];
+        byte[] bytes = in.array();
+        int start = in.arrayOffset() + in.position();
+        in.position(in.position() + size);
         for (int row = 0; row < size; row++) {
-            flags[row] = flag();
+            flags[row] = bytes[start + row] != 0;
         }
         return flags;
     }
@@ -116,10 +124,13 @@ public final class BatchUnpacker {
 
     private Column strings(boolean @Nullable [] nulls, int size) {
         int[] offsets = new int[size + 1];
+        take(size * Integer.BYTES).asIntBuffer().get(offsets, 1, size);
+        offsets[0] = in.arrayOffset() + in.position();
         for (int row = 0; row < size; row++) {
-            offsets[row + 1] = offsets[row] + in.getInt();
+            offsets[row + 1] += offsets[row];
         }
-        return new BytesColumn(bytes(offsets[size]), offsets, nulls, size);
+        in.position(offsets[size] - in.arrayOffset());
+        return new BytesColumn(in.array(), offsets, nulls, size);
     }
 
     private Column rows(boolean @Nullable [] nulls, int size) {

@@ -26,6 +26,11 @@ public interface Connectors {
         return false;
     }
 
+    /** Whether the rows that are written to this table go nowhere. */
+    default boolean discardsRows(TableDefinition table) {
+        return false;
+    }
+
     /** The kinds of rows that a source of this table gives. */
     Set<RowKind> sourceRowKinds(TableDefinition table);
 }

@@ -20,8 +20,8 @@ import java.util.List;
 import org.apache.flink.table.types.logical.RowType;
 
 /** A graph with an exchange: words from a source, counted by key, to a sink. */
-final class TestGraphs {
-    static final RowType WORDS = TestRows.rowType("word STRING, n BIGINT");
+public final class TestGraphs {
+    public static final RowType WORDS = TestRows.rowType("word STRING, n BIGINT");
     static final RowType COUNTS = TestRows.rowType("word STRING, n BIGINT, watermark BIGINT");
 
     private TestGraphs() {}
@@ -87,7 +87,7 @@ final class TestGraphs {
         }
     }
 
-    static Graph askedSums(Source source, Sink sink) {
+    public static Graph askedSums(Source source, Sink sink) {
         return byKey(source, sink, "AskedSums", AskedSums::new);
     }
 

@@ -14,26 +14,28 @@ import io.millrace.spill.MemoryBudget;
 import io.millrace.spill.SpillFile;
 import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.flink.types.Row;
 
 /**
  * A graph that runs as {@link GraphSlice slices}, as on a cluster. Each level is cut into random ranges of lanes, the slices of a level run in a
- * random order, and now and then the state moves into other slices.
+ * random order, and now and then the state moves into other slices. A shard then comes from its last snapshot and the log since.
  */
 final class SlicedDataflow implements AutoCloseable {
     private static final int MAX_SLICES_OF_LEVEL = 3;
@@ -48,6 +50,11 @@ final class SlicedDataflow implements AutoCloseable {
     private List<Placed> slices = new ArrayList<>();
     private final Lanes all;
     private DataflowPosition position;
+
+    /** By level and lane. */
+    private final Map<List<Integer>, Shard> shards = new LinkedHashMap<>();
+
+    private record Shard(List<StateOutput> snapshot, List<byte[]> log) {}
 
     private record Placed(int level, Lanes lanes, GraphSlice slice) {}
 
@@ -64,6 +71,7 @@ final class SlicedDataflow implements AutoCloseable {
         this.position = DataflowPosition.read(first);
         this.all = Lanes.all(position.shards() << random.nextInt(2)); // another pipeline of a job may have more shards
         restore(state.parts().subList(1, state.parts().size()));
+        snapshotShards();
     }
 
     private void restore(List<StateOutput> parts) throws IOException {
@@ -74,7 +82,9 @@ final class SlicedDataflow implements AutoCloseable {
             for (int start : starts.headSet(all.total())) {
                 Lanes lanes = new Lanes(start, starts.tailSet(start + 1).first() - 1, all.total());
                 GraphSlice.Setup setup = new GraphSlice.Setup("sliced", slices.size(), level, lanes, position);
-                slices.add(new Placed(level, lanes, new GraphSlice(graph, setup, budget, codec)));
+                GraphSlice.Log log = (lane, record) ->
+                        shards.get(List.of(setup.level(), lane)).log().add(copy(record));
+                slices.add(new Placed(level, lanes, new GraphSlice(graph, setup, budget, codec, log)));
             }
         }
         for (StateOutput part : parts) {
@@ -84,18 +94,47 @@ final class SlicedDataflow implements AutoCloseable {
             for (Placed each : slices) {
                 if (each.level() == name.level(graph)
                         && (instance == null || each.lanes().contains(laneOf(instance)))) {
-                    each.slice().restore(part.toInput(), file -> spilledFile(part, file));
+                    each.slice().restore(part.toInput(), file -> fileOf(part, file));
                 }
             }
+        }
+        for (Map.Entry<List<Integer>, Shard> shard : shards.entrySet()) {
+            int lane = shard.getKey().get(1);
+            sliceAt(shard.getKey().get(0), lane)
+                    .replay(lane, new ArrayDeque<>(shard.getValue().log())::poll);
         }
         for (Placed each : slices) {
             endedSources.forEach(each.slice()::finishSource);
         }
     }
 
-    private static InputStream spilledFile(StateOutput part, String name) {
-        return new ByteArrayInputStream(
-                StateOutput.of(fileOf(part, name)::copyTo).toBytes());
+    private static byte[] copy(ByteBuffer message) {
+        byte[] bytes = new byte[message.remaining()];
+        message.duplicate().get(bytes);
+        return bytes;
+    }
+
+    /** Of those that have none, and of half of the others. */
+    private void snapshotShards() {
+        Map<List<Integer>, List<GraphSlice.Part>> byShard = new LinkedHashMap<>();
+        parts(true).forEach(part -> byShard.computeIfAbsent(
+                        List.of(part.name().level(graph), laneOf(part.name().instance())), first -> new ArrayList<>())
+                .add(part));
+        byShard.forEach((key, parts) -> {
+            if (!shards.containsKey(key) || random.nextBoolean()) {
+                Shard old = shards.put(
+                        key,
+                        new Shard(parts.stream().map(part -> part.bytes().get()).toList(), new ArrayList<>()));
+                Optional.ofNullable(old).ifPresent(shard -> shard.snapshot().forEach(StateOutput::release));
+            }
+        });
+    }
+
+    private Stream<GraphSlice.Part> parts(boolean ofShards) {
+        return slices.stream()
+                .flatMap(each -> each.slice().parts().stream())
+                .filter(part -> ofShards
+                        == (part.name().instance() != null && part.name().level(graph) > 0));
     }
 
     static SpillFile fileOf(StateOutput part, String name) {
@@ -145,7 +184,7 @@ final class SlicedDataflow implements AutoCloseable {
         for (Placed each : slices) {
             each.slice().followExchanges(watermarks);
             written.addAll(each.slice().run(epoch, clockMillis, (level, lane, size, message) -> sliceAt(level, lane)
-                    .receive(lane, ByteBuffer.wrap(message))));
+                    .receive(lane, ByteBuffer.wrap(copy(message)))));
             deadLetters += each.slice().takeDeadLetters().size();
         }
         position = position.after(epoch - position.epoch(), clockMillis);
@@ -164,17 +203,17 @@ final class SlicedDataflow implements AutoCloseable {
     }
 
     private void move() throws IOException {
-        List<StateOutput> parts = slices.stream()
-                .flatMap(each -> each.slice().parts().stream())
-                .map(part -> part.bytes().get())
-                .toList();
-        close();
-        restore(parts);
+        snapshotShards();
+        List<StateOutput> parts = parts(false).map(part -> part.bytes().get()).toList();
+        slices.forEach(each -> each.slice().close());
+        restore(Stream.concat(parts.stream(), shards.values().stream().flatMap(shard -> shard.snapshot().stream()))
+                .toList());
         parts.forEach(StateOutput::release);
     }
 
     @Override
     public void close() {
+        shards.values().forEach(shard -> shard.snapshot().forEach(StateOutput::release));
         slices.forEach(each -> each.slice().close());
     }
 }

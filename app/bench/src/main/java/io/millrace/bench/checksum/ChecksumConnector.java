@@ -33,6 +33,11 @@ public final class ChecksumConnector implements Connector {
     }
 
     @Override
+    public boolean discardsRows() {
+        return true;
+    }
+
+    @Override
     public Sink createSink(SinkRequest request) {
         TableOptions options = new TableOptions(request.table());
         options.checkAllRead();
@@ -52,11 +57,6 @@ public final class ChecksumConnector implements Connector {
     }
 
     private record ChecksumSink(String table, int[] columns, int[] keys) implements Sink {
-        /** Sums can be added up, so a deployed job need not send all rows to one task. */
-        @Override
-        public boolean isDivisible() {
-            return true;
-        }
 
         @Override
         public void open() {}

@@ -20,6 +20,11 @@ final class BlobNames {
         return pipeline + "/file/";
     }
 
+    /** The {@link ShardLog} since the lane's parts were taken. It never leaves the job. */
+    static String log(int pipeline) {
+        return pipeline + "/log";
+    }
+
     /** The {@link io.millrace.engine.recovery.Frontier} of a source's splits in the lane, as JSON. */
     static String source(int pipeline, int source) {
         return pipeline + "/source/" + source;

@@ -1,202 +1,173 @@
 package io.millrace.engine.job;
 
-import io.millrace.engine.recovery.PartChanges;
-import io.millrace.spill.ScratchFile;
-import io.millrace.spill.SpillFolder;
+import io.millrace.spill.ScratchFile.Block;
+import io.millrace.spill.SpillFile;
 import io.millrace.state.StateOutput;
 import java.io.ByteArrayInputStream;
+import java.io.DataInput;
+import java.io.DataOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Enumeration;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
+import java.util.function.IntFunction;
+import java.util.function.ObjLongConsumer;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
-/**
- * The named blobs of one lane in a {@link BlobStore}, under the keys {@code NAME|base|N} and {@code NAME|changes|N}. A part of a snapshot is
- * stored as a base and its {@linkplain PartChanges changes} since then, so that an incremental checkpoint uploads little of it.
- */
-final class Blobs implements AutoCloseable {
-    private static final String BASE = "|base|";
-    private static final String CHANGES = "|changes|";
-    private static final int MIN_BYTES_TO_COMPARE = 1 << 12;
-    private static final int MIN_CHUNKS_TO_COPY = 8;
-
-    /** Each checkpoint has all changes since the base. That is replaced when they add up to this fraction of the part. */
-    private static final int CHANGES_DIVISOR = 2;
-
+/** The named blobs of one lane in a {@link BlobStore}. A blob is a list of blocks, or a whole file that an operator has spilled. */
+public final class Blobs {
     private final BlobStore store;
-    private final int lane;
+    private final NavigableMap<String, List<Block>> blocks = new TreeMap<>();
+    private final NavigableMap<String, SpillFile> files = new TreeMap<>();
 
-    /** By name, the number of chunks. */
-    private final NavigableMap<String, Integer> bases = new TreeMap<>();
-
-    private final Map<String, Integer> changes = new HashMap<>();
-
-    /** By name, the bytes of all changes that were stored since the base. */
-    private final Map<String, Long> changedBytes = new HashMap<>();
-
-    /** By name, large bases on local disk. Each checkpoint reads them, which takes several times as long from RocksDB. */
-    private final Map<String, Copy> copies = new HashMap<>();
-
-    private final SpillFolder folder = new SpillFolder();
-
-    private record Copy(ScratchFile file, List<ScratchFile.Block> chunks) {}
-
-    Blobs(BlobStore store, int lane) throws IOException {
+    Blobs(BlobStore store) {
         this.store = store;
-        this.lane = lane;
-        for (String key : store.keys(lane)) {
-            String prefix = key.substring(0, key.lastIndexOf('|') + 1);
-            String layer = prefix.endsWith(BASE) ? BASE : CHANGES;
-            counts(layer).merge(prefix.substring(0, prefix.length() - layer.length()), 1, Integer::sum);
-        }
-    }
-
-    private Map<String, Integer> counts(String layer) {
-        return layer.equals(BASE) ? bases : changes;
     }
 
     boolean has(String name) {
-        return bases.containsKey(name);
+        return blocks.containsKey(name) || files.containsKey(name);
     }
 
-    List<String> names(String prefix) {
-        return bases.tailMap(prefix).keySet().stream()
-                .takeWhile(name -> name.startsWith(prefix))
+    public List<String> names(String prefix) {
+        return Stream.of(blocks.navigableKeySet(), files.navigableKeySet())
+                .flatMap(names -> names.subSet(prefix, prefix + Character.MAX_VALUE).stream())
                 .toList();
     }
 
-    InputStream open(String name) {
-        if (!has(name)) {
-            throw new IllegalStateException("lane " + lane + " of the checkpoint lacks " + name);
+    /** Those of {@linkplain BlobNames#OUTPUT output} can be read, by any thread, until it is removed; others until the next checkpoint. */
+    List<Block> blocks(String name) {
+        List<Block> found = blocks.get(name);
+        if (found == null) {
+            throw new IllegalStateException("the checkpoint lacks " + name);
         }
-        return changes.containsKey(name)
-                ? PartChanges.applied(open(name, BASE), open(name, CHANGES))
-                : open(name, BASE);
+        return List.copyOf(found);
     }
 
-    private InputStream open(String name, String layer) {
-        return joined(chunks(name, layer));
-    }
-
-    private Stream<byte[]> chunks(String name, String layer) {
-        return IntStream.range(0, counts(layer).getOrDefault(name, 0)).mapToObj(index -> {
-            try {
-                return store.get(lane, name + layer + index);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
-    }
-
-    private InputStream openBaseToCompare(String name) {
-        if (bases.getOrDefault(name, 0) < MIN_CHUNKS_TO_COPY) {
-            return open(name, BASE);
-        }
-        Copy copy = copies.computeIfAbsent(name, first -> new Copy(new ScratchFile(folder), new ArrayList<>()));
-        if (copy.chunks().isEmpty()) {
-            chunks(name, BASE).forEach(bytes -> copy.chunks().add(copy.file().write(bytes, bytes.length)));
-        }
-        return joined(copy.chunks().stream().map(ScratchFile.Block::read));
+    long size(String name) {
+        return blocks.getOrDefault(name, List.of()).stream()
+                .mapToLong(Block::length)
+                .sum();
     }
 
     @SuppressWarnings("JdkObsolete") // SequenceInputStream takes an Enumeration
-    private static InputStream joined(Stream<byte[]> bytes) {
-        Iterator<InputStream> chunks =
-                bytes.<InputStream>map(ByteArrayInputStream::new).iterator();
+    InputStream open(String name) {
+        Iterator<Block> left = blocks(name).iterator();
         return new SequenceInputStream(new Enumeration<>() {
             @Override
             public boolean hasMoreElements() {
-                return chunks.hasNext();
+                return left.hasNext();
             }
 
             @Override
             public InputStream nextElement() {
-                return chunks.next();
+                return new ByteArrayInputStream(left.next().read());
             }
         });
     }
 
-    /** Replaces a blob with what is written until the stream is closed. */
-    OutputStream create(String name) throws IOException {
+    /** For both kinds of blobs. */
+    public void copyTo(String name, OutputStream out) throws IOException {
+        SpillFile file = files.get(name);
+        if (file != null) {
+            file.copyTo(out);
+            return;
+        }
+        for (Block block : blocks(name)) {
+            out.write(block.read());
+        }
+    }
+
+    /** Adds {@code bytes[0..length)} to a blob, which it creates if necessary. */
+    Block append(String name, byte[] bytes, int length) {
+        Block block = store.write(name, bytes, length);
+        blocks.computeIfAbsent(name, first -> new ArrayList<>()).add(block);
+        return block;
+    }
+
+    public void put(String name, byte[] bytes) {
         remove(name);
-        return create(name, BASE);
+        append(name, bytes, bytes.length);
     }
 
-    private OutputStream create(String name, String layer) {
-        return StateChunk.divide((bytes, index) -> putChunk(name, layer, index, bytes));
+    void put(String name, StateOutput part) {
+        remove(name);
+        part.chunks().forEach(chunk -> append(name, chunk.bytes(), chunk.length()));
     }
 
-    /** Appends to a blob that is being imported. */
-    void add(StateChunk chunk) {
-        putChunk(chunk.blob(), BASE, chunk.index(), chunk.bytes());
+    /** Shares a file without copying it. The blob has the file's name behind a prefix. */
+    void putFile(String prefix, SpillFile file) {
+        blocks.remove(prefix + file.name());
+        files.put(prefix + file.name(), store.keep(file));
     }
 
-    private void putChunk(String name, String layer, int index, byte[] bytes) {
-        try {
-            store.put(lane, name + layer + index, bytes);
-            counts(layer).put(name, index + 1);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** Such a file. One that was imported in blocks becomes a file now. */
+    SpillFile file(String prefix, String name) {
+        SpillFile file = store.fetch(name, missing -> open(prefix + name));
+        putFile(prefix, file);
+        return file;
     }
 
-    void put(String name, byte[] bytes) throws IOException {
-        try (OutputStream out = create(name)) {
-            out.write(bytes);
-        }
+    void remove(String name) {
+        blocks.remove(name);
+        files.remove(name);
     }
 
-    void put(String name, StateOutput part) throws IOException {
-        StateOutput changed = has(name) && part.size() >= MIN_BYTES_TO_COMPARE
-                ? PartChanges.between(openBaseToCompare(name), part)
-                : null;
-        boolean keepsBase =
-                changed != null && changedBytes.merge(name, changed.size(), Long::sum) <= part.size() / CHANGES_DIVISOR;
-        remove(name, CHANGES);
-        if (!keepsBase) {
-            remove(name);
-        }
-        try (OutputStream out = create(name, keepsBase ? CHANGES : BASE)) {
-            for (StateOutput.Chunk chunk : (changed != null && keepsBase ? changed : part).chunks()) {
-                out.write(chunk.bytes(), 0, chunk.length());
+    /** Tells the file and the size of each block, and of each blob that is a file. */
+    void forEachUse(ObjLongConsumer<SpillFile> use) {
+        blocks.values().forEach(blob -> blob.forEach(block -> use.accept(block.file(), block.length())));
+        files.values().forEach(file -> use.accept(file, file.size()));
+    }
+
+    /** Writes the blocks of some files again. Output stays where it is, because it may be being delivered. */
+    void moveOutOf(Set<String> fileNames) {
+        blocks.forEach((name, blob) -> {
+            if (!name.startsWith(BlobNames.OUTPUT)) {
+                blob.replaceAll(block -> fileNames.contains(block.file().name())
+                        ? store.write(name, block.read(), block.length())
+                        : block);
+            }
+        });
+    }
+
+    /** Writes where its blobs are. Only the same jar reads that. */
+    void writeIndex(DataOutput out, ToIntFunction<SpillFile> numbers) throws IOException {
+        out.writeInt(blocks.size());
+        for (Map.Entry<String, List<Block>> blob : blocks.entrySet()) {
+            out.writeUTF(blob.getKey());
+            out.writeInt(blob.getValue().size());
+            for (Block block : blob.getValue()) {
+                out.writeInt(numbers.applyAsInt(block.file()));
+                out.writeLong(block.position());
+                out.writeInt(block.length());
+                out.writeInt(block.checksum());
             }
         }
-        if (changed != null) {
-            changed.release();
+        out.writeInt(files.size());
+        for (Map.Entry<String, SpillFile> blob : files.entrySet()) {
+            out.writeUTF(blob.getKey());
+            out.writeInt(numbers.applyAsInt(blob.getValue()));
         }
     }
 
-    void remove(String name) throws IOException {
-        changedBytes.remove(name);
-        Optional.ofNullable(copies.remove(name)).ifPresent(copy -> copy.file().clear());
-        remove(name, BASE);
-        remove(name, CHANGES);
-    }
-
-    private void remove(String name, String layer) throws IOException {
-        int count = Objects.requireNonNullElse(counts(layer).remove(name), 0);
-        for (int index = 0; index < count; index++) {
-            store.remove(lane, name + layer + index);
+    void readIndex(DataInput in, IntFunction<SpillFile> byNumber) throws IOException {
+        for (int blobs = in.readInt(); blobs > 0; blobs--) {
+            List<Block> blob = new ArrayList<>();
+            blocks.put(in.readUTF(), blob);
+            for (int left = in.readInt(); left > 0; left--) {
+                blob.add(new Block(byNumber.apply(in.readInt()), in.readLong(), in.readInt(), in.readInt()));
+            }
         }
-    }
-
-    /** The store keeps the blobs. */
-    @Override
-    public void close() {
-        copies.values().forEach(copy -> copy.file().clear());
-        folder.close();
+        for (int blobs = in.readInt(); blobs > 0; blobs--) {
+            files.put(in.readUTF(), byNumber.apply(in.readInt()));
+        }
     }
 }

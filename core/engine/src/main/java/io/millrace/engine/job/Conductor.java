@@ -107,7 +107,7 @@ public final class Conductor implements AutoCloseable {
      *
      * @return the nanoseconds after which it is to be called again, {@link #IDLE} or {@link #ENDED}
      */
-    public long poll(Consumer<byte[]> out) {
+    public long poll(Consumer<ByteBuffer> out) {
         Report ended = report;
         if (hasFinished) {
             return ENDED;
@@ -140,8 +140,8 @@ public final class Conductor implements AutoCloseable {
         periodNanos = rows == 0 ? MAX_PERIOD_NANOS : Math.min(MAX_PERIOD_NANOS, lastGapNanos * TARGET_ROWS / rows);
     }
 
-    private void importSome(Consumer<byte[]> out) {
-        Frames frames = new Frames(out, plan.lanes().total());
+    private void importSome(Consumer<ByteBuffer> out) {
+        Frames frames = frames(out);
         List<byte[]> chunks = log.readImport(state.imported());
         for (byte[] bytes : chunks) {
             StateChunk chunk = StateChunk.decode(ByteBuffer.wrap(bytes));
@@ -178,15 +178,21 @@ public final class Conductor implements AutoCloseable {
         return new Tick(id, Tick.Kind.RUN, state.epoch(), state.clockMillis(), next, cut, hasSentLast);
     }
 
-    private void begin(Tick tick, Consumer<byte[]> out) {
+    private void begin(Tick tick, Consumer<ByteBuffer> out) {
         long now = System.nanoTime();
         lastGapNanos = Math.min(MAX_PERIOD_NANOS, now - begunNanos);
         begunNanos = now;
         inFlight = tick;
-        Frames frames = new Frames(out, plan.lanes().total());
-        Message message = Message.of(Message.Type.TICK, 0, 0, Message.json(tick));
-        plan.lanes().forEach(lane -> frames.send(lane, message));
-        frames.endRound(plan.lanes());
+        frames(out).endRound(plan.lanes(), tick);
+    }
+
+    /** A source does not learn how many tasks follow it, so each lane gets frames of its own. */
+    private Frames frames(Consumer<ByteBuffer> out) {
+        return new Frames(
+                out,
+                IntStream.range(0, plan.lanes().total())
+                        .mapToObj(plan.lanes()::only)
+                        .toList());
     }
 
     void roundEnded(Report merged) {

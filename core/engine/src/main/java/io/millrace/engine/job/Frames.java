@@ -2,7 +2,6 @@ package io.millrace.engine.job;
 
 import io.millrace.engine.run.Lanes;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -11,66 +10,84 @@ import java.util.function.Consumer;
  * Packs the {@link Message}s of one task into frames for the next stage, and reads them there. The host has to bring each frame to the task
  * that has its {@linkplain #laneOf lane}, in order.
  *
- * <p>A frame is the lane (int), a weight (int), its rows (int), and messages: type (byte), stage (short), pipeline (short), rows (int), length (int) and body. The last
- * frame of a round for each lane has the number of the sender's lanes as its weight, and all others 0.
+ * <p>A frame is for a range of lanes. It has the first of them (int), a weight (int), its rows (int), and messages: lane (short), type
+ * (byte), stage (short), pipeline (short), rows (int), length (int) and body. The last frame of a round for each range has the number of the
+ * sender's lanes times that of the range as its weight, and all others 0.
  */
 public final class Frames {
     private static final int ROWS_AT = 2 * Integer.BYTES;
     private static final int HEADER_BYTES = 3 * Integer.BYTES;
-    private static final int MESSAGE_HEADER_BYTES = 1 + 2 * Short.BYTES + 2 * Integer.BYTES;
-    private static final int FULL_BYTES = 256 << 10;
+    private static final int MESSAGE_HEADER_BYTES = 1 + 3 * Short.BYTES + 2 * Integer.BYTES;
+    private static final int FULL_BYTES = 128 << 10;
+    private static final int MAX_KEPT_BYTES = 4 * FULL_BYTES;
     private static final int FIRST_BYTES = 1 << 10;
     private static final Message.Type[] TYPES = Message.Type.values();
 
-    private final Consumer<byte[]> out;
-    private final ByteBuffer[] byLane;
+    private final Consumer<ByteBuffer> out;
+    private final List<Lanes> receivers;
+    private final int[] receiverOfLane;
+    private final ByteBuffer[] buffers;
 
-    /** @param lanes of the next stage; the tail gets everything in its only one */
-    Frames(Consumer<byte[]> out, int lanes) {
+    @FunctionalInterface
+    interface Reader {
+        void accept(int lane, Message message) throws Exception;
+    }
+
+    /**
+     * @param out takes each frame, which is valid during that call
+     * @param receivers ranges that cover all lanes, and of which each is within one task of the next stage
+     */
+    public Frames(Consumer<ByteBuffer> out, List<Lanes> receivers) {
         this.out = out;
-        this.byLane = new ByteBuffer[lanes];
-        Arrays.setAll(byLane, lane -> ByteBuffer.allocate(FIRST_BYTES).position(HEADER_BYTES));
+        this.receivers = List.copyOf(receivers);
+        this.receiverOfLane = new int[receivers.get(0).total()];
+        this.buffers = new ByteBuffer[receivers.size()];
+        for (int receiver = 0; receiver < buffers.length; receiver++) {
+            Lanes lanes = receivers.get(receiver);
+            Arrays.fill(receiverOfLane, lanes.first(), lanes.last() + 1, receiver);
+            buffers[receiver] = ByteBuffer.allocate(FIRST_BYTES).position(HEADER_BYTES);
+        }
     }
 
-    public static int laneOf(byte[] frame) {
-        return ByteBuffer.wrap(frame).getInt();
+    public static int laneOf(ByteBuffer frame) {
+        return frame.getInt(0);
     }
 
-    public static int rowsOf(byte[] frame) {
-        return ByteBuffer.wrap(frame).getInt(ROWS_AT);
+    public static int rowsOf(ByteBuffer frame) {
+        return frame.getInt(ROWS_AT);
     }
 
-    static int weightOf(byte[] frame) {
-        return ByteBuffer.wrap(frame).getInt(Integer.BYTES);
+    static int weightOf(ByteBuffer frame) {
+        return frame.getInt(Integer.BYTES);
     }
 
-    static List<Message> read(byte[] frame) {
-        List<Message> messages = new ArrayList<>();
-        ByteBuffer in = ByteBuffer.wrap(frame).position(HEADER_BYTES);
+    static void read(ByteBuffer frame, Reader reader) throws Exception {
+        ByteBuffer in = frame.duplicate().position(HEADER_BYTES);
         while (in.hasRemaining()) {
+            int lane = in.getShort();
             Message.Type type = TYPES[in.get()];
             int stage = in.getShort();
             int pipeline = in.getShort();
             int rows = in.getInt();
             int length = in.getInt();
-            messages.add(new Message(type, stage, pipeline, rows, in.slice(in.position(), length)));
+            reader.accept(lane, new Message(type, stage, pipeline, rows, in.slice(in.position(), length)));
             in.position(in.position() + length);
         }
-        return messages;
     }
 
     @SuppressWarnings("EnumOrdinal") // all tasks run the same code
-    void send(int toLane, Message message) {
-        int lane = byLane.length == 1 ? 0 : toLane;
+    void send(int lane, Message message) {
+        int receiver = receiverOfLane[lane];
         int bytes = MESSAGE_HEADER_BYTES + message.body().remaining();
-        ByteBuffer buffer = byLane[lane];
+        ByteBuffer buffer = buffers[receiver];
         if (buffer.remaining() < bytes) {
             buffer = ByteBuffer.allocate(
-                            Math.max(buffer.position() + bytes, Math.min(2 * buffer.capacity(), 2 * FULL_BYTES)))
+                            Math.max(buffer.position() + bytes, Math.min(2 * buffer.capacity(), MAX_KEPT_BYTES)))
                     .put(buffer.flip());
-            byLane[lane] = buffer;
+            buffers[receiver] = buffer;
         }
         buffer.putInt(ROWS_AT, buffer.getInt(ROWS_AT) + message.rows())
+                .putShort((short) lane)
                 .put((byte) message.type().ordinal())
                 .putShort((short) message.stage())
                 .putShort((short) message.pipeline())
@@ -78,32 +95,38 @@ public final class Frames {
                 .putInt(message.body().remaining())
                 .put(message.body().duplicate());
         if (buffer.position() >= FULL_BYTES) {
-            emit(lane, 0);
+            emit(receiver, 0);
         }
     }
 
     /** Sends what waits, outside a round. */
     void flush() {
-        for (int lane = 0; lane < byLane.length; lane++) {
-            if (byLane[lane].position() > HEADER_BYTES) {
-                emit(lane, 0);
+        for (int receiver = 0; receiver < buffers.length; receiver++) {
+            if (buffers[receiver].position() > HEADER_BYTES) {
+                emit(receiver, 0);
             }
         }
     }
 
-    void endRound(Lanes own) {
-        for (int lane = 0; lane < byLane.length; lane++) {
-            emit(lane, own.count());
+    /** Each range gets the round's tick from the sender that has its first lane. */
+    void endRound(Lanes own, Tick tick) {
+        Message message = Message.of(Message.Type.TICK, 0, 0, Message.json(tick));
+        for (int receiver = 0; receiver < buffers.length; receiver++) {
+            Lanes lanes = receivers.get(receiver);
+            if (own.contains(lanes.first())) {
+                send(lanes.first(), message);
+            }
+            emit(receiver, own.count() * lanes.count());
         }
     }
 
-    private void emit(int lane, int weight) {
-        ByteBuffer buffer =
-                byLane[lane].putInt(0, lane).putInt(Integer.BYTES, weight).flip();
-        byte[] frame = Message.rest(buffer);
-        byLane[lane] = (buffer.capacity() > 2 * FULL_BYTES ? ByteBuffer.allocate(FIRST_BYTES) : buffer.clear())
+    private void emit(int receiver, int weight) {
+        ByteBuffer buffer = buffers[receiver];
+        out.accept(buffer.putInt(0, receivers.get(receiver).first())
+                .putInt(Integer.BYTES, weight)
+                .flip());
+        buffers[receiver] = (buffer.capacity() > MAX_KEPT_BYTES ? ByteBuffer.allocate(FIRST_BYTES) : buffer.clear())
                 .putInt(ROWS_AT, 0)
                 .position(HEADER_BYTES);
-        out.accept(frame);
     }
 }

@@ -32,6 +32,7 @@ final class HostedSlice implements AutoCloseable {
     private final int pipeline;
     private final GraphSlice slice;
     private final SliceState state;
+    private final LaneFrontiers storedFrontiers;
     private final SliceOutput output;
     private final LinkedInput linked;
     private final boolean reportsSplits;
@@ -52,7 +53,7 @@ final class HostedSlice implements AutoCloseable {
         this.plan = context.plan();
         this.pipeline = pipeline;
         int level = plan.levelIn(pipeline, context.stage());
-        BatchCodec codec = plan.newCodec();
+        BatchCodec codec = context.codec();
         JobPipeline own = plan.pipeline(pipeline);
         GraphSlice.Setup setup = new GraphSlice.Setup(
                 own.name(),
@@ -60,9 +61,10 @@ final class HostedSlice implements AutoCloseable {
                 level,
                 context.lanes(),
                 own.position().after(start.epoch(), start.clockMillis()));
-        this.slice = new GraphSlice(plan.graph(pipeline), setup, context.budget(), codec);
-        this.state = new SliceState(plan, pipeline, context.blobs());
-        this.output = new SliceOutput(context, pipeline, codec);
+        this.state = new SliceState(pipeline, context.blobs(), instance -> plan.laneOf(pipeline, instance));
+        this.storedFrontiers = new LaneFrontiers(plan, pipeline, context.blobs());
+        this.slice = new GraphSlice(plan.graph(pipeline), setup, context.budget(), codec, state);
+        this.output = new SliceOutput(context, pipeline);
         this.reportsSplits = level == 0 && new SplitAlignment(plan.graph(pipeline)).isAsked();
         this.linked = new LinkedInput(
                 plan.links().stream()
@@ -89,7 +91,7 @@ final class HostedSlice implements AutoCloseable {
                 if (plan.isDivided(pipeline, index)) {
                     source.restrictTo(split -> context.lanes().contains(plan.laneOfSplit(pipeline, index, split)));
                 }
-                Optional.ofNullable(state.frontierOf(index)).ifPresent(frontier -> from.put(index, frontier));
+                Optional.ofNullable(storedFrontiers.frontierOf(index)).ifPresent(frontier -> from.put(index, frontier));
             }
         }
         ownSources.addAll(sources.keySet());
@@ -104,6 +106,12 @@ final class HostedSlice implements AutoCloseable {
                 plan.graph(pipeline),
                 sources,
                 new SliceInput.Setup(own.name(), from, own.skips(), isCutAnywhere, downtimeMillis, onInput));
+    }
+
+    /** In place of {@link #open}: turns the restored state into snapshots without logs. */
+    void prepareExport() throws IOException {
+        state.restore(slice);
+        state.settle(slice);
     }
 
     int pipeline() {
@@ -142,17 +150,18 @@ final class HostedSlice implements AutoCloseable {
     /** Runs an epoch, whose rows from outside it has been given. */
     void run(Tick tick) {
         linked.feed(slice, tick.of(pipeline).endedSources());
+        long begunNanos = System.nanoTime();
         List<GraphSlice.SinkRows> written = slice.run(
                 plan.pipeline(pipeline).position().epoch() + tick.epoch(),
                 tick.clockMillis(),
                 (level, lane, rows, body) -> context.frames()
                         .send(
                                 lane,
-                                Message.of(Message.Type.SLICE, plan.stageOf(pipeline, level), pipeline, body)
-                                        .withRows(rows)));
+                                new Message(Message.Type.SLICE, plan.stageOf(pipeline, level), pipeline, rows, body)));
+        state.addWork(System.nanoTime() - begunNanos);
         output.sendDeadLetters(tick.epoch(), input == null ? slice.takeDeadLetters() : input.takeDeadLetters(slice));
         written.forEach(rows -> output.send(tick.epoch(), rows));
-        output.sendTimes(slice);
+        output.endEpoch(tick.epoch(), slice);
     }
 
     Report.OfPipeline report(Tick tick) {
@@ -188,7 +197,7 @@ final class HostedSlice implements AutoCloseable {
                 ByteBuffer.allocate(Integer.BYTES + json.length)
                         .putInt(context.sliceId())
                         .put(json)
-                        .array());
+                        .rewind());
     }
 
     private PipelineProgress progress() {
@@ -236,8 +245,9 @@ final class HostedSlice implements AutoCloseable {
         return splits;
     }
 
-    void checkpoint(long id) throws IOException {
-        state.save(slice, frontiers);
+    void checkpoint(long id) {
+        state.save(slice);
+        storedFrontiers.save(frontiers);
         uncommitted.put(id, frontiers);
     }
 
@@ -251,6 +261,9 @@ final class HostedSlice implements AutoCloseable {
 
     @Override
     public void close() {
-        CloseSteps.runAll(input == null ? List.of(slice::close) : List.of(input::close, slice::close));
+        CloseSteps.runAll(
+                input == null
+                        ? List.of(slice::close, output::close)
+                        : List.of(input::close, slice::close, output::close));
     }
 }

@@ -210,6 +210,12 @@ public final class JobPlan {
         return ((TemplateConnectors.SinkTemplate) node.sink()).create();
     }
 
+    boolean discardsRows(int pipeline, int sink) {
+        return ((GraphNode.SinkNode) graph(pipeline).nodes().get(sink)).sink()
+                        instanceof TemplateConnectors.SinkTemplate template
+                && template.discardsRows();
+    }
+
     /** Whether the splits of a source are in several lanes. */
     boolean isDivided(int pipeline, int source) {
         return ((GraphNode.SourceNode) graph(pipeline).nodes().get(source))

@@ -1,6 +1,7 @@
 package io.millrace.engine.job;
 
 import io.millrace.engine.run.Lanes;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All calls come from one thread. The host takes aligned checkpoints whose barriers start at the {@link Conductor}, so each lies between
  * two rounds: it calls {@link #beforeCheckpoint}, passes the barrier on behind the frames of that call, calls {@link #checkpoint}, and then
- * stores the {@link BlobStore}. After any failure it restarts all tasks from the last complete checkpoint.
+ * stores a {@link BlobStore#checkpoint}. After any failure it restarts all tasks from the last complete checkpoint.
  */
 public abstract sealed class JobTask implements AutoCloseable permits Stage, Tail {
     private final int roundWeight;
@@ -21,15 +22,15 @@ public abstract sealed class JobTask implements AutoCloseable permits Stage, Tai
         this.roundWeight = lanes.count() * lanes.total();
     }
 
-    public final void receive(byte[] frame) throws Exception {
-        int lane = Frames.laneOf(frame);
-        for (Message message : Frames.read(frame)) {
+    /** The frame must not change afterwards. */
+    public final void receive(ByteBuffer frame) throws Exception {
+        Frames.read(frame, (lane, message) -> {
             if (message.type() != Message.Type.TICK) {
                 accept(lane, message);
             } else if (tick == null) {
                 tick = Message.parse(message.body(), Tick.class);
             }
-        }
+        });
         weight += Frames.weightOf(frame);
         if (weight == roundWeight) {
             Tick current = Objects.requireNonNull(tick, "a round has no tick");

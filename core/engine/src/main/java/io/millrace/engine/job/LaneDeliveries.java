@@ -2,17 +2,24 @@ package io.millrace.engine.job;
 
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.CloseSteps;
-import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** Delivers the {@linkplain JobPlan#isSinkDivided divided sinks} of one task of a stage. Used by the task's thread. */
 final class LaneDeliveries implements AutoCloseable {
+    /** Encoded rows wait on the heap, so a checkpoint with more than this for a lane is several commits, each of whole epochs. */
+    private static final long COMMIT_BYTES = 2 << 20;
+
+    private static final long MAX_UNACKNOWLEDGED_BYTES = 4 * COMMIT_BYTES;
+
     private final JobPlan plan;
     private final int stage;
     private final Map<Integer, PendingOutput> pending = new TreeMap<>();
@@ -27,8 +34,14 @@ final class LaneDeliveries implements AutoCloseable {
     private final long restoredEpoch;
     private long submittedEpoch;
 
+    private record Commit(SinkWriters sinks, List<PendingOutput.Entry> entries, long epoch, long bytes) {
+        void await() throws Exception {
+            var unused = sinks.await(destination -> {});
+        }
+    }
+
     /** Begins to deliver what the restored checkpoint has. */
-    LaneDeliveries(JobPlan plan, int stage, Map<Integer, Blobs> blobs, Tick restored) throws IOException {
+    LaneDeliveries(JobPlan plan, int stage, Map<Integer, Blobs> blobs, Tick restored) {
         this.plan = plan;
         this.stage = stage;
         this.restoredEpoch = restored.epoch();
@@ -38,7 +51,7 @@ final class LaneDeliveries implements AutoCloseable {
         deliver(restored);
     }
 
-    void add(int lane, byte[] entry) {
+    void add(int lane, ByteBuffer entry) {
         Objects.requireNonNull(pending.get(lane)).add(entry);
     }
 
@@ -56,9 +69,7 @@ final class LaneDeliveries implements AutoCloseable {
 
     void checkpoint(long id, Tick last) throws Exception {
         await();
-        for (PendingOutput lane : pending.values()) {
-            lane.seal(last.epoch());
-        }
+        pending.values().forEach(PendingOutput::seal);
         checkpoints.put(id, last);
     }
 
@@ -78,19 +89,44 @@ final class LaneDeliveries implements AutoCloseable {
             return;
         }
         thread.submit(() -> {
-            List<SinkWriters> committing = new ArrayList<>();
+            List<Commit> commits = new ArrayList<>();
             byLane.forEach((lane, entries) -> entries.stream()
-                    .map(PendingOutput.Entry::pipeline)
-                    .distinct()
-                    .forEach(pipeline -> {
-                        SinkWriters own = writersOf(lane, pipeline);
-                        own.commit(entries, last.epoch(), last.clockMillis(), Map.of(), false);
-                        committing.add(own);
-                    }));
-            for (SinkWriters own : committing) {
-                var unused = own.await(destination -> {});
-            }
+                    .collect(Collectors.groupingBy(PendingOutput.Entry::pipeline, TreeMap::new, Collectors.toList()))
+                    .forEach((pipeline, own) -> divide(writersOf(lane, pipeline), own, commits)));
+            commits.sort(Comparator.comparingLong(Commit::epoch));
+            commit(commits, last.clockMillis());
         });
+    }
+
+    private static void divide(SinkWriters sinks, List<PendingOutput.Entry> entries, List<Commit> commits) {
+        int start = 0;
+        long bytes = 0;
+        for (int end = 1; end <= entries.size(); end++) {
+            PendingOutput.Entry last = entries.get(end - 1);
+            bytes += last.block().length();
+            if (end == entries.size()
+                    || (bytes >= COMMIT_BYTES && entries.get(end).epoch() > last.epoch())) {
+                commits.add(new Commit(sinks, entries.subList(start, end), last.epoch(), bytes));
+                start = end;
+                bytes = 0;
+            }
+        }
+    }
+
+    private static void commit(List<Commit> commits, long clockMillis) throws Exception {
+        int acknowledged = 0;
+        long bytes = 0;
+        for (Commit next : commits) {
+            while (bytes > MAX_UNACKNOWLEDGED_BYTES) {
+                bytes -= commits.get(acknowledged).bytes();
+                commits.get(acknowledged++).await();
+            }
+            next.sinks().commit(next.entries(), next.epoch(), clockMillis, Map.of(), false);
+            bytes += next.bytes();
+        }
+        for (Commit begun : commits.subList(acknowledged, commits.size())) {
+            begun.await();
+        }
     }
 
     private SinkWriters writersOf(int lane, int pipeline) {
@@ -119,7 +155,7 @@ final class LaneDeliveries implements AutoCloseable {
         List<Runnable> steps = new ArrayList<>(List.of(thread::close));
         steps.add(() -> CloseSteps.runAll(
                 writers.values().stream().<Runnable>map(own -> own::close).toList()));
-        pending.values().forEach(lane -> steps.add(lane::close));
+
         CloseSteps.runAll(steps);
     }
 }

@@ -33,7 +33,7 @@ final class LinkedInput {
         this.codec = codec;
     }
 
-    static byte[] rows(TableLink link, GraphSlice.SinkRows from, Batch batch, BatchCodec codec) {
+    static ByteBuffer rows(TableLink link, GraphSlice.SinkRows from, Batch batch, BatchCodec codec) {
         byte[] split = from.instance().split().getBytes(StandardCharsets.UTF_8);
         return codec.encode(5 * Integer.BYTES + split.length, link.convert(from.sink(), batch))
                 .putInt(link.source())
@@ -42,10 +42,10 @@ final class LinkedInput {
                 .putInt(from.instance().shard())
                 .putInt(split.length)
                 .put(split)
-                .array();
+                .rewind();
     }
 
-    static byte[] time(TableLink link, int sink, int sliceId, Watermarks.Summary time) {
+    static ByteBuffer time(TableLink link, int sink, int sliceId, Watermarks.Summary time) {
         return ByteBuffer.allocate(TIME_BYTES)
                 .putInt(link.source())
                 .putInt(sink)
@@ -53,7 +53,7 @@ final class LinkedInput {
                 .putLong(time.smallest())
                 .putInt(time.senders())
                 .putInt(time.idle())
-                .array();
+                .rewind();
     }
 
     void receiveRows(ByteBuffer in) {

@@ -35,10 +35,6 @@ record Message(Type type, int stage, int pipeline, int rows, ByteBuffer body) {
         return new Message(type, stage, pipeline, 0, ByteBuffer.wrap(body));
     }
 
-    Message withRows(int count) {
-        return new Message(type, stage, pipeline, count, body);
-    }
-
     static byte[] json(Object value) {
         try {
             return Json.mapper().writeValueAsBytes(value);

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Some sinks of one pipeline, under one name: those of the tail have the pipeline's, as in the server, and those of a lane one of their own.
- * Each checkpoint is one commit, with the number of its last epoch. Used by the {@link DeliveryThread}, except for {@link #close}.
+ * A commit has whole epochs, and the number of the last. Used by the {@link DeliveryThread}, except for {@link #close}.
  */
 final class SinkWriters implements AutoCloseable {
     private static final long LOOK_MILLIS = 100;

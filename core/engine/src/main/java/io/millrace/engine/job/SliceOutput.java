@@ -7,13 +7,14 @@ import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.FailedEvents;
 import io.millrace.engine.run.GraphSlice;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Routes the rows of one slice's sinks to downstream pipelines, and to the task that delivers them. */
-final class SliceOutput {
+final class SliceOutput implements AutoCloseable {
     /** The changes of one table may take this fraction of the budget before they are sent to the tail. */
     private static final int FOLDED_DIVISOR = 32;
 
@@ -26,13 +27,14 @@ final class SliceOutput {
     private final List<TableLink> links;
     private final Map<Integer, LastChanges> folded = new TreeMap<>();
     private final Map<Integer, Watermarks.Summary> sentTimes = new HashMap<>();
+    private final Map<Integer, DiscardingSink> discarding = new TreeMap<>();
     private long deadLetters;
 
-    SliceOutput(Stage.Context context, int pipeline, BatchCodec codec) {
+    SliceOutput(Stage.Context context, int pipeline) {
         this.context = context;
         this.plan = context.plan();
         this.pipeline = pipeline;
-        this.codec = codec;
+        this.codec = context.codec();
         this.links =
                 plan.links().stream().filter(link -> link.writer() == pipeline).toList();
         long maxBytes = Math.max(MIN_FOLDED_BYTES, context.budget().limitBytes() / FOLDED_DIVISOR);
@@ -47,6 +49,7 @@ final class SliceOutput {
         int sink = rows.sink().index();
         int lane = plan.laneOf(pipeline, rows.instance());
         LastChanges changes = folded.get(sink);
+        boolean isDivided = plan.isSinkDivided(pipeline, sink);
         for (Batch batch : rows.batches()) {
             for (TableLink link : links) {
                 if (link.columnsBySink().containsKey(sink)) {
@@ -54,7 +57,11 @@ final class SliceOutput {
                             link, Message.Type.LINK_ROWS, batch.size(), LinkedInput.rows(link, rows, batch, codec));
                 }
             }
-            if (plan.isSinkDivided(pipeline, sink)) {
+            if (plan.discardsRows(pipeline, sink)) {
+                discarding
+                        .computeIfAbsent(sink, first -> new DiscardingSink(plan, pipeline, sink))
+                        .write(batch);
+            } else if (isDivided) {
                 context.deliveries().add(lane, PendingOutput.rows(pipeline, sink, epoch, batch, codec));
             } else if (changes == null) {
                 sendToTail(sink, epoch, batch);
@@ -64,8 +71,13 @@ final class SliceOutput {
         }
     }
 
+    void endEpoch(long epoch, GraphSlice slice) {
+        discarding.values().forEach(sink -> sink.commit(epoch));
+        sendTimes(slice);
+    }
+
     /** Tells the readers of its tables how far event time has come. */
-    void sendTimes(GraphSlice slice) {
+    private void sendTimes(GraphSlice slice) {
         Map<Integer, Watermarks.Summary> times = new HashMap<>();
         for (TableLink link : links) {
             for (int sink : link.columnsBySink().keySet()) {
@@ -101,16 +113,20 @@ final class SliceOutput {
         changes.take().forEach(change -> sendToTail(sink, change.epoch(), change.batch()));
     }
 
-    private void sendToReader(TableLink link, Message.Type type, int rows, byte[] body) {
+    private void sendToReader(TableLink link, Message.Type type, int rows, ByteBuffer body) {
         context.frames()
                 .send(
                         plan.laneOfSource(link.reader(), link.source()),
-                        Message.of(type, plan.stageOf(link.reader(), 0), link.reader(), body)
-                                .withRows(rows));
+                        new Message(type, plan.stageOf(link.reader(), 0), link.reader(), rows, body));
     }
 
     private void sendToTail(int sink, long epoch, Batch batch) {
         context.sendToTail(
                 Message.Type.OUTPUT, pipeline, batch.size(), PendingOutput.rows(pipeline, sink, epoch, batch, codec));
+    }
+
+    @Override
+    public void close() {
+        discarding.values().forEach(DiscardingSink::close);
     }
 }

@@ -1,141 +1,181 @@
 package io.millrace.engine.job;
 
-import io.millrace.base.Json;
-import io.millrace.engine.recovery.Frontier;
 import io.millrace.engine.run.GraphSlice;
 import io.millrace.engine.run.InstanceId;
-import io.millrace.spill.SpillFile;
 import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 
-/** Keeps the state of one slice in the {@link Blobs} of its lanes: its parts, their spilled files, and the positions of its splits. */
-final class SliceState {
-    private final JobPlan plan;
+/**
+ * Keeps the state of one slice in the {@link Blobs} of its lanes. A shard is stored as a snapshot, which is its parts and their spilled
+ * files, and a {@link ShardLog}. The parts of splits and exchanges are small, and are written at each checkpoint.
+ */
+final class SliceState implements GraphSlice.Log {
+    /** A checkpoint begins no further snapshot that can wait once it has written this much, and as much as its input was. */
+    private static final long SNAPSHOT_BYTES = 32 << 20;
+
     private final int pipeline;
     private final Map<Integer, Blobs> blobs;
+    private final ToIntFunction<InstanceId> laneOf;
+    private final Map<Integer, ShardLog> logs = new TreeMap<>();
 
-    /** By part, the blobs of the spilled files that it names. */
-    private final Map<String, List<String>> filesOfPart = new HashMap<>();
+    /** By lane and blob, the parts that it has written. */
+    private final Map<Integer, Map<String, Saved>> saved = new HashMap<>();
+
+    /** @param files the blobs of the spilled files that the part names */
+    private record Saved(long runs, List<String> files) {}
 
     /** @param blobs by lane */
-    SliceState(JobPlan plan, int pipeline, Map<Integer, Blobs> blobs) {
-        this.plan = plan;
+    SliceState(int pipeline, Map<Integer, Blobs> blobs, ToIntFunction<InstanceId> laneOf) {
         this.pipeline = pipeline;
         this.blobs = blobs;
+        this.laneOf = laneOf;
     }
 
+    /** Called before the first epoch, even if the blobs are empty. */
     void restore(GraphSlice slice) throws IOException {
+        for (int lane : partsOfInstances(slice.parts()).keySet()) { // no split is open yet
+            logs.put(lane, new ShardLog(blobsOf(lane), BlobNames.log(pipeline), snapshotBytes(lane)));
+        }
         for (Blobs lane : blobs.values()) {
             for (String name : lane.names(BlobNames.parts(pipeline))) {
-                try (InputStream part = lane.open(name)) {
-                    slice.restore(new StateInput(part), file -> lane.open(BlobNames.files(pipeline) + file));
-                }
+                slice.restore(new StateInput(lane.open(name)), file -> lane.file(BlobNames.files(pipeline), file));
             }
+        }
+        long begunNanos = System.nanoTime();
+        for (Map.Entry<Integer, ShardLog> log : logs.entrySet()) {
+            if (!log.getValue().isEmpty()) {
+                slice.replay(log.getKey(), log.getValue().read());
+            }
+        }
+        addWork(System.nanoTime() - begunNanos);
+    }
+
+    @Override
+    public void append(int lane, ByteBuffer record) {
+        Objects.requireNonNull(logs.get(lane)).append(record);
+    }
+
+    /** The slice has computed for so long. */
+    void addWork(long nanos) {
+        logs.values().forEach(log -> log.addWork(nanos));
+    }
+
+    /** For a checkpoint. The task stands still during a snapshot, so those of its shards are spread over several checkpoints. */
+    void save(GraphSlice slice) {
+        List<GraphSlice.Part> parts = slice.parts();
+        Map<Integer, List<GraphSlice.Part>> byLane = partsOfInstances(parts);
+        Set<String> exchanges = saveExchanges(parts);
+        for (int lane : blobs.keySet()) {
+            if (!logs.containsKey(lane)) {
+                snapshot(lane, byLane.getOrDefault(lane, List.of()), exchanges);
+            }
+        }
+        long leftBytes = Math.max(
+                SNAPSHOT_BYTES,
+                logs.values().stream().mapToLong(ShardLog::intervalBytes).sum());
+        List<Map.Entry<Integer, ShardLog>> byUrgency = new ArrayList<>(logs.entrySet());
+        byUrgency.sort(Comparator.comparingDouble(each -> -each.getValue().urgency()));
+        for (Map.Entry<Integer, ShardLog> each : byUrgency) {
+            int lane = each.getKey();
+            ShardLog log = each.getValue();
+            if (log.needsSnapshot() || (leftBytes > 0 && log.urgency() >= 1)) {
+                snapshot(lane, byLane.getOrDefault(lane, List.of()), exchanges);
+                log.snapshotTaken(snapshotBytes(lane));
+                leftBytes -= snapshotBytes(lane);
+            }
+            log.checkpoint();
         }
     }
 
-    /** Null if the source has never been read. */
-    @Nullable
-    Frontier frontierOf(int source) throws IOException {
-        List<Frontier> parts = new ArrayList<>();
-        for (Blobs lane : blobs.values()) {
-            if (lane.has(BlobNames.source(pipeline, source))) {
-                try (InputStream json = lane.open(BlobNames.source(pipeline, source))) {
-                    parts.add(Json.mapper().readValue(json, Frontier.class));
-                }
-            }
-        }
-        return parts.isEmpty() ? null : merge(parts);
+    /** Replaces all logs with snapshots, so that the blobs are what a state folder has. */
+    void settle(GraphSlice slice) {
+        logs.values().forEach(ShardLog::abandon);
+        save(slice);
     }
 
-    /** The frontier of a source from those of its lanes; see {@link Source#restrictTo}. */
-    static Frontier merge(List<Frontier> parts) {
-        Frontier all = parts.stream().reduce(Frontier::then).orElseThrow();
-        if (parts.stream().allMatch(part -> part.notes().equals(all.notes()))) {
-            return all;
+    /** By lane. */
+    private Map<Integer, List<GraphSlice.Part>> partsOfInstances(List<GraphSlice.Part> parts) {
+        Map<Integer, List<GraphSlice.Part>> byLane = new TreeMap<>();
+        for (GraphSlice.Part part : parts) {
+            InstanceId instance = part.name().instance();
+            if (instance != null) {
+                byLane.computeIfAbsent(laneOf.applyAsInt(instance), first -> new ArrayList<>())
+                        .add(part);
+            }
         }
-        String notes = parts.stream()
-                .flatMap(part -> part.notes().lines())
-                .distinct()
-                .map(line -> line + "\n")
-                .collect(Collectors.joining());
-        return new Frontier(all.positions(), all.lastEvents(), notes);
+        return byLane;
     }
 
-    /** What a lane keeps of a frontier; null if it has nothing to do with the source. Every lane of a divided one has all notes. */
-    static @Nullable Frontier inLane(JobPlan plan, int pipeline, int source, Frontier frontier, int lane) {
-        if (!plan.isDivided(pipeline, source)) {
-            return plan.laneOfSource(pipeline, source) == lane ? frontier : null;
+    /** They go into every lane, since any range of lanes may become a slice. Returns the names of their blobs. */
+    private Set<String> saveExchanges(List<GraphSlice.Part> parts) {
+        Set<String> names = new HashSet<>();
+        for (GraphSlice.Part part : parts) {
+            if (part.name().instance() == null) {
+                byte[] bytes = part.bytes().get().toBytes();
+                blobs.values().forEach(lane -> lane.put(nameOf(part), bytes));
+                names.add(nameOf(part));
+            }
         }
-        return frontier.only(frontier.positions().keySet().stream()
-                .filter(split -> plan.laneOfSplit(pipeline, source, split) == lane)
-                .collect(Collectors.toSet()));
+        return names;
     }
 
-    void save(GraphSlice slice, Map<Integer, Frontier> frontiers) throws IOException {
-        Set<String> current = new HashSet<>();
-        for (GraphSlice.Part part : slice.parts()) {
-            String name = BlobNames.parts(pipeline) + part.name();
-            if (part.mayHaveChanged()) {
-                save(name, part);
-            }
-            current.add(name);
-            current.addAll(filesOfPart.getOrDefault(name, List.of()));
+    private void snapshot(int lane, List<GraphSlice.Part> parts, Set<String> exchanges) {
+        Blobs own = blobsOf(lane);
+        Map<String, Saved> before = saved.getOrDefault(lane, Map.of());
+        Map<String, Saved> after = new HashMap<>();
+        Set<String> current = new HashSet<>(exchanges);
+        for (GraphSlice.Part part : parts) {
+            Saved known = before.get(nameOf(part));
+            Saved now =
+                    known != null && known.runs() == part.runs() && logs.containsKey(lane) ? known : write(own, part);
+            after.put(nameOf(part), now);
+            current.add(nameOf(part));
+            current.addAll(now.files());
         }
-        filesOfPart.keySet().retainAll(current);
-        for (Map.Entry<Integer, Blobs> lane : blobs.entrySet()) {
-            for (String prefix : List.of(BlobNames.parts(pipeline), BlobNames.files(pipeline))) {
-                for (String name : lane.getValue().names(prefix)) {
-                    if (!current.contains(name)) {
-                        lane.getValue().remove(name);
-                    }
-                }
-            }
-            for (Map.Entry<Integer, Frontier> source : frontiers.entrySet()) {
-                Frontier own = inLane(plan, pipeline, source.getKey(), source.getValue(), lane.getKey());
-                if (own != null) {
-                    lane.getValue().put(BlobNames.source(pipeline, source.getKey()), Message.json(own));
-                }
-            }
+        saved.put(lane, after);
+        for (String prefix : List.of(BlobNames.parts(pipeline), BlobNames.files(pipeline))) {
+            own.names(prefix).stream().filter(name -> !current.contains(name)).forEach(own::remove);
         }
     }
 
-    /** The part of an exchange goes into every lane, since any range of them may become a slice. */
-    private void save(String name, GraphSlice.Part part) throws IOException {
-        InstanceId instance = part.name().instance();
+    private Saved write(Blobs lane, GraphSlice.Part part) {
         StateOutput bytes = part.bytes().get();
         try {
-            for (Blobs lane : instance == null
-                    ? blobs.values()
-                    : List.of(Objects.requireNonNull(blobs.get(plan.laneOf(pipeline, instance))))) {
-                lane.put(name, bytes);
-                for (SpillFile file : bytes.files()) {
-                    if (!lane.has(nameOf(file))) {
-                        try (OutputStream out = lane.create(nameOf(file))) {
-                            file.copyTo(out);
-                        }
-                    }
-                }
-            }
-            filesOfPart.put(name, bytes.files().stream().map(this::nameOf).toList());
+            String prefix = BlobNames.files(pipeline);
+            lane.put(nameOf(part), bytes);
+            bytes.files().forEach(file -> lane.putFile(prefix, file));
+            return new Saved(
+                    part.runs(),
+                    bytes.files().stream().map(file -> prefix + file.name()).toList());
         } finally {
             bytes.release();
         }
     }
 
-    private String nameOf(SpillFile file) {
-        return BlobNames.files(pipeline) + file.name();
+    /** Spilled files do not count, because a snapshot does not write them. */
+    private long snapshotBytes(int lane) {
+        return blobsOf(lane).names(BlobNames.parts(pipeline)).stream()
+                .mapToLong(blobsOf(lane)::size)
+                .sum();
+    }
+
+    private Blobs blobsOf(int lane) {
+        return Objects.requireNonNull(blobs.get(lane));
+    }
+
+    private String nameOf(GraphSlice.Part part) {
+        return BlobNames.parts(pipeline) + part.name();
     }
 }

@@ -1,11 +1,12 @@
 package io.millrace.engine.job;
 
+import io.millrace.data.BatchCodec;
 import io.millrace.engine.run.CloseSteps;
 import io.millrace.engine.run.Lanes;
 import io.millrace.spill.MemoryBudget;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One task of a stage: for a range of lanes, a slice of each pipeline that has instances in that stage. */
@@ -23,7 +23,7 @@ public final class Stage extends JobTask {
     private final Lanes lanes;
     private final MemoryBudget budget;
     private final Frames frames;
-    private final Map<Integer, Blobs> blobs = new TreeMap<>();
+    private final Map<Integer, Blobs> blobs;
     private final Map<Integer, HostedSlice> slices = new TreeMap<>();
     private final StageInput input = new StageInput();
 
@@ -41,6 +41,7 @@ public final class Stage extends JobTask {
             Lanes lanes,
             MemoryBudget budget,
             Frames frames,
+            BatchCodec codec,
             Map<Integer, Blobs> blobs,
             LaneDeliveries deliveries) {
         /** Differs from that of the pipeline's slices in all other tasks. */
@@ -49,25 +50,20 @@ public final class Stage extends JobTask {
         }
 
         /** By way of its own lanes, which are usually in the same slot in the later stages. */
-        void sendToTail(Message.Type type, int pipeline, int rows, byte[] body) {
-            frames.send(
-                    lanes.first(),
-                    Message.of(type, plan.stageCount(), pipeline, body).withRows(rows));
+        void sendToTail(Message.Type type, int pipeline, int rows, ByteBuffer body) {
+            frames.send(lanes.first(), new Message(type, plan.stageCount(), pipeline, rows, body));
         }
     }
 
-    /** @param out takes the frames for the next stage */
-    public Stage(JobPlan plan, int stage, Lanes lanes, BlobStore store, MemoryBudget budget, Consumer<byte[]> out)
-            throws IOException {
+    /** @param frames for the next stage */
+    public Stage(JobPlan plan, int stage, Lanes lanes, BlobStore store, MemoryBudget budget, Frames frames) {
         super(lanes);
         this.plan = plan;
         this.stage = stage;
         this.lanes = lanes;
         this.budget = budget;
-        this.frames = new Frames(out, stage == plan.stageCount() - 1 ? 1 : lanes.total());
-        for (int lane : lanes) {
-            blobs.put(lane, new Blobs(store, lane));
-        }
+        this.frames = frames;
+        this.blobs = store.byLane();
     }
 
     @Override
@@ -75,7 +71,8 @@ public final class Stage extends JobTask {
         if (message.stage() > stage) {
             frames.send(lane, message);
         } else if (message.type() == Message.Type.STATE) {
-            Objects.requireNonNull(blobs.get(lane)).add(StateChunk.decode(message.body()));
+            StateChunk chunk = StateChunk.decode(message.body());
+            Objects.requireNonNull(blobs.get(lane)).append(chunk.blob(), chunk.bytes(), chunk.bytes().length);
         } else {
             Objects.requireNonNull(slices.get(message.pipeline()), "slice").receive(lane, message);
         }
@@ -101,22 +98,23 @@ public final class Stage extends JobTask {
                     lanes.first(),
                     Message.of(Message.Type.REPORT, plan.stageCount(), 0, Message.json(new Report(taken, reports))));
         }
-        Message forwarded = Message.of(Message.Type.TICK, stage + 1, 0, Message.json(tick));
-        for (int lane : stage + 1 == plan.stageCount() ? lanes.only(lanes.first()) : lanes) {
-            frames.send(lane, forwarded);
-        }
-        frames.endRound(lanes);
+        frames.endRound(lanes, tick);
     }
 
     private LaneDeliveries start(Tick tick) throws IOException {
         LaneDeliveries own = new LaneDeliveries(plan, stage, blobs, tick);
         deliveries = own;
-        Context context = new Context(plan, stage, lanes, budget, frames, blobs, own);
-        for (int pipeline = 0; tick.kind() == Tick.Kind.START && pipeline < plan.size(); pipeline++) {
-            if (plan.levelIn(pipeline, stage) >= 0) {
+        Context context = new Context(plan, stage, lanes, budget, frames, plan.newCodec(), blobs, own);
+        for (int pipeline = 0; pipeline < plan.size(); pipeline++) {
+            String log = BlobNames.log(pipeline);
+            if (tick.kind() == Tick.Kind.START && plan.levelIn(pipeline, stage) >= 0) {
                 HostedSlice slice = new HostedSlice(context, pipeline, tick);
                 slices.put(pipeline, slice);
                 slice.open(tick, input::signal);
+            } else if (blobs.values().stream().anyMatch(lane -> lane.has(log))) {
+                try (HostedSlice slice = new HostedSlice(context, pipeline, tick)) {
+                    slice.prepareExport();
+                }
             }
         }
         return own;
@@ -134,15 +132,14 @@ public final class Stage extends JobTask {
         for (Map.Entry<Integer, Blobs> each : blobs.entrySet()) {
             int lane = each.getKey();
             for (String name : each.getValue().names("")) {
-                try (InputStream in = each.getValue().open(name);
-                        OutputStream out = StateChunk.divide((bytes, index) -> frames.send(
-                                lane,
-                                Message.of(
-                                        Message.Type.STATE,
-                                        plan.stageCount(),
-                                        0,
-                                        new StateChunk(stage, lane, name, index, bytes).encode())))) {
-                    in.transferTo(out);
+                try (OutputStream out = StateChunk.divide((bytes, index) -> frames.send(
+                        lane,
+                        Message.of(
+                                Message.Type.STATE,
+                                plan.stageCount(),
+                                0,
+                                new StateChunk(stage, lane, name, index, bytes).encode())))) {
+                    each.getValue().copyTo(name, out);
                 }
             }
         }
@@ -180,7 +177,7 @@ public final class Stage extends JobTask {
         List<Runnable> steps = new ArrayList<>();
         slices.values().forEach(slice -> steps.add(slice::close));
         Optional.ofNullable(deliveries).ifPresent(own -> steps.add(own::close));
-        blobs.values().forEach(lane -> steps.add(lane::close));
+
         CloseSteps.runAll(steps);
     }
 }

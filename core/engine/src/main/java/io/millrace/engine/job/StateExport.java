@@ -131,7 +131,7 @@ public final class StateExport implements AutoCloseable {
                 files.getOrDefault(BlobNames.source(pipeline, source), Map.of()).values()) {
             parts.add(Json.mapper().readValue(file.toFile(), Frontier.class));
         }
-        return SliceState.merge(parts);
+        return LaneFrontiers.merge(parts);
     }
 
     /** A linked source has had all rows of its table. */
@@ -151,8 +151,8 @@ public final class StateExport implements AutoCloseable {
             Map<Integer, Frontier> sources,
             Map<PartName, Supplier<StateOutput>> parts) {
         GraphSlice.Setup setup = new GraphSlice.Setup(plan.pipeline(pipeline).name(), 0, 0, plan.lanes(), position);
-        try (GraphSlice empty =
-                new GraphSlice(plan.graph(pipeline), setup, MemoryBudget.ofProcess(), plan.newCodec())) {
+        try (GraphSlice empty = new GraphSlice(
+                plan.graph(pipeline), setup, MemoryBudget.ofProcess(), plan.newCodec(), (lane, record) -> {})) {
             sources.forEach((source, frontier) -> {
                 if (plan.linkTo(pipeline, source) != null) {
                     frontier.positions().keySet().forEach(split -> empty.openSplit(source, split));

@@ -132,7 +132,7 @@ public final class StateImport {
             Frontier frontier = state.sources().get(node.index());
             for (int lane : plan.lanes()) {
                 Frontier own =
-                        frontier == null ? null : SliceState.inLane(plan, pipeline, node.index(), frontier, lane);
+                        frontier == null ? null : LaneFrontiers.inLane(plan, pipeline, node.index(), frontier, lane);
                 if (own != null) {
                     try (OutputStream out = blob(0, lane, BlobNames.source(pipeline, node.index()), chunks)) {
                         out.write(Message.json(own));

@@ -9,11 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last task of a job, which has lane 0. It tells the {@link Conductor}, in the same process, when a round has ended. It also delivers the
+ * The last task of a job, which gets the frames of all lanes, and keeps its state in lane 0. It tells the {@link Conductor}, in the same process, when a round has ended. It also delivers the
  * dead letters and all sinks that are not divided, so that the served tables of a job change together.
  */
 public final class Tail extends JobTask {
@@ -39,9 +40,9 @@ public final class Tail extends JobTask {
 
     /** @param log closed with this */
     public Tail(JobPlan plan, BlobStore store, JobLog log) throws IOException {
-        super(plan.lanes().only(0));
+        super(plan.lanes());
         this.log = log;
-        this.blobs = new Blobs(store, 0);
+        this.blobs = Objects.requireNonNull(store.byLane().get(0));
         this.pending = new PendingOutput(blobs);
         this.deliveries = new TailDeliveries(plan, log);
         if (blobs.has(BlobNames.CHECKPOINT)) {
@@ -56,7 +57,7 @@ public final class Tail extends JobTask {
         ByteBuffer body = message.body();
         switch (message.type()) {
             case REPORT -> reports.add(Message.parse(body, Report.class));
-            case OUTPUT -> pending.add(Message.rest(body));
+            case OUTPUT -> pending.add(body);
             case PROGRESS ->
                 progress.computeIfAbsent(message.pipeline(), first -> new TreeMap<>())
                         .put(body.getInt(), Message.parse(body, PipelineProgress.class));
@@ -108,7 +109,7 @@ public final class Tail extends JobTask {
         }
         thread.await();
         pending.drop(submittedEpoch);
-        pending.seal(current.epoch());
+        pending.seal();
         Map<Integer, PipelineProgress> merged = new TreeMap<>();
         progress.forEach((pipeline, slices) -> merged.put(
                 pipeline, slices.values().stream().reduce(PipelineProgress.NOTHING, PipelineProgress::plus)));
@@ -141,6 +142,6 @@ public final class Tail extends JobTask {
 
     @Override
     public void close() {
-        CloseSteps.runAll(List.of(thread::close, deliveries::close, pending::close, blobs::close, log::close));
+        CloseSteps.runAll(List.of(thread::close, deliveries::close, log::close));
     }
 }

@@ -90,12 +90,18 @@ final class TemplateConnectors implements Connectors {
     final class SinkTemplate implements Sink {
         private final SinkRequest request;
         private final boolean isDivisible;
+        private final boolean discardsRows;
 
         private SinkTemplate(SinkRequest request) {
             this.request = request;
+            this.discardsRows = real.discardsRows(request.table());
             try (Sink sample = real.createSink(request)) {
                 this.isDivisible = sample.isDivisible();
             }
+        }
+
+        boolean discardsRows() {
+            return discardsRows;
         }
 
         Sink create() {

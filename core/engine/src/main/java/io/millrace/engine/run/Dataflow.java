@@ -233,8 +233,7 @@ public final class Dataflow implements AutoCloseable {
         if (processingTimeMillis < clock.processingTimeMillis) {
             throw new IllegalArgumentException("the clock of epoch " + epoch + " goes back");
         }
-        clock.epoch = epoch;
-        clock.processingTimeMillis = processingTimeMillis;
+        setClock(epoch, processingTimeMillis);
         for (Input input : inputs) {
             instances.ofSplit(input.source(), input.split()).enqueue(0, input.rows());
         }
@@ -264,6 +263,12 @@ public final class Dataflow implements AutoCloseable {
 
     StateParts parts() {
         return parts;
+    }
+
+    /** For a {@link SliceLog}, which runs instances itself. */
+    void setClock(long epoch, long processingTimeMillis) {
+        clock.epoch = epoch;
+        clock.processingTimeMillis = processingTimeMillis;
     }
 
     void setLoadingTables(boolean isLoading) {

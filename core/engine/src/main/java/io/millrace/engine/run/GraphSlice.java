@@ -7,10 +7,10 @@ import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.spill.MemoryBudget;
+import io.millrace.spill.SpillFile;
 import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The instances of one level of a graph that lie in a range of lanes. Slices that cover all levels and lanes compute, epoch by epoch,
@@ -37,6 +38,8 @@ public final class GraphSlice implements AutoCloseable {
     private final Instances instances;
     private final List<Exchange> exchanges;
     private final SliceMessages messages;
+    private final SliceLog records;
+    private final Log log;
     private final List<Dataflow.Input> inputs = new ArrayList<>();
 
     /** Those of the last epoch, until its rejected rows are taken. */
@@ -45,8 +48,25 @@ public final class GraphSlice implements AutoCloseable {
     /** Carries messages to the slice of a higher level that has a lane. */
     @FunctionalInterface
     public interface Channel {
-        /** @param rows how many the message has */
-        void send(int level, int lane, int rows, byte[] message);
+        /**
+         * @param rows how many the message has
+         * @param message valid during the call, which must not move its position
+         */
+        void send(int level, int lane, int rows, ByteBuffer message);
+    }
+
+    /** Takes the records with which a lane's shard can be {@linkplain #replay run again}. */
+    @FunctionalInterface
+    public interface Log {
+        /** @param record valid during the call, which must not move its position */
+        void append(int lane, ByteBuffer record);
+    }
+
+    /** Reads such records. */
+    @FunctionalInterface
+    public interface Records {
+        /** Null at the end. */
+        byte @Nullable [] next() throws IOException;
     }
 
     /**
@@ -61,12 +81,13 @@ public final class GraphSlice implements AutoCloseable {
     /**
      * A part of the state. Every slice of a level has the same parts for that level's exchanges.
      *
-     * @param mayHaveChanged false if it is as it was when {@link #parts} was last called
+     * @param runs for a part of a shard, a number that changes whenever the part does
      */
-    public record Part(PartName name, boolean mayHaveChanged, Supplier<StateOutput> bytes) {}
+    public record Part(PartName name, long runs, Supplier<StateOutput> bytes) {}
 
     /** The graph's sources and sinks are not used. */
-    public GraphSlice(Graph graph, Setup setup, MemoryBudget budget, BatchCodec codec) {
+    public GraphSlice(Graph graph, Setup setup, MemoryBudget budget, BatchCodec codec, Log log) {
+        this.log = log;
         this.graph = graph.withSinks(node -> new MutedSink());
         this.id = setup.id();
         this.placement = new Placement(setup.level(), setup.lanes());
@@ -76,6 +97,10 @@ public final class GraphSlice implements AutoCloseable {
         this.exchanges = List.copyOf(instances.exchanges());
         this.messages = new SliceMessages(
                 this.graph, placement, instances, dataflow.stateMemory().batches(), codec);
+        this.records = new SliceLog(this.graph, placement, dataflow, messages);
+        if (setup.level() > 0) {
+            dataflow.keepAnswers();
+        }
         dataflow.useBudget(budget);
         dataflow.keepRowsOf(
                 graph.sinks().stream().map(GraphNode.SinkNode::table).collect(Collectors.toSet()));
@@ -84,20 +109,23 @@ public final class GraphSlice implements AutoCloseable {
         });
     }
 
-    /** Takes over a part; before the first epoch. */
-    public void restore(StateInput part, Function<String, InputStream> spilledFiles) {
-        dataflow.parts().findFiles(name -> {
-            try (InputStream bytes = spilledFiles.apply(name)) {
-                return dataflow.stateMemory().folder().copy(name, bytes);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+    /**
+     * Takes over a part; before the first epoch.
+     *
+     * @param spilledFiles by name; it retains them
+     */
+    public void restore(StateInput part, Function<String, SpillFile> spilledFiles) {
+        dataflow.parts().findFiles(spilledFiles.andThen(SpillFile::retain));
         try {
             dataflow.restore(part.readByte(), part);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Brings the shard of a lane up to date, with what was logged since its restored parts were taken; before the first epoch. */
+    public void replay(int lane, Records logged) throws IOException {
+        records.replay(lane, logged);
     }
 
     public void openSplit(int source, String split) {
@@ -153,8 +181,11 @@ public final class GraphSlice implements AutoCloseable {
         return graph.level(exchange.edge().to()) == placement.level();
     }
 
-    /** Takes a message that was sent to one of its lanes. */
+    /** Takes a message that was sent to one of its lanes. Its array must not change afterwards. */
     public void receive(int lane, ByteBuffer message) {
+        if (SliceMessages.hasRows(message)) {
+            log.append(lane, message);
+        }
         messages.receive(lane, message);
     }
 
@@ -169,6 +200,7 @@ public final class GraphSlice implements AutoCloseable {
         }
         lastInputs = List.copyOf(inputs);
         inputs.clear();
+        records.endEpoch(log);
         messages.send(id, channel);
         dataflow.endEpoch();
         List<SinkRows> written = new ArrayList<>();
@@ -224,16 +256,14 @@ public final class GraphSlice implements AutoCloseable {
         List<Part> parts = new ArrayList<>();
         for (Exchange exchange : exchanges) {
             if (receives(exchange)) {
-                parts.add(new Part(PartName.of(exchange.edge()), true, () -> dataflow.parts()
-                        .ofExchange(exchange)));
+                parts.add(new Part(
+                        PartName.of(exchange.edge()), 0, () -> dataflow.parts().ofExchange(exchange)));
             }
         }
         for (GraphNode node : graph.nodes()) {
             for (Instance instance : instances.running(node.index())) {
-                parts.add(new Part(
-                        new PartName(node.index(), instance.id(), 0),
-                        instance.takeHasRun() || instance.id().shard() < 0,
-                        () -> dataflow.parts().ofInstance(dataflow.epoch(), instance)));
+                parts.add(new Part(new PartName(node.index(), instance.id(), 0), instance.runs(), () -> dataflow.parts()
+                        .ofInstance(dataflow.epoch(), instance)));
             }
         }
         return parts;

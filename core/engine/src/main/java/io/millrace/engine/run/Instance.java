@@ -52,10 +52,11 @@ final class Instance implements OperatorContext, Output {
 
     private long watermarkMillis = Watermarks.UNKNOWN;
     private long outputWatermarkMillis = Watermarks.UNKNOWN;
+    private boolean isOpen;
     private boolean isIdle;
     private boolean isInputIdle;
     private boolean isActive;
-    private boolean hasRun = true;
+    private long runs;
 
     /** The last epoch that the restored state has already, and which is run again for others. */
     private long seenEpoch;
@@ -145,6 +146,7 @@ final class Instance implements OperatorContext, Output {
 
     void open() {
         operator.open(this);
+        isOpen = true;
         share.afterOpen();
         nextTimerMillis = operator.nextTimerMillis();
     }
@@ -195,11 +197,9 @@ final class Instance implements OperatorContext, Output {
         inbox.clear();
     }
 
-    /** Whether its state may have changed since the last call. */
-    boolean takeHasRun() {
-        boolean had = hasRun;
-        hasRun = false;
-        return had;
+    /** In how many epochs it has run. Its state changes only with this number. */
+    long runs() {
+        return runs;
     }
 
     /** Whether this epoch has anything for it to do, as far as that is known before its level runs. */
@@ -254,7 +254,7 @@ final class Instance implements OperatorContext, Output {
                     || isIdleNow != isInputIdle
                     || isTimerDue();
             if (due) {
-                hasRun = true;
+                runs++;
                 watermarkMillis = watermark;
                 endRound();
                 finishOutboxes();
@@ -554,7 +554,10 @@ final class Instance implements OperatorContext, Output {
 
     @Override
     public ExternalCalls externalCalls() {
-        RecordedCalls made = new RecordedCalls(keepsAnswers);
+        if (isOpen && calls == null) {
+            throw new IllegalStateException(node.name() + " has not asked for its external calls when it was opened");
+        }
+        RecordedCalls made = calls == null ? new RecordedCalls(keepsAnswers) : calls;
         calls = made;
         return made;
     }

@@ -97,13 +97,13 @@ final class SliceMessages {
                             .put(FORWARD_ROWS)
                             .putInt(node)
                             .putInt(input)
-                            .array()));
+                            .rewind()));
         }
         forwardSenders.replaceAll((sender, sent) -> {
             Watermarks.Summary time =
                     new Watermarks.Summary(sender.outputWatermarkMillis(), 1, sender.isIdle() ? 1 : 0);
             if (!time.equals(sent)) {
-                byte[] message = timeMessage(FORWARD_TIME, sender.node().index(), sliceId, time);
+                ByteBuffer message = timeMessage(FORWARD_TIME, sender.node().index(), sliceId, time);
                 levelsAbove(sender.node().index())
                         .forEach(level -> channel.send(level, laneOf(sender.id().shard()), 0, message));
             }
@@ -115,7 +115,8 @@ final class SliceMessages {
         Exchange exchange = exchanges.get(index);
         int level = graph.level(exchange.edge().to());
         Watermarks.Summary time = exchange.localTime();
-        byte[] timeMessage = time.equals(sentTimes[index]) ? null : timeMessage(EXCHANGE_TIME, index, sliceId, time);
+        ByteBuffer timeMessage =
+                time.equals(sentTimes[index]) ? null : timeMessage(EXCHANGE_TIME, index, sliceId, time);
         sentTimes[index] = time;
         for (int shard = 0; shard < instances.shards(); shard++) {
             int lane = laneOf(shard);
@@ -137,7 +138,7 @@ final class SliceMessages {
         return lane / laneOf(1);
     }
 
-    private byte[] rowsMessage(int exchange, InstanceId sender, Batch batch) {
+    private ByteBuffer rowsMessage(int exchange, InstanceId sender, Batch batch) {
         byte[] split = sender.split().getBytes(StandardCharsets.UTF_8);
         return codec.encode(1 + 4 * Integer.BYTES + split.length, batch)
                 .put(EXCHANGE_ROWS)
@@ -146,10 +147,10 @@ final class SliceMessages {
                 .putInt(sender.shard())
                 .putInt(split.length)
                 .put(split)
-                .array();
+                .rewind();
     }
 
-    private static byte[] timeMessage(byte type, int target, int sliceId, Watermarks.Summary time) {
+    private static ByteBuffer timeMessage(byte type, int target, int sliceId, Watermarks.Summary time) {
         return ByteBuffer.allocate(TIME_BYTES)
                 .put(type)
                 .putInt(target)
@@ -157,7 +158,12 @@ final class SliceMessages {
                 .putLong(time.smallest())
                 .putInt(time.senders())
                 .putInt(time.idle())
-                .array();
+                .rewind();
+    }
+
+    static boolean hasRows(ByteBuffer message) {
+        byte type = message.get(message.position());
+        return type == EXCHANGE_ROWS || type == FORWARD_ROWS;
     }
 
     void receive(int lane, ByteBuffer in) {

@@ -22,7 +22,7 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 import org.jspecify.annotations.Nullable;
 
 /** Hosts the {@link Conductor}. Its state is the only split of the only reader, so the enumerator has nothing to do. */
-final class ConductorSource implements Source<byte[], ConductorSource.Split, ConductorSource.Split> {
+final class ConductorSource implements Source<Frame, ConductorSource.Split, ConductorSource.Split> {
     private static final long serialVersionUID = 1;
 
     private final Submission submission;
@@ -44,7 +44,7 @@ final class ConductorSource implements Source<byte[], ConductorSource.Split, Con
     }
 
     @Override
-    public SourceReader<byte[], Split> createReader(SourceReaderContext context) throws IOException {
+    public SourceReader<Frame, Split> createReader(SourceReaderContext context) throws IOException {
         return new Reader(submission.plan(), submission.openLog(), submission.exportTopic() != null);
     }
 
@@ -68,7 +68,7 @@ final class ConductorSource implements Source<byte[], ConductorSource.Split, Con
         return new Serializer();
     }
 
-    private static final class Reader implements SourceReader<byte[], Split> {
+    private static final class Reader implements SourceReader<Frame, Split> {
         private final JobPlan plan;
         private final JobLog log;
         private final boolean exports;
@@ -94,11 +94,11 @@ final class ConductorSource implements Source<byte[], ConductorSource.Split, Con
         }
 
         @Override
-        public InputStatus pollNext(ReaderOutput<byte[]> out) {
+        public InputStatus pollNext(ReaderOutput<Frame> out) {
             // Before the poll, so that no wake-up during it is lost.
             CompletableFuture<Void> next = new CompletableFuture<>();
             available = next;
-            long nanos = Objects.requireNonNull(conductor).poll(out::collect);
+            long nanos = Objects.requireNonNull(conductor).poll(frame -> out.collect(new Frame(frame)));
             if (nanos == Conductor.ENDED) {
                 return InputStatus.END_OF_INPUT;
             } else if (nanos == 0) {

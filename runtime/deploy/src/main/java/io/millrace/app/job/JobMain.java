@@ -3,29 +3,30 @@ package io.millrace.app.job;
 import io.millrace.data.Secrets;
 import io.millrace.engine.job.JobPlan;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
-import org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo;
+import org.apache.flink.api.common.functions.Partitioner;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
-import org.apache.flink.api.common.typeinfo.Types;
+import org.apache.flink.api.java.typeutils.ValueTypeInfo;
 import org.apache.flink.configuration.CheckpointingOptions;
+import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.ExternalizedCheckpointRetention;
 import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.configuration.RestartStrategyOptions;
-import org.apache.flink.configuration.StateBackendOptions;
 import org.apache.flink.core.execution.CheckpointingMode;
+import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 
 /** The main class of a job's jar. It submits the chain conductor, stages, tail. */
 public final class JobMain {
-    private static final TypeInformation<byte[]> FRAMES = PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO;
-    private static final String ROCKS_DB = "org/apache/flink/state/rocksdb/EmbeddedRocksDBStateBackend.class";
+    private static final TypeInformation<Frame> FRAMES = new ValueTypeInfo<>(Frame.class);
     private static final int LONGEST_NAME = 120;
 
     /** The options of a script that are for Flink; the others are for the engine. */
@@ -62,28 +63,17 @@ public final class JobMain {
         Map<String, String> own = new HashMap<>(submission.spec().configuration());
         own.keySet().removeIf(key -> FLINKS_OPTIONS.stream().noneMatch(key::startsWith));
         Configuration settings = Configuration.fromMap(Secrets.resolve(own));
-        defaults(submission.spec()).forEach((key, value) -> {
-            if (!settings.containsKey(key) && option(cluster, key).isEmpty()) {
-                settings.setString(key, value);
-            }
-        });
-        // Flink's default backend would keep a second copy of all state on the heap, and write it whole in each
-        // checkpoint.
-        boolean hasBackend = settings.contains(StateBackendOptions.STATE_BACKEND)
-                || cluster.getOptional(StateBackendOptions.STATE_BACKEND).isPresent();
-        if (!hasBackend && JobMain.class.getClassLoader().getResource(ROCKS_DB) != null) {
-            settings.set(StateBackendOptions.STATE_BACKEND, "rocksdb");
-        }
-        if (!settings.contains(CheckpointingOptions.INCREMENTAL_CHECKPOINTS)
-                && cluster.getOptional(CheckpointingOptions.INCREMENTAL_CHECKPOINTS)
-                        .isEmpty()) {
-            settings.set(CheckpointingOptions.INCREMENTAL_CHECKPOINTS, true);
+        // Tasks stand still during a checkpoint, so slow ones must not follow each other at once.
+        ConfigOption<Duration> pause = CheckpointingOptions.MIN_PAUSE_BETWEEN_CHECKPOINTS;
+        if (!settings.contains(pause) && cluster.getOptional(pause).isEmpty()) {
+            settings.set(pause, submission.spec().checkpointInterval().dividedBy(2));
         }
         settings.set(
                         CheckpointingOptions.CHECKPOINTING_INTERVAL,
                         submission.spec().checkpointInterval())
                 .set(CheckpointingOptions.CHECKPOINTING_CONSISTENCY_MODE, CheckpointingMode.EXACTLY_ONCE)
                 .set(CheckpointingOptions.ENABLE_UNALIGNED, false)
+                .set(CheckpointingOptions.FILE_MERGING_ENABLED, false)
                 .set(CheckpointingOptions.MAX_CONCURRENT_CHECKPOINTS, 1)
                 .set(
                         CheckpointingOptions.EXTERNALIZED_CHECKPOINT_RETENTION,
@@ -94,29 +84,18 @@ public final class JobMain {
         return settings;
     }
 
-    /** The options that hold unless a script or the cluster sets them. */
-    private static Map<String, String> defaults(JobSpec spec) {
-        return Map.of(
-                // Leveled compaction rewrites all state every few checkpoints, and they upload it again.
-                "state.backend.rocksdb.compaction.style",
-                "UNIVERSAL",
-                // Blobs are written often and seldom read.
-                "state.backend.rocksdb.compression.per.level",
-                "NO_COMPRESSION",
-                // Tasks stand still during a checkpoint, so slow ones must not follow each other at once.
-                CheckpointingOptions.MIN_PAUSE_BETWEEN_CHECKPOINTS.key(),
-                spec.checkpointInterval().toMillis() / 2 + " ms");
-    }
-
     private static void build(StreamExecutionEnvironment flink, Submission submission) throws IOException {
         JobPlan plan = submission.plan();
-        SingleOutputStreamOperator<byte[]> frames =
+        int lanes = plan.lanes().total();
+        Partitioner<Integer> taskOfLane =
+                (lane, tasks) -> KeyGroupRangeAssignment.computeOperatorIndexForKeyGroup(lanes, tasks, lane);
+        SingleOutputStreamOperator<Frame> frames =
                 flink.fromSource(new ConductorSource(submission), WatermarkStrategy.noWatermarks(), "epochs", FRAMES);
         place(frames.setParallelism(1).setMaxParallelism(1), "conductor");
         for (int stage = 0; stage <= plan.stageCount(); stage++) {
             boolean isTail = stage == plan.stageCount();
             String work = isTail ? "deliver" : plan.describe(stage);
-            frames = frames.keyBy(new LaneKeys(isTail ? 1 : plan.lanes().total()), Types.INT)
+            frames = frames.partitionCustom(taskOfLane, Frame::lane)
                     .transform(
                             work.length() > LONGEST_NAME ? work.substring(0, LONGEST_NAME) + "..." : work,
                             FRAMES,
@@ -127,7 +106,7 @@ public final class JobMain {
     }
 
     /** Tasks with the same index share a slot: the tail has to be with the conductor, and most frames then stay in their process. */
-    private static void place(SingleOutputStreamOperator<byte[]> operator, String id) {
+    private static void place(SingleOutputStreamOperator<Frame> operator, String id) {
         operator.uid(id).getTransformation().setCoLocationGroupKey("lanes");
     }
 }

@@ -8,35 +8,38 @@ import io.millrace.engine.job.Stage;
 import io.millrace.engine.job.Tail;
 import io.millrace.engine.run.Lanes;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.stream.StreamSupport;
-import org.apache.flink.api.common.TaskInfo;
-import org.apache.flink.api.common.state.MapState;
-import org.apache.flink.api.common.state.MapStateDescriptor;
-import org.apache.flink.api.common.typeinfo.PrimitiveArrayTypeInfo;
-import org.apache.flink.api.common.typeinfo.Types;
+import java.util.stream.IntStream;
 import org.apache.flink.configuration.TaskManagerOptions;
 import org.apache.flink.metrics.Counter;
+import org.apache.flink.runtime.checkpoint.CheckpointOptions;
+import org.apache.flink.runtime.execution.Environment;
 import org.apache.flink.runtime.metrics.groups.TaskIOMetricGroup;
+import org.apache.flink.runtime.state.CheckpointStreamFactory;
 import org.apache.flink.runtime.state.KeyGroupRange;
 import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
 import org.apache.flink.runtime.state.StateInitializationContext;
-import org.apache.flink.runtime.state.StateSnapshotContext;
 import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
+import org.apache.flink.streaming.api.operators.OperatorSnapshotFutures;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Hosts a {@link JobTask}: one task of a stage, or the tail. */
-final class TaskOperator extends AbstractStreamOperator<byte[]> implements OneInputStreamOperator<byte[], byte[]> {
+/**
+ * Hosts a {@link JobTask}: one task of a stage, or the tail. Its input is not keyed, so Flink gives it no keyed state backend, and
+ * {@link CheckpointFiles} takes that place. Lane k is key group k.
+ */
+final class TaskOperator extends AbstractStreamOperator<Frame> implements OneInputStreamOperator<Frame, Frame> {
     private static final long serialVersionUID = 1;
 
     private final Submission submission;
     private final int stage;
 
+    private transient @Nullable BlobStore store;
+    private transient @Nullable CheckpointFiles files;
     private transient @Nullable JobTask task;
     private transient long preparedCheckpoint;
 
@@ -45,93 +48,50 @@ final class TaskOperator extends AbstractStreamOperator<byte[]> implements OneIn
         this.stage = stage;
     }
 
-    /** The blobs in Flink's keyed state. */
-    private final class KeyedBlobs implements BlobStore {
-        private final MapState<String, byte[]> blobs;
-        private final LaneKeys keys;
-
-        KeyedBlobs(MapState<String, byte[]> blobs, LaneKeys keys) {
-            this.keys = keys;
-            this.blobs = blobs;
-        }
-
-        private <T> T inLane(int lane, Callable<T> access) throws IOException {
-            setCurrentKey(keys.of(lane));
-            try {
-                return access.call();
-            } catch (Exception e) {
-                throw new IOException("Flink's state backend has failed: " + e, e);
-            }
-        }
-
-        @Override
-        public List<String> keys(int lane) throws IOException {
-            return inLane(lane, () -> StreamSupport.stream(blobs.keys().spliterator(), false)
-                    .toList());
-        }
-
-        @Override
-        public byte[] get(int lane, String key) throws IOException {
-            return inLane(lane, () -> blobs.get(key));
-        }
-
-        @Override
-        public void put(int lane, String key, byte[] value) throws IOException {
-            var unused = inLane(lane, () -> {
-                blobs.put(key, value);
-                return key;
-            });
-        }
-
-        @Override
-        public void remove(int lane, String key) throws IOException {
-            var unused = inLane(lane, () -> {
-                blobs.remove(key);
-                return key;
-            });
-        }
-    }
-
     @Override
     public void initializeState(StateInitializationContext context) throws Exception {
         JobPlan plan = submission.plan();
-        BlobStore store = new KeyedBlobs(
-                context.getKeyedStateStore()
-                        .getMapState(new MapStateDescriptor<>(
-                                "blobs", Types.STRING, PrimitiveArrayTypeInfo.BYTE_PRIMITIVE_ARRAY_TYPE_INFO)),
-                new LaneKeys(stage == plan.stageCount() ? 1 : plan.lanes().total()));
-
         if (stage == plan.stageCount()) {
-            task = new Tail(plan, store, submission.openLog());
+            task = new Tail(plan, restore(plan.lanes().only(0)), submission.openLog());
             return;
         }
-        TaskInfo info = getRuntimeContext().getTaskInfo();
-        KeyGroupRange range = KeyGroupRangeAssignment.computeKeyGroupRangeForOperatorIndex(
-                plan.lanes().total(), info.getNumberOfParallelSubtasks(), info.getIndexOfThisSubtask());
-        int slots = getContainingTask()
-                .getEnvironment()
-                .getTaskManagerInfo()
-                .getConfiguration()
-                .get(TaskManagerOptions.NUM_TASK_SLOTS);
-        task = new Stage(
-                plan,
-                stage,
-                new Lanes(
-                        range.getStartKeyGroup(),
-                        range.getEndKeyGroup(),
-                        plan.lanes().total()),
-                store,
-                Submission.budgetOfSlot(info.getIndexOfThisSubtask(), slots),
-                this::emit);
+        Environment flink = getContainingTask().getEnvironment();
+        int index = flink.getTaskInfo().getIndexOfThisSubtask();
+        int slots = flink.getTaskManagerInfo().getConfiguration().get(TaskManagerOptions.NUM_TASK_SLOTS);
+        Lanes lanes = lanesOfTasks(plan, flink.getTaskInfo().getNumberOfParallelSubtasks())
+                .get(index);
+        Frames frames =
+                new Frames(this::emit, lanesOfTasks(plan, flink.getWriter(0).getNumberOfSubpartitions()));
+        task = new Stage(plan, stage, lanes, restore(lanes), Submission.budgetOfSlot(index, slots), frames);
     }
 
-    private void emit(byte[] frame) {
-        output.collect(new StreamRecord<>(frame));
+    private static List<Lanes> lanesOfTasks(JobPlan plan, int tasks) {
+        int total = plan.lanes().total();
+        return IntStream.range(0, tasks)
+                .mapToObj(index -> KeyGroupRangeAssignment.computeKeyGroupRangeForOperatorIndex(total, tasks, index))
+                .map(range -> new Lanes(range.getStartKeyGroup(), range.getEndKeyGroup(), total))
+                .toList();
+    }
+
+    private BlobStore restore(Lanes lanes) throws IOException {
+        BlobStore own = new BlobStore(lanes);
+        store = own;
+        files = new CheckpointFiles(own, new KeyGroupRange(lanes.first(), lanes.last()));
+        files.restore(getContainingTask()
+                .getEnvironment()
+                .getTaskStateManager()
+                .prioritizedOperatorState(getOperatorID())
+                .getJobManagerManagedKeyedState());
+        return own;
+    }
+
+    private void emit(ByteBuffer frame) {
+        output.collect(new StreamRecord<>(new Frame(frame)));
         countRows(taskMetrics().getNumRecordsOutCounter(), frame);
     }
 
     /** Flink has counted the frame as one record. Its page is to show rows. */
-    private static void countRows(Counter records, byte[] frame) {
+    private static void countRows(Counter records, ByteBuffer frame) {
         records.inc(Frames.rowsOf(frame) - 1L);
     }
 
@@ -144,9 +104,9 @@ final class TaskOperator extends AbstractStreamOperator<byte[]> implements OneIn
     }
 
     @Override
-    public void processElement(StreamRecord<byte[]> frame) throws Exception {
-        countRows(taskMetrics().getNumRecordsInCounter(), frame.getValue());
-        task().receive(frame.getValue());
+    public void processElement(StreamRecord<Frame> frame) throws Exception {
+        countRows(taskMetrics().getNumRecordsInCounter(), frame.getValue().bytes());
+        task().receive(frame.getValue().bytes());
     }
 
     @Override
@@ -156,16 +116,24 @@ final class TaskOperator extends AbstractStreamOperator<byte[]> implements OneIn
     }
 
     @Override
-    public void snapshotState(StateSnapshotContext context) throws Exception {
-        if (preparedCheckpoint != context.getCheckpointId()) {
-            throw new IllegalStateException("Flink has not announced checkpoint " + context.getCheckpointId());
+    public OperatorSnapshotFutures snapshotState(
+            long checkpoint, long timestamp, CheckpointOptions options, CheckpointStreamFactory storage)
+            throws Exception {
+        if (preparedCheckpoint != checkpoint) {
+            throw new IllegalStateException("Flink has not announced checkpoint " + checkpoint);
         }
-        task().checkpoint(context.getCheckpointId());
+        task().checkpoint(checkpoint);
+        OperatorSnapshotFutures futures = new OperatorSnapshotFutures();
+        futures.setKeyedStateManagedFuture(Objects.requireNonNull(files)
+                .snapshot(checkpoint, options.getCheckpointType().getSharingFilesStrategy(), storage)
+                .toAsyncSnapshotFutureTask(getContainingTask().getCancelables()));
+        return futures;
     }
 
     @Override
     public void notifyCheckpointComplete(long checkpoint) throws Exception {
         super.notifyCheckpointComplete(checkpoint);
+        Objects.requireNonNull(files).completed(checkpoint);
         task().checkpointCompleted(checkpoint);
     }
 
@@ -174,6 +142,7 @@ final class TaskOperator extends AbstractStreamOperator<byte[]> implements OneIn
         try {
             Optional.ofNullable(task).ifPresent(JobTask::close);
         } finally {
+            Optional.ofNullable(store).ifPresent(BlobStore::close);
             super.close();
         }
     }
