@@ -68,7 +68,7 @@ class NexmarkBenchTest {
                 "1g",
                 List.of("-XX:TieredStopAtLevel=1"),
                 600,
-                List.of());
+                false);
     }
 
     /** Returns the summary. */

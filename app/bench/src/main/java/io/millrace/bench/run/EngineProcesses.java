@@ -14,10 +14,11 @@ import java.util.function.Function;
  *
  * @param heap the largest heap of each, such as {@code 4g}
  * @param jvmOptions further options of their JVMs
+ * @param isTuned see {@link NexmarkSettings#isTuned}
  * @param timeoutSeconds after which one is stopped, and has failed
  * @param folder for those files
  */
-record EngineProcesses(String heap, List<String> jvmOptions, long timeoutSeconds, Path folder) {
+record EngineProcesses(String heap, List<String> jvmOptions, boolean isTuned, long timeoutSeconds, Path folder) {
     /** @param classPath what the process needs besides the class path of this one */
     QueryResult run(QueryRun run, List<Path> classPath) throws IOException, InterruptedException {
         return run(
@@ -43,7 +44,7 @@ record EngineProcesses(String heap, List<String> jvmOptions, long timeoutSeconds
         Files.deleteIfExists(answer);
         Json.mapper().writeValue(request.toFile(), run);
         List<String> options = new ArrayList<>(List.of("-Xmx" + heap));
-        options.addAll(engine.jvmOptions());
+        options.addAll((isTuned && !engine.isFlink() ? BenchEngine.NATIVE : engine).jvmOptions());
         options.addAll(jvmOptions);
         Process process = ChildJvm.withJars(main, options, List.of(request.toString(), answer.toString()), classPath)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)

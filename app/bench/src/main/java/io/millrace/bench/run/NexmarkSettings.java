@@ -2,7 +2,6 @@ package io.millrace.bench.run;
 
 import io.millrace.bench.nexmark.EventInput;
 import io.millrace.bench.nexmark.NexmarkQuery;
-import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -17,7 +16,7 @@ import java.util.List;
  * @param heap largest heap of each engine's process, such as {@code 4g}
  * @param jvmOptions further options of these processes
  * @param timeoutSeconds a query that runs longer is stopped, and shown as failed
- * @param rocksDbJars Flink's RocksDB backend, for {@link BenchEngine#DEPLOYED}; empty to checkpoint from the heap
+ * @param isTuned whether the JVM of {@link BenchEngine#DEPLOYED} has the native engine's options
  */
 public record NexmarkSettings(
         List<NexmarkQuery> queries,
@@ -31,12 +30,11 @@ public record NexmarkSettings(
         String heap,
         List<String> jvmOptions,
         long timeoutSeconds,
-        List<Path> rocksDbJars) {
+        boolean isTuned) {
     public NexmarkSettings {
         queries = List.copyOf(queries);
         inputs = List.copyOf(inputs);
         engines = List.copyOf(engines);
         jvmOptions = List.copyOf(jvmOptions);
-        rocksDbJars = List.copyOf(rocksDbJars);
     }
 }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +58,8 @@ final class QueryRunner {
         this.sideInput = folder.resolve("side-input.csv");
         this.output = folder.resolve("output");
         this.state = folder.resolve("state");
-        this.processes = new EngineProcesses(settings.heap(), settings.jvmOptions(), settings.timeoutSeconds(), folder);
+        this.processes = new EngineProcesses(
+                settings.heap(), settings.jvmOptions(), settings.isTuned(), settings.timeoutSeconds(), folder);
         this.progress = progress;
         SideInput.write(sideInput);
     }
@@ -124,9 +124,7 @@ final class QueryRunner {
         }
         Path job = folder.resolve("job");
         DeployedJob.describe(planned, bootstrapServers, job);
-        List<Path> classPath = new ArrayList<>(settings.rocksDbJars());
-        classPath.add(job);
-        return classPath;
+        return List.of(job);
     }
 
     private <T> T withOutput(QueryRun run, Step<T> step) throws IOException, InterruptedException {

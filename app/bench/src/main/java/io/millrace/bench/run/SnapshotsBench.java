@@ -70,7 +70,7 @@ public final class SnapshotsBench {
                 folder.toString(),
                 lasting);
         QueryProcess.plan(run);
-        QueryResult result = new EngineProcesses(settings.heap(), settings.jvmOptions(), TIMEOUT_SECONDS, folder)
+        QueryResult result = new EngineProcesses(settings.heap(), settings.jvmOptions(), false, TIMEOUT_SECONDS, folder)
                 .run(run, List.of());
         FileTrees.delete(state);
         return result;

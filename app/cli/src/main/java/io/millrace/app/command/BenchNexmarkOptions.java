@@ -1,13 +1,12 @@
 package io.millrace.app.command;
 
+import io.millrace.app.pipeline.Terminal;
 import io.millrace.bench.nexmark.EventInput;
 import io.millrace.bench.nexmark.NexmarkQuery;
 import io.millrace.bench.run.BenchEngine;
 import io.millrace.bench.run.NexmarkSettings;
-import io.millrace.bench.spill.RocksDbJars;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,10 +44,11 @@ final class BenchNexmarkOptions {
     private long timeoutSeconds;
 
     @Option(
-            names = "--rocksdb",
-            paramLabel = "FOLDER",
-            description = "A folder with the jars of Flink's RocksDB backend, so that a deployed job takes incremental"
-                    + " checkpoints, as on a cluster. Default: none; each checkpoint writes all state.")
+            names = "--tuned",
+            description = "Give the JVM of a deployed job the options that the manual recommends for TaskManagers.")
+    private boolean isTuned;
+
+    @Option(names = "--rocksdb", paramLabel = "FOLDER", hidden = true)
     private @Nullable Path rocksDb;
 
     boolean isExactlyOnce() {
@@ -61,13 +61,16 @@ final class BenchNexmarkOptions {
             List<EventInput> inputs,
             List<BenchEngine> engines,
             long seconds,
-            BenchProcessOptions processes)
-            throws IOException {
+            BenchProcessOptions processes) {
         if (events < 1 || eventRate < 1) {
             throw new MillraceException(ErrorCode.USAGE, "--events and --event-rate must be at least 1");
         }
-        if (rocksDb != null && !engines.contains(BenchEngine.DEPLOYED)) {
-            throw new MillraceException(ErrorCode.USAGE, "--rocksdb applies only to the engine 'deployed'");
+        if (rocksDb != null) {
+            new Terminal()
+                    .say("--rocksdb is no longer needed: the checkpoints of a deployed job are always incremental.");
+        }
+        if (isTuned && !engines.contains(BenchEngine.DEPLOYED)) {
+            throw new MillraceException(ErrorCode.USAGE, "--tuned applies only to the engine 'deployed'");
         }
         return new NexmarkSettings(
                 queries,
@@ -81,6 +84,6 @@ final class BenchNexmarkOptions {
                 processes.heap(),
                 processes.jvmOptions(),
                 timeoutSeconds,
-                rocksDb == null ? List.of() : RocksDbJars.in(rocksDb, "leave out --rocksdb"));
+                isTuned);
     }
 }
