@@ -22,6 +22,7 @@ public final class BytesColumnBuilder extends ColumnBuilder {
     private int @Nullable [] starts;
 
     private int expectedBytes = INITIAL_BYTES;
+    private int lastBytes;
 
     /** Appends a copy of {@code from[start..end)}. */
     public void append(byte[] from, int start, int end) {
@@ -172,7 +173,8 @@ public final class BytesColumnBuilder extends ColumnBuilder {
         BytesColumn column;
         if (starts == null) {
             column = new BytesColumn(bytes, offsets, takeNulls(), size);
-            expectedBytes = Math.max(INITIAL_BYTES, offsets[size]);
+            expectedBytes = Math.max(INITIAL_BYTES, nextCapacity(lastBytes, offsets[size]));
+            lastBytes = offsets[size];
         } else {
             column = BytesColumn.slices(bytes, starts, Arrays.copyOfRange(offsets, 1, size + 1), takeNulls(), size);
             starts = null;

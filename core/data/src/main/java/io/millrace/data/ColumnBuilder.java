@@ -22,8 +22,10 @@ public abstract sealed class ColumnBuilder
 
     int size;
 
-    /** Rows to make room for at first: those of the column built before, since batches of one place are alike. */
+    /** Rows to make room for at first: about those of the columns built before, since batches of one place are alike. */
     private int expectedRows = INITIAL_ROWS;
+
+    private int lastRows;
 
     ColumnBuilder() {}
 
@@ -141,8 +143,18 @@ public abstract sealed class ColumnBuilder
 
     /** Begins anew: forgets the rows, and remembers how many they were. */
     final void startOver() {
-        expectedRows = Math.max(INITIAL_ROWS, size);
+        expectedRows = Math.max(INITIAL_ROWS, nextCapacity(lastRows, size));
+        lastRows = size;
         size = 0;
+    }
+
+    /** The room for the next column, from the sizes of the last two. If they vary it has a margin, because growing allocates three times as much. */
+    static int nextCapacity(int sizeBefore, int size) {
+        if (sizeBefore == size) {
+            return size;
+        }
+        long larger = Math.max(size, Math.min(sizeBefore, 2L * size));
+        return (int) Math.max(size, Math.min(larger + larger / 8, Integer.MAX_VALUE / 2));
     }
 
     final boolean @Nullable [] takeNulls() {

@@ -97,6 +97,8 @@ class SharedMechanismsTest {
                             default -> false;
                         }))
                 .containsOnly("KafkaClients");
+        assertThat(callers("org.apache.kafka.clients.NetworkClient", CONSTRUCTOR))
+                .containsOnly("FetchClient");
     }
 
     /** These classes of Kafka change between its releases. */
@@ -119,7 +121,8 @@ class SharedMechanismsTest {
                         "Faults",
                         "LogFlusher",
                         "RoleAuthorizer",
-                        "TransactionDrain");
+                        "TransactionDrain",
+                        "FetchClient"); // takes the record batches out of a response
     }
 
     @Test

@@ -7,7 +7,6 @@ import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LogAppender;
 import io.millrace.kafka.LogOverlay;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
@@ -28,16 +27,13 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
-import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.metadata.MetadataCache;
 import org.apache.kafka.server.partition.PartitionListener;
 import org.apache.kafka.server.storage.log.FetchIsolation;
@@ -186,13 +182,6 @@ final class BrokerLog extends LocalLog implements AutoCloseable {
     private static @Nullable UnifiedLog logOf(kafka.cluster.Partition replica) {
         var found = replica.log();
         return found.isDefined() ? found.get() : null;
-    }
-
-    @Override
-    public InputStream decompress(int codec, ByteBuffer records) {
-        return Compression.of(CompressionType.forId(codec))
-                .build()
-                .wrapForInput(records, RecordBatch.MAGIC_VALUE_V2, BufferSupplier.NO_CACHING);
     }
 
     /** Call it before the broker stops. */

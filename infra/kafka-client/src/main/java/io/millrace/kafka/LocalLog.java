@@ -2,7 +2,6 @@ package io.millrace.kafka;
 
 import io.millrace.base.DiskSpace;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -147,13 +146,6 @@ public abstract class LocalLog {
 
     /** Waits while a backup has paused all writes, which is two seconds at most. */
     public abstract void awaitWritable();
-
-    /**
-     * The records of a compressed batch.
-     *
-     * @param codec from the batch's attributes
-     */
-    public abstract InputStream decompress(int codec, ByteBuffer records);
 
     /** A partition of one topic. If the topic is recreated, this is still the old one. */
     public interface Partition extends AutoCloseable {

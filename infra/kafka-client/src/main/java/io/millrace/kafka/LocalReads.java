@@ -110,7 +110,7 @@ final class LocalReads implements TopicReads {
                     try (LocalLog.Partition partition = log.open(name, isolation, () -> {})) {
                         if (partition != null && partition.endOffset() != position) {
                             Records records = new Records(name, new ArrayList<>());
-                            after.put(name, records.decode(log, partition.read(position, READ_BYTES), position));
+                            after.put(name, records.decode(partition.read(position, READ_BYTES), position));
                             read.put(name, records.list());
                         }
                     }
@@ -127,9 +127,9 @@ final class LocalReads implements TopicReads {
     private record Records(TopicPartition name, List<ConsumerRecord<byte[], byte[]>> list)
             implements RecordBatches.Collector {
         /** Returns where the next read starts. */
-        long decode(LocalLog log, LocalLog.Slice slice, long from) {
+        long decode(LocalLog.Slice slice, long from) {
             try {
-                return RecordBatches.read(log, name, slice, from, this).nextOffset();
+                return RecordBatches.read(name, slice, from, this).nextOffset();
             } catch (KafkaException e) {
                 throw new KafkaException(name + " is damaged after offset " + from, e);
             }

@@ -13,9 +13,11 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,13 +54,13 @@ public final class RecordBatches {
 
     private static final int DECOMPRESSED_ARRAY_BYTES = 256 << 10;
 
-    private final LocalLog log;
     private final TopicPartition partition;
     private final ByteBuffer slice;
     private final List<AbortedTransaction> aborted;
     private final Collector events;
     private final CRC32C crc = new CRC32C();
     private final Cursor cursor = new Cursor();
+    private final BufferSupplier codecBuffers = BufferSupplier.create();
 
     /** The producers whose transaction is open at the current batch, and will be aborted. */
     private final Set<Long> aborting = new HashSet<>();
@@ -99,9 +101,7 @@ public final class RecordBatches {
         void truncate(int kept);
     }
 
-    private RecordBatches(
-            LocalLog log, TopicPartition partition, LocalLog.Slice slice, long fromOffset, Collector events) {
-        this.log = log;
+    private RecordBatches(TopicPartition partition, LocalLog.Slice slice, long fromOffset, Collector events) {
         this.partition = partition;
         this.slice = slice.batches();
         this.aborted = slice.aborted();
@@ -114,9 +114,21 @@ public final class RecordBatches {
      *
      * @throws KafkaException if the first batch is damaged
      */
-    public static Result read(
-            LocalLog log, TopicPartition partition, LocalLog.Slice slice, long fromOffset, Collector events) {
-        return new RecordBatches(log, partition, slice, fromOffset, events).read();
+    public static Result read(TopicPartition partition, LocalLog.Slice slice, long fromOffset, Collector events) {
+        return new RecordBatches(partition, slice, fromOffset, events).read();
+    }
+
+    /** How many events to make room for. It trusts the headers of the batches only up to one event for each byte. */
+    public static int expectedEvents(LocalLog.Slice slice) {
+        ByteBuffer batches = slice.batches();
+        int events = 0;
+        int start = 0;
+        while (isComplete(batches, start)) {
+            int length = Math.max(HEADER_BYTES, LEADER_EPOCH + batches.getInt(start + LENGTH));
+            events += Math.max(0, Math.min(length, batches.getInt(start + RECORD_COUNT)));
+            start += length;
+        }
+        return events;
     }
 
     private Result read() {
@@ -137,21 +149,21 @@ public final class RecordBatches {
                 nextOffset = offsetBefore;
                 break;
             }
-            if (!isComplete(start)) {
+            if (!isComplete(slice, start)) {
                 break;
             }
         }
         return new Result(nextOffset, slice.limit() + decompressedBytes);
     }
 
-    private boolean isComplete(int start) {
+    private static boolean isComplete(ByteBuffer slice, int start) {
         int left = slice.limit() - start;
         return left >= HEADER_BYTES && slice.getInt(start + LENGTH) <= left - LEADER_EPOCH;
     }
 
     /** Returns the position after the batch. */
     private int readBatch(int start) throws IOException {
-        if (!isComplete(start) || slice.get(start + MAGIC) != VERSION) {
+        if (!isComplete(slice, start) || slice.get(start + MAGIC) != VERSION) {
             throw new IOException("no record batch starts there");
         }
         int end = start + LEADER_EPOCH + slice.getInt(start + LENGTH);
@@ -206,7 +218,7 @@ public final class RecordBatches {
 
     /** Returns whether it has read all records. */
     private boolean readCompressed(Batch batch, int codec, int start, int end) throws IOException {
-        try (InputStream in = log.decompress(codec, slice.slice(start, end - start))) {
+        try (InputStream in = compression(codec).wrapForInput(slice.slice(start, end - start), VERSION, codecBuffers)) {
             for (int record = 0; record < batch.records(); record++) {
                 if (decompressedBytes >= MAX_DECOMPRESSED_BYTES) {
                     return false;
@@ -228,6 +240,16 @@ public final class RecordBatches {
             }
         }
         return true;
+    }
+
+    private static Compression compression(int codec) throws IOException {
+        return switch (codec) {
+            case 1 -> Compression.gzip().build();
+            case 2 -> Compression.snappy().build();
+            case 3 -> Compression.lz4().build();
+            case 4 -> Compression.zstd().build();
+            default -> throw new IOException("the record batch has the unknown codec " + codec);
+        };
     }
 
     /** Reads the record at the cursor, which is after its length. Returns false if it precedes the offsets that are wanted. */

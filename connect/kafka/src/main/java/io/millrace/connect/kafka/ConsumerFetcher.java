@@ -16,6 +16,7 @@ import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +29,7 @@ final class ConsumerFetcher implements Fetcher {
 
     private final SliceDeserializer updates = new SliceDeserializer();
     private final Consumer<@Nullable ByteBuffer, @Nullable ByteBuffer> consumer;
+    private @Nullable Metric fetches;
 
     ConsumerFetcher(KafkaClients clients, ConsumerProfile profile) {
         this.consumer = clients.consumer(profile, new SliceDeserializer(), updates);
@@ -63,6 +65,17 @@ final class ConsumerFetcher implements Fetcher {
         }
         events.values().removeIf(Events::isEmpty);
         return events;
+    }
+
+    /** The number of fetches that were answered. */
+    long answers() {
+        if (fetches == null) {
+            fetches = consumer.metrics().values().stream()
+                    .filter(metric -> metric.metricName().name().equals("fetch-total"))
+                    .findFirst()
+                    .orElseThrow();
+        }
+        return ((Number) fetches.metricValue()).longValue();
     }
 
     @Override

@@ -23,7 +23,10 @@ final class Events {
 
     private static final byte[] NO_BYTES = {};
     private static final int EVENT_OVERHEAD_BYTES = 160;
-    private static final List<TimestampType> TIMESTAMP_TYPES = List.of(TimestampType.values());
+
+    /** By ascending id. */
+    private static final List<TimestampType> TIMESTAMP_TYPES =
+            List.of(TimestampType.NO_TIMESTAMP_TYPE, TimestampType.CREATE_TIME, TimestampType.LOG_APPEND_TIME);
 
     // The fields of an event in Builder.fields.
     private static final int KEY_START = 0;
@@ -77,7 +80,7 @@ final class Events {
     }
 
     TimestampType timestampType(int event) {
-        return TIMESTAMP_TYPES.get(field(event, TIMESTAMP_TYPE));
+        return TIMESTAMP_TYPES.get(field(event, TIMESTAMP_TYPE) - TimestampType.NO_TIMESTAMP_TYPE.id);
     }
 
     int leaderEpoch(int event) {
@@ -222,7 +225,7 @@ final class Events {
             }
             offsets[size] = offset;
             timestamps[size] = timestamp;
-            fields[size * FIELDS + TIMESTAMP_TYPE] = TIMESTAMP_TYPES.indexOf(type);
+            fields[size * FIELDS + TIMESTAMP_TYPE] = type.id;
             fields[size * FIELDS + LEADER_EPOCH] = leaderEpoch;
             size++;
         }

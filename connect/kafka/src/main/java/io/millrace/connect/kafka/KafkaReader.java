@@ -4,6 +4,7 @@ import io.millrace.data.BatchBuilder;
 import io.millrace.dataflow.PolledReader;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SplitOutput;
+import io.millrace.kafka.ConsumerProfile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -107,7 +108,10 @@ final class KafkaReader implements PolledReader {
 
     @Override
     public void run(SplitOutput output) throws InterruptedException {
-        Fetcher own = source.openFetcher(retries);
+        ClientProperties properties = source.scan().properties();
+        Fetcher own = Fetcher.isLocal(properties)
+                ? source.openFetcher(retries)
+                : new RemoteFetcher(properties, ConsumerProfile.SOURCE);
         consumer = own;
         try (Session session = new Session(own, output, null)) {
             begin(session);
@@ -287,6 +291,10 @@ final class KafkaReader implements PolledReader {
                         : decode(own, events, output, session.decoder, session.builder),
                 hasBacklog,
                 output);
+        // A leader's events stay in the shared tail.
+        if (role != SharedTail.Role.LEADER && session.decoder.copiesValues() && !isAnyHoldingEvents()) {
+            own.release();
+        }
         finishEnded(own, output);
         initialEnds.afterPoll(own, splits);
         updateLag(own, System.nanoTime());
@@ -419,6 +427,15 @@ final class KafkaReader implements PolledReader {
         } catch (TimeoutException e) {
             return -1;
         }
+    }
+
+    private boolean isAnyHoldingEvents() {
+        for (PartitionSplit split : splits.values()) {
+            if (split.holdsEvents()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isAnyDue() {

@@ -29,7 +29,7 @@ final class LogFetcher implements PolledFetcher {
     private static final int READ_BYTES = 256 << 10;
 
     /** A poll reads no further partition once it has this much, and those that it has read come last in the next one. */
-    private static final int POLL_BYTES = 1 << 20;
+    static final int POLL_BYTES = 1 << 20;
 
     /** How often to look for a partition that is missing, since the broker cannot report its creation. */
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -46,13 +46,11 @@ final class LogFetcher implements PolledFetcher {
     private boolean hasNewMetadata;
     private boolean hasAdvanced;
 
-    private record Opened(LocalLog log, LocalLog.Partition partition) {}
-
     private record Fetched(Events events, long nextOffset) {}
 
     private final class Assigned {
         private final TopicPartition name;
-        private volatile @Nullable Opened opened;
+        private volatile LocalLog.@Nullable Partition opened;
         private volatile long position = UNKNOWN;
         private long end = UNKNOWN;
         private volatile boolean isPaused;
@@ -65,10 +63,9 @@ final class LogFetcher implements PolledFetcher {
         }
 
         /** Null while the partition is missing. */
-        @Nullable
-        Opened current() {
-            Opened found = opened;
-            if (found != null && !found.partition().isCurrent()) {
+        LocalLog.@Nullable Partition current() {
+            LocalLog.Partition found = opened;
+            if (found != null && !found.isCurrent()) {
                 close();
                 found = null;
                 hasNewMetadata = true;
@@ -89,8 +86,8 @@ final class LogFetcher implements PolledFetcher {
 
         /** {@link #UNKNOWN} while the partition is missing. From any thread. */
         long lag() {
-            Opened found = opened;
-            return found == null ? UNKNOWN : Math.max(0, found.partition().endOffset() - position);
+            LocalLog.Partition found = opened;
+            return found == null ? UNKNOWN : Math.max(0, found.endOffset() - position);
         }
 
         boolean isUnserved() {
@@ -98,9 +95,9 @@ final class LogFetcher implements PolledFetcher {
         }
 
         void close() {
-            Opened found = opened;
+            LocalLog.Partition found = opened;
             if (found != null) {
-                found.partition().close();
+                found.close();
             }
             opened = null;
             end = UNKNOWN;
@@ -176,10 +173,9 @@ final class LogFetcher implements PolledFetcher {
         return false;
     }
 
-    private @Nullable Opened open(TopicPartition name, Runnable onChange) {
+    private LocalLog.@Nullable Partition open(TopicPartition name, Runnable onChange) {
         LocalLog log = LocalLog.at(address).orElse(null);
-        LocalLog.Partition partition = log == null ? null : log.open(name, isolation, onChange);
-        return log == null || partition == null ? null : new Opened(log, partition);
+        return log == null ? null : log.open(name, isolation, onChange);
     }
 
     @Override
@@ -232,18 +228,17 @@ final class LogFetcher implements PolledFetcher {
         Map<TopicPartition, Fetched> read = new LinkedHashMap<>();
         long bytes = 0;
         for (Assigned each : assigned.values()) {
-            Opened opened = each.current();
+            LocalLog.Partition opened = each.current();
             if (opened == null) {
                 continue;
             }
-            each.end = opened.partition().endOffset();
+            each.end = opened.endOffset();
             if (each.isPaused || each.position == each.end || bytes >= POLL_BYTES) {
                 continue;
             }
-            LocalLog.Slice slice = opened.partition().read(each.position, READ_BYTES);
-            Events.Builder events =
-                    new Events.Builder(each.name, slice.batches().limit() / 128);
-            RecordBatches.Result result = RecordBatches.read(opened.log(), each.name, slice, each.position, events);
+            LocalLog.Slice slice = opened.read(each.position, READ_BYTES);
+            Events.Builder events = new Events.Builder(each.name, RecordBatches.expectedEvents(slice));
+            RecordBatches.Result result = RecordBatches.read(each.name, slice, each.position, events);
             if (result.nextOffset() > each.position) {
                 read.put(each.name, new Fetched(events.build(), result.nextOffset()));
                 bytes += result.bytes();

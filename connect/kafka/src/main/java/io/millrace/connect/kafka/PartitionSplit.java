@@ -212,6 +212,11 @@ final class PartitionSplit {
         }
     }
 
+    /** Whether it has fetched events that it has yet to decode. */
+    boolean holdsEvents() {
+        return !waiting.isEmpty();
+    }
+
     /** Whether so much waits for the followed process that no more is to be fetched. */
     boolean isFarAhead() {
         return isLevel && waiting.size() >= Limits.BATCH_ROWS;
@@ -437,7 +442,10 @@ final class PartitionSplit {
         // Behind the last event there may be others that the log has lost, and markers of transactions.
         long read = index < events.size() ? events.offset(index) : fetchedTo;
         long next = repeats ? batchEnd : Math.min(end, read);
-        long[] rowPositions = keepsRowPositions ? Arrays.copyOf(offsets, builder.size()) : null;
+        long[] rowPositions = null;
+        if (keepsRowPositions) {
+            rowPositions = offsets.length == builder.size() ? offsets : Arrays.copyOf(offsets, builder.size());
+        }
         batches.add(new SourceBatch(
                 name,
                 position,

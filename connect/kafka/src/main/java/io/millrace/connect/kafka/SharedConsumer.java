@@ -2,7 +2,6 @@ package io.millrace.connect.kafka;
 
 import io.millrace.base.Threads;
 import io.millrace.kafka.ConsumerProfile;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,12 +16,9 @@ import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InterruptException;
@@ -64,7 +60,6 @@ final class SharedConsumer {
     private volatile boolean hasChanged = true;
 
     // Of its thread.
-    private final SliceDeserializer updates = new SliceDeserializer();
     private Map<TopicPartition, FetchedTail> assigned = Map.of();
     private boolean isVerified;
 
@@ -107,13 +102,12 @@ final class SharedConsumer {
 
     private void run() {
         try {
-            Consumer<@Nullable ByteBuffer, @Nullable ByteBuffer> consumer =
-                    properties.clients().consumer(ConsumerProfile.SOURCE, new SliceDeserializer(), updates);
+            RemoteFetcher consumer = new RemoteFetcher(properties, ConsumerProfile.SOURCE);
             try {
                 fetch(consumer);
             } finally {
                 dismissAll();
-                ConsumerFetcher.close(consumer);
+                consumer.close();
             }
         } catch (RuntimeException e) {
             LOG.debug("The readers of {} poll by themselves again.", properties.bootstrapServers(), e);
@@ -131,49 +125,47 @@ final class SharedConsumer {
         }
     }
 
-    private void fetch(Consumer<@Nullable ByteBuffer, @Nullable ByteBuffer> consumer) {
-        Metric fetches = fetchCount(consumer);
-        Object lastFetches = fetches.metricValue();
+    private void fetch(RemoteFetcher consumer) {
+        long lastFetches = 0;
         long reviewedNanos = System.nanoTime();
         long answeredNanos = reviewedNanos;
         while (!hasChanged || assign(consumer)) {
-            ConsumerRecords<@Nullable ByteBuffer, @Nullable ByteBuffer> records = poll(consumer);
+            Map<TopicPartition, Events> records = poll(consumer);
             long now = System.nanoTime();
             boolean reviewsAll = records.isEmpty() || now - reviewedNanos >= POLL.toNanos();
             if (reviewsAll) {
                 reviewedNanos = now;
-                Object newFetches = fetches.metricValue();
-                answeredNanos = newFetches.equals(lastFetches) ? answeredNanos : now;
+                long newFetches = consumer.answers();
+                answeredNanos = newFetches == lastFetches ? answeredNanos : now;
                 lastFetches = newFetches;
             }
             // A consumer cannot fetch from a recreated topic before it has new metadata.
-            if (!isVerified || updates.hasNewMetadata() || now - answeredNanos > SILENCE_NANOS) {
-                updates.forgetNewMetadata();
+            if (!isVerified || consumer.hasNewMetadata() || now - answeredNanos > SILENCE_NANOS) {
+                consumer.forgetNewMetadata();
                 verify();
                 answeredNanos = System.nanoTime();
             }
-            for (TopicPartition partition : reviewsAll ? assigned.keySet() : records.partitions()) {
-                publish(consumer, partition, Events.of(records.records(partition)));
-            }
-            if (!reviewsAll) {
+            assigned.forEach((partition, tail) -> {
+                Events events = records.getOrDefault(partition, Events.NONE);
                 // The markers of transactions move a position without a record.
-                records.nextOffsets().keySet().stream()
-                        .filter(partition -> records.records(partition).isEmpty())
-                        .forEach(partition -> publish(consumer, partition, Events.NONE));
-            }
+                if (reviewsAll || !events.isEmpty() || position(consumer, partition) > tail.end()) {
+                    publish(consumer, partition, events);
+                }
+            });
         }
     }
 
-    /** A poll returns nothing both when there are no events and when there is no broker; this count tells them apart. */
-    private static Metric fetchCount(Consumer<?, ?> consumer) {
-        return consumer.metrics().values().stream()
-                .filter(metric -> metric.metricName().name().equals("fetch-total"))
-                .findFirst()
-                .orElseThrow();
+    /** {@link FetchedTail#UNKNOWN} while it is being validated, as after a leader has changed. */
+    private static long position(Fetcher consumer, TopicPartition partition) {
+        try {
+            return consumer.position(partition, Duration.ZERO);
+        } catch (TimeoutException e) {
+            return FetchedTail.UNKNOWN;
+        }
     }
 
     /** Has the consumer fetch what has readers; returns false if nothing has. */
-    private boolean assign(Consumer<?, ?> consumer) {
+    private boolean assign(Fetcher consumer) {
         Map<TopicPartition, FetchedTail> before = assigned;
         synchronized (RUNNING) {
             hasChanged = false;
@@ -194,28 +186,23 @@ final class SharedConsumer {
         return true;
     }
 
-    private ConsumerRecords<@Nullable ByteBuffer, @Nullable ByteBuffer> poll(
-            Consumer<@Nullable ByteBuffer, @Nullable ByteBuffer> consumer) {
+    private Map<TopicPartition, Events> poll(Fetcher consumer) {
         try {
             return consumer.poll(POLL);
         } catch (OffsetOutOfRangeException e) {
             e.partitions().forEach(this::dismiss);
-            return ConsumerRecords.empty();
+            return Map.of();
         }
     }
 
-    private void publish(Consumer<?, ?> consumer, TopicPartition partition, Events events) {
+    private void publish(Fetcher consumer, TopicPartition partition, Events events) {
         FetchedTail tail = assigned.get(partition);
         if (tail == null || tail.closeIfUnused()) {
             hasChanged = true;
             return;
         }
         long next = events.isEmpty() ? tail.end() : events.offset(events.size() - 1) + 1;
-        try {
-            next = Math.max(next, consumer.position(partition, Duration.ZERO));
-        } catch (TimeoutException e) {
-            // It is being validated, as after a leader has changed.
-        }
+        next = Math.max(next, position(consumer, partition));
         OptionalLong lag = consumer.currentLag(partition);
         tail.append(events, next, lag);
         if (lag.orElse(0) > MAX_LAG) {

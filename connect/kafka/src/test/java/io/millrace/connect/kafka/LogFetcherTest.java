@@ -42,7 +42,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares the reading of the embedded broker's log in the process with Kafka's consumer. */
+/** Compares the reading of the embedded broker's log in the process, and of fetched record batches, with Kafka's consumer. */
 @Tag("slow")
 @Tag("smoke")
 class LogFetcherTest {
@@ -141,18 +141,24 @@ class LogFetcherTest {
     private static void assertSameEvents(TopicPartition partition, long start, long end, Random random) {
         for (String isolation : List.of("read_committed", "read_uncommitted")) {
             try (Fetcher local = local(isolation);
+                    RemoteFetcher batches = batches(isolation);
                     Fetcher remote = remote(isolation)) {
                 assertThat(local.beginningOffsets(Set.of(partition), Await.LIMIT))
                         .containsEntry(partition, start);
                 assertThat(local.endOffsets(Set.of(partition), Await.LIMIT))
                         .isEqualTo(remote.endOffsets(Set.of(partition), Await.LIMIT));
-                assertThat(read(local, partition, start)).isNotEmpty().isEqualTo(read(remote, partition, start));
+                assertThat(read(local, partition, start))
+                        .isNotEmpty()
+                        .isEqualTo(read(remote, partition, start))
+                        .isEqualTo(read(batches, partition, start));
                 for (int trial = 0; trial < 8; trial++) {
                     long from = random.nextLong(start, end);
                     assertThat(read(local, partition, from))
                             .as("%s from %d, %s", partition, from, isolation)
-                            .isEqualTo(read(remote, partition, from));
+                            .isEqualTo(read(remote, partition, from))
+                            .isEqualTo(read(batches, partition, from));
                 }
+                assertThat(batches.usesConsumer()).isFalse();
             }
             KafkaClients own = clients.with("isolation.level", isolation);
             assertThat(own.localLog()).isPresent();
@@ -265,13 +271,18 @@ class LogFetcherTest {
             }
         }
         try (Fetcher local = local("read_committed");
+                RemoteFetcher batches = batches("read_committed");
                 Fetcher remote = remote("read_committed")) {
             seek(local, partition, 0);
             assertThat(local.poll(Await.LIMIT)
                             .getOrDefault(partition, Events.NONE)
                             .size())
                     .isBetween(1, 39);
-            assertThat(read(local, partition, 0)).hasSize(40).isEqualTo(read(remote, partition, 0));
+            assertThat(read(local, partition, 0))
+                    .hasSize(40)
+                    .isEqualTo(read(remote, partition, 0))
+                    .isEqualTo(read(batches, partition, 0));
+            assertThat(batches.usesConsumer()).isFalse();
         }
     }
 
@@ -304,8 +315,9 @@ class LogFetcherTest {
         KafkaFixture.sendValues(broker, partition.topic(), "a", "b", "c");
         deleteBefore(partition, 2);
         try (Fetcher local = local("read_committed");
+                RemoteFetcher batches = batches("read_committed");
                 Fetcher remote = remote("read_committed")) {
-            for (Fetcher fetcher : List.of(local, remote)) {
+            for (Fetcher fetcher : List.of(local, batches, remote)) {
                 for (long offset : List.of(1L, 4L)) {
                     seek(fetcher, partition, offset);
                     assertThatThrownBy(() -> fetcher.poll(Await.LIMIT))
@@ -416,6 +428,18 @@ class LogFetcherTest {
         return new ConsumerFetcher(clients.with("isolation.level", isolation), ConsumerProfile.SCAN);
     }
 
+    /** Its fetches end within batches and transactions. */
+    private static RemoteFetcher batches(String isolation) {
+        Map<String, String> given = Map.of(
+                "bootstrap.servers",
+                broker.bootstrapServers(),
+                "isolation.level",
+                isolation,
+                "max.partition.fetch.bytes",
+                "30000");
+        return new RemoteFetcher(ClientProperties.of(given, "test"), ConsumerProfile.SCAN);
+    }
+
     private static long end(TopicPartition partition, String isolation) {
         try (Fetcher local = local(isolation)) {
             return local.endOffsets(Set.of(partition), Await.LIMIT).getOrDefault(partition, -1L);
@@ -429,7 +453,7 @@ class LogFetcherTest {
 
     /** All that is known of each event, up to the end of the partition. */
     private static List<List<Object>> read(Fetcher fetcher, TopicPartition partition, long from) {
-        long end = fetcher.endOffsets(Set.of(partition), Await.LIMIT).getOrDefault(partition, -1L);
+        long end = end(partition, "read_committed");
         seek(fetcher, partition, from);
         Events all = Events.NONE;
         while (fetcher.position(partition, Await.LIMIT) < end) {

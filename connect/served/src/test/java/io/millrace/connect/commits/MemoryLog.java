@@ -4,7 +4,6 @@ import io.millrace.base.DiskSpace;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LogAppender;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -261,9 +260,4 @@ final class MemoryLog extends LocalLog {
 
     @Override
     public void awaitWritable() {}
-
-    @Override
-    public InputStream decompress(int codec, ByteBuffer records) {
-        throw new UnsupportedOperationException();
-    }
 }

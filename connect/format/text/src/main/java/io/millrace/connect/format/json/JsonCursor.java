@@ -140,7 +140,8 @@ final class JsonCursor {
         byte[] in = bytes;
         int first = position + 1;
         int i = first;
-        int last = limit - Long.BYTES;
+        // A word may reach behind the event, whose last string would otherwise take the slow path.
+        int last = Math.min(limit - 1, in.length - Long.BYTES);
         while (i <= last) {
             long word = ByteSearch.word(in, i);
             // Exact for the first byte found; what lies behind it may borrow.

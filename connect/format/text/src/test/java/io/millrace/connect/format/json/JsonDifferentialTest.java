@@ -17,6 +17,7 @@ import io.millrace.testkit.RowText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.flink.api.common.functions.util.ListCollector;
@@ -169,6 +170,7 @@ class JsonDifferentialTest {
                 }
                 return REFUSED;
             }
+            Arrays.fill(padded, (byte) '#'); // see Decoder.copiesValues
             return builder.isEmpty() ? "[]" : RowText.of(builder.build(), type).toString();
         }
 
