@@ -1,5 +1,7 @@
 package io.millrace.app;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.io.ByteArrayOutputStream;
@@ -38,6 +40,13 @@ public record CommandRun(int exitCode, String out, String err) {
                 logger.setLevel(Level.OFF);
             }
         }
+    }
+
+    /** Runs a command line that must succeed, and returns all that it has printed. */
+    public static String succeed(String... arguments) {
+        CommandRun run = of(arguments);
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return run.out() + run.err();
     }
 
     /** A folder for plans that goes with the build. */

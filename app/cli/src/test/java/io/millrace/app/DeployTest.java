@@ -260,7 +260,7 @@ class DeployTest {
         }
     }
 
-    private static void awaitRow(String brokers, String table, String part) throws Exception {
+    static void awaitRow(String brokers, String table, String part) throws Exception {
         Await.until(
                 table + " has " + part,
                 () -> TopicContents.allEvents(brokers, "millrace.served." + table)

@@ -1,5 +1,7 @@
 package io.millrace.app;
 
+import static io.millrace.app.CommandRun.succeed;
+import static io.millrace.app.DeployTest.awaitRow;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -59,10 +61,10 @@ class EarlierDeploymentTest {
             sell(brokers, 100);
             awaitRow(brokers, "takings", "\"cents\":100");
 
-            assertThat(run("status", project)).containsPattern("till +running +flink");
-            assertThat(run("stop", "till", project)).contains("till: stopped");
+            assertThat(succeed("status", project)).containsPattern("till +running +flink");
+            assertThat(succeed("stop", "till", project)).contains("till: stopped");
             sell(brokers, 20);
-            run("start", "till", project);
+            succeed("start", "till", project);
             awaitRow(brokers, "takings", "\"cents\":120");
             assertThat(CommandRun.of("deploy", file.toString(), "--engine=native", "--broker", brokers)
                             .err())
@@ -73,7 +75,8 @@ class EarlierDeploymentTest {
                       'properties.bootstrap.servers' = '${BROKER}', 'format' = 'json');
                     INSERT INTO copies SELECT cents FROM sales;
                     """, StandardOpenOption.APPEND);
-            assertThat(run("deploy", file.toString(), "--broker", brokers)).contains("till continues with the new SQL");
+            assertThat(succeed("deploy", file.toString(), "--broker", brokers))
+                    .contains("till continues with the new SQL");
             assertThat(record().has("engine")).isFalse();
             sell(brokers, 3);
             awaitRow(brokers, "takings", "\"cents\":123");
@@ -83,9 +86,9 @@ class EarlierDeploymentTest {
             assertThat(TopicContents.allEvents(brokers, "copies").count("cents"))
                     .as("the job has not read its input again")
                     .isEqualTo(1);
-            assertThat(run("logs", "till", project)).contains("continues with the new SQL");
+            assertThat(succeed("logs", "till", project)).contains("continues with the new SQL");
 
-            assertThat(run("deploy", file.toString(), "--to", "here", "--yes"))
+            assertThat(succeed("deploy", file.toString(), "--to", "here", "--yes"))
                     .contains("'millrace up' runs it from now on");
             try (RunningFolder up = new RunningFolder(folder, 1, "--broker", brokers)) {
                 sell(brokers, 4_000);
@@ -151,20 +154,6 @@ class EarlierDeploymentTest {
     }
 
     private static void sell(String brokers, int cents) {
-        run("send", "sales", "{\"cents\": " + cents + "}", "--broker", brokers);
-    }
-
-    private static void awaitRow(String brokers, String table, String part) throws Exception {
-        Await.until(
-                table + " has " + part,
-                () -> TopicContents.allEvents(brokers, "millrace.served." + table)
-                                .count(part)
-                        > 0);
-    }
-
-    private static String run(String... arguments) {
-        CommandRun run = CommandRun.of(arguments);
-        assertThat(run.exitCode()).as(run.err()).isZero();
-        return run.out() + run.err();
+        succeed("send", "sales", "{\"cents\": " + cents + "}", "--broker", brokers);
     }
 }

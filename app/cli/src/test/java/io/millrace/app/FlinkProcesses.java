@@ -1,6 +1,7 @@
 package io.millrace.app;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.ServerProcess;
@@ -21,12 +22,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.ConfigurationUtils;
 import org.apache.flink.configuration.GlobalConfiguration;
 
 /** A Flink cluster as people have it: a JobManager and a TaskManager, each a process, with the libraries of Flink and no others. */
-final class FlinkProcesses implements AutoCloseable {
+public final class FlinkProcesses implements AutoCloseable {
     /** What Flink's distribution has in {@code lib/}. */
     private static final String LIBRARIES =
             ".*/(flink-(?!sql-|connector-jdbc|protobuf|kubernetes|test)|kryo-|minlog-|objenesis-|slf4j-api-"
@@ -72,7 +74,7 @@ final class FlinkProcesses implements AutoCloseable {
     }
 
     /** @param state where it keeps savepoints and checkpoints */
-    static FlinkProcesses start(Path state) throws Exception {
+    public static FlinkProcesses start(Path state) throws Exception {
         return start(state, "", List.of());
     }
 
@@ -158,7 +160,7 @@ final class FlinkProcesses implements AutoCloseable {
     }
 
     /** Kills the TaskManager, and starts another one. */
-    void replaceTaskManager() throws Exception {
+    public void replaceTaskManager() throws Exception {
         taskManager.kill();
         taskManager.close();
         taskManager = taskManagers.call();
@@ -182,22 +184,28 @@ final class FlinkProcesses implements AutoCloseable {
     }
 
     /** The same about the job that has not ended, under its path. */
-    JsonNode askJob(String path) throws Exception {
+    public JsonNode askJob(String path) throws Exception {
         return ExactJson.MAPPER.readTree(ask(runningJob() + path));
     }
 
     private String runningJob() throws Exception {
-        return "/jobs/"
-                + ExactJson.MAPPER
-                        .readTree(ask("/jobs"))
-                        .path("jobs")
-                        .valueStream()
-                        .filter(job -> !List.of("FINISHED", "CANCELED", "FAILED")
-                                .contains(job.path("status").asText()))
-                        .findFirst()
-                        .orElseThrow()
-                        .path("id")
-                        .asText();
+        return "/jobs/" + runningJobs().findFirst().orElseThrow();
+    }
+
+    private Stream<String> runningJobs() throws Exception {
+        return ExactJson.MAPPER
+                .readTree(ask("/jobs"))
+                .path("jobs")
+                .valueStream()
+                .filter(job -> !List.of("FINISHED", "CANCELED", "FAILED")
+                        .contains(job.path("status").asText()))
+                .map(job -> job.path("id").asText());
+    }
+
+    /** Frees the slots for another test. */
+    void cancelJobs() throws Exception {
+        runningJobs().forEach(new FlinkCluster(address())::cancel);
+        Await.until("all jobs have ended", () -> runningJobs().findAny().isEmpty());
     }
 
     /** Asks the adaptive scheduler for so many tasks in each vertex of the job that can have them. */
@@ -219,16 +227,16 @@ final class FlinkProcesses implements AutoCloseable {
         }
     }
 
-    URI address() {
+    public URI address() {
         return URI.create("http://127.0.0.1:" + jobManager.port());
     }
 
     /** As {@code millrace deploy --to} takes it. */
-    String place() {
+    public String place() {
         return "flink://127.0.0.1:" + jobManager.port();
     }
 
-    String log() throws Exception {
+    public String log() throws Exception {
         return jobManager.log() + taskManager.log();
     }
 

@@ -1,11 +1,14 @@
 package io.millrace.app.projects;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,9 +44,11 @@ final class RandomProject {
     private final List<Relation> relations = new ArrayList<>();
     private final List<Relation> tables = new ArrayList<>();
     private final Map<String, String> files = new TreeMap<>();
+    private final Map<Relation, String> paths = new HashMap<>();
     private final List<String> partitioned = new ArrayList<>();
 
-    RandomProject(long seed) {
+    /** @param settings statements for the top of each file with tables */
+    RandomProject(long seed, String settings) {
         this.seed = seed;
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
         String prefix = "p" + seed + "_";
@@ -65,12 +70,13 @@ final class RandomProject {
             String ddl = "CREATE " + pick(FORMS) + " " + table.name()
                     + (isPartitioned ? " WITH ('partitions' = '2')" : "") + " AS " + table.sql() + ";\n";
             // Some tables share a file, in which the later one comes first.
-            files.merge(prefix + "f" + random.nextInt(2 * count) + ".sql", ddl, (earlier, later) -> later + earlier);
+            paths.put(table, prefix + "f" + random.nextInt(2 * count) + ".sql");
+            files.merge(fileOf(table), ddl, (earlier, later) -> later + earlier);
             tables.add(table);
             relations.add(table);
         }
-        files.replaceAll(
-                (path, sql) -> !path.startsWith("sources/") && random.nextInt(4) == 0 ? MINI_BATCHES + sql : sql);
+        files.replaceAll((path, sql) ->
+                path.startsWith("sources/") ? sql : settings + (random.nextInt(4) == 0 ? MINI_BATCHES : "") + sql);
     }
 
     long seed() {
@@ -89,6 +95,20 @@ final class RandomProject {
     /** Texts by path. */
     Map<String, String> files() {
         return files;
+    }
+
+    String fileOf(Relation table) {
+        return Objects.requireNonNull(paths.get(table));
+    }
+
+    /** The sources and tables that a query names. */
+    Stream<Relation> inputsOf(Relation table) {
+        return relations.stream().filter(other -> table.sql().contains(other.name()));
+    }
+
+    /** Those that it depends on, some of them repeatedly. */
+    Stream<Relation> below(Relation table) {
+        return inputsOf(table).flatMap(input -> Stream.concat(Stream.of(input), below(input)));
     }
 
     boolean isPartitioned(Relation table) {

@@ -1,9 +1,11 @@
 package io.millrace.app.projects;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.app.CommandRun;
+import io.millrace.app.FlinkProcesses;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.app.projects.RandomProject.Relation;
@@ -22,7 +24,10 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +51,8 @@ import org.junit.jupiter.api.io.TempDir;
  *   <li>Every state that a table's topic has ever committed has to be the answer for some point.
  * </ul>
  *
- * Pipelines are restarted at random, and the process is killed with events in flight.
+ * Pipelines are restarted at random, and the process is killed with events in flight. With {@code -Doracle.cluster=true}, each batch
+ * also moves to a Flink cluster, is rescaled, loses its TaskManager and returns; see {@link BatchJob}.
  */
 @Tag("slow")
 @Tag("smoke")
@@ -57,6 +63,8 @@ class RandomProjectsTest {
 
     /** A process is killed in the last of so many batches. A new one is slow for a while, so long runs may want more. */
     private static final int BATCHES_PER_KILL = Integer.getInteger("oracle.batchesPerKill", 1);
+
+    private static final boolean HAS_CLUSTER = Boolean.getBoolean("oracle.cluster");
 
     /** The status of many pipelines is expensive for a server that is busy starting them. */
     private static final Duration ASK_INTERVAL = Duration.ofMillis(500);
@@ -76,6 +84,7 @@ class RandomProjectsTest {
 
     private Path folder;
     private Server server;
+    private @Nullable BatchJob job;
 
     private record Case(RandomProject project, Reference reference) {}
 
@@ -87,6 +96,15 @@ class RandomProjectsTest {
 
     @Test
     void everyStateIsTheAnswerForAPointOfTheInput() throws Exception {
+        try (FlinkProcesses flink = HAS_CLUSTER ? FlinkProcesses.start(root.resolve("checkpoints")) : null) {
+            runBatches(flink);
+        }
+        assertThat(failures.values()).isEmpty();
+        // A read warns while a job and the server are at different offsets of one source.
+        assertThat(agreedReads).as("reads without a warning").isGreaterThan(HAS_CLUSTER ? SEEDS : 2 * warnedReads);
+    }
+
+    private void runBatches(@Nullable FlinkProcesses flink) throws Exception {
         long end = FIRST_SEED + SEEDS;
         for (long first = FIRST_SEED; first < end; ) {
             folder = Files.createDirectories(root.resolve("from" + first).resolve("sources"))
@@ -95,11 +113,14 @@ class RandomProjectsTest {
             try {
                 for (int batch = 1; batch <= BATCHES_PER_KILL && first < end; batch++) {
                     long last = Math.min(end, first + SEEDS_AT_A_TIME);
-                    run(first, last, batch == BATCHES_PER_KILL || last == end);
+                    run(first, last, batch == BATCHES_PER_KILL || last == end, flink);
                     first = last;
                 }
             } catch (Exception | AssertionError e) {
-                throw new AssertionError("among the seeds from " + first + "; the server said:\n" + server.log(), e);
+                throw new AssertionError(
+                        "among the seeds from " + first + "; the server said:\n" + server.log()
+                                + (flink == null ? "" : "\nand the cluster:\n" + flink.log()),
+                        e);
             } finally {
                 server.close();
             }
@@ -108,23 +129,30 @@ class RandomProjectsTest {
                     "Up to seed %d: %d reads at one point, %d with a warning, %d committed states, %d kills, failed: %s%n",
                     first - 1, agreedReads, warnedReads, committedStates, kills, failures.keySet());
         }
-        assertThat(failures.values()).isEmpty();
-        assertThat(agreedReads).as("reads without a warning").isGreaterThan(2 * warnedReads);
     }
 
-    private void run(long first, long end, boolean isKilled) throws Exception {
+    private void run(long first, long end, boolean isKilled, @Nullable FlinkProcesses flink) throws Exception {
         Random random = new Random(first);
         try (Connection duck = DriverManager.getConnection("jdbc:duckdb:")) {
             Reference.prepare(duck);
             cases.clear();
             for (long seed = first; seed < end; seed++) {
-                RandomProject project = new RandomProject(seed);
+                RandomProject project = new RandomProject(seed, flink == null ? "" : BatchJob.SETTINGS);
                 cases.add(new Case(project, new Reference(duck, project)));
             }
             deploy();
-            int killedIn = isKilled ? random.nextInt(RandomInput.ROUNDS) : -1;
+            if (flink != null) {
+                job = new BatchJob(
+                        flink, folder, cases.stream().map(Case::project).toList(), random);
+                System.out.println("From seed " + first + ": " + job);
+            }
+            int killedIn = !isKilled ? -1 : job == null ? random.nextInt(RandomInput.ROUNDS) : job.roundWithoutChange();
             for (int round = 0; round < RandomInput.ROUNDS; round++) {
-                runRound(round, random, round == killedIn);
+                if (job == null || job.changeIn(round) == BatchJob.Change.NONE) {
+                    runRound(round, random, round == killedIn);
+                } else {
+                    runRoundWithChange(round, random, job);
+                }
             }
             checkCommittedStates();
             check(each -> ExportCheck.difference(server, "p" + each.project().seed() + "_"));
@@ -229,8 +257,10 @@ class RandomProjectsTest {
             }
             if (random.nextInt(10) == 0) {
                 List<JsonNode> own = pipelinesOf(each, pipelines);
-                server.post("/api/pipelines/"
-                        + own.get(random.nextInt(own.size())).path("name").asText() + "/restart");
+                String name = own.get(random.nextInt(own.size())).path("name").asText();
+                if (job == null || !job.runs(name)) {
+                    server.post("/api/pipelines/" + name + "/restart");
+                }
             }
             return wrong;
         });
@@ -247,6 +277,35 @@ class RandomProjectsTest {
             awaitRunning();
             check(each -> readDuring(each, round));
         }
+        check(each -> readAfter(each, round));
+    }
+
+    /** Each project gets its first event before the change, its last one afterwards, and the others at random steps of it. */
+    private void runRoundWithChange(int round, Random random, BatchJob changed) throws Exception {
+        Map<Case, Deque<RandomInput.Event>> unsent = new HashMap<>();
+        check(each -> {
+            unsent.put(each, new ArrayDeque<>(each.project().input().round(round)));
+            send(each, unsent.get(each).remove());
+            return null;
+        });
+        changed.apply(
+                changed.changeIn(round),
+                () -> assertDoesNotThrow(() -> {
+                    check(each -> random.nextInt(4) == 0 ? readDuring(each, round) : null);
+                    check(each -> {
+                        if (unsent.get(each).size() > 1 && random.nextBoolean()) {
+                            send(each, unsent.get(each).remove());
+                        }
+                        return null;
+                    });
+                }));
+        check(each -> {
+            for (RandomInput.Event event : unsent.get(each)) {
+                send(each, event);
+            }
+            return readDuring(each, round);
+        });
+        changed.awaitPlaces(server);
         check(each -> readAfter(each, round));
     }
 
@@ -310,7 +369,9 @@ class RandomProjectsTest {
         Map<String, List<List<String>>> states = server.committedStates(cases.stream()
                 .map(Case::project)
                 .filter(project -> !failures.containsKey(project.seed()))
-                .flatMap(project -> project.tables().stream().filter(table -> !project.isPartitioned(table)))
+                .flatMap(project -> project.tables().stream()
+                        .filter(table ->
+                                !project.isPartitioned(table) && (job == null || !job.mixesPoints(project, table))))
                 .map(Relation::name)
                 .toList());
         check(each -> {
