@@ -1,7 +1,10 @@
 package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.millrace.backbone.BrokerOptions;
+import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.dataflow.Steps;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,10 +30,8 @@ class InterruptedMoveTest {
     @TempDir
     private Path folder;
 
-    /** Not an {@link Exception}, so that {@code deploy} undoes nothing, as after a kill. */
-    private static final class Kill extends Error {
-        private static final long serialVersionUID = 1;
-    }
+    @TempDir
+    private Path output;
 
     @Test
     void aKilledMoveIsUndoneOrRepeated() throws Exception {
@@ -51,20 +52,50 @@ class InterruptedMoveTest {
         }
     }
 
-    private static void kill(MovingProject project, String step, String place) throws Exception {
+    private void kill(MovingProject project, String step, String place) throws Exception {
         project.expireTransfers();
         System.out.println("Killing a move to " + place + " at: " + step);
+        try (CommandProcess deploy = KilledAtStep.start(output, step, 1, project.arguments(FILES, "--to", place))) {
+            assertThat(deploy.await(RunningFolder.LIMIT)).as(deploy.err()).isEqualTo(137);
+        }
+    }
+
+    @Test
+    void aMoveSurvivesAKillOfTheServer() throws Exception {
+        try (FlinkProcesses flink = FlinkProcesses.start(state);
+                EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort());
+                MovingProject project = MovingProject.inChildJvm(folder, "--broker", broker.bootstrapServers())) {
+            // The server has not taken its last snapshots, so 'deploy' may have to give up.
+            CommandRun early = moveAndKillServer(project, "move recorded", flink.place());
+            if (early.exitCode() != 0) {
+                assertThat(early.err()).contains("cannot move now", "It stays here");
+                project.deploy(FILES, "--to", flink.place());
+            }
+            for (String step : List.of("job stopped", "state uploaded", "state installed")) {
+                CommandRun run = moveAndKillServer(project, step, STEPS_THERE.contains(step) ? flink.place() : "here");
+                assertThat(run.exitCode()).as(run.err()).isZero();
+            }
+            project.assertAtOnePoint(5);
+        }
+    }
+
+    /** The server starts again when {@code deploy} has ended. */
+    private static CommandRun moveAndKillServer(MovingProject project, String step, String place) throws Exception {
+        project.expireTransfers();
+        System.out.println("Killing the server in a move to " + place + " at: " + step);
         AtomicBoolean isKilled = new AtomicBoolean();
         Steps.watch(done -> {
             if (done.equals(step) && isKilled.compareAndSet(false, true)) {
-                throw new Kill();
+                assertDoesNotThrow(project::killServer);
             }
         });
         try {
             CommandRun run = project.tryDeploy(FILES, "--to", place);
             assertThat(isKilled).as(run.err()).isTrue();
-        } catch (Kill expected) {
-            // The command may also report it as an internal error.
+            project.startServer();
+            project.raiseFee();
+            project.assertRight();
+            return run;
         } finally {
             Steps.watch(done -> {});
         }
@@ -104,8 +135,6 @@ class InterruptedMoveTest {
     }
 
     private static String deploy(String file, String place) {
-        CommandRun run = CommandRun.of("deploy", file, "--to", place);
-        assertThat(run.exitCode()).as(run.err()).isZero();
-        return run.err();
+        return CommandRun.succeed("deploy", file, "--to", place);
     }
 }

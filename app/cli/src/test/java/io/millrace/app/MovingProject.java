@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -32,18 +33,30 @@ final class MovingProject implements AutoCloseable {
             "'connector' = 'kafka', 'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset', 'format' = 'json'";
 
     private final Path folder;
-    private final RunningFolder up;
-    private final Connection sql;
+    private final Callable<RunningFolder> servers;
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
     private final Future<?> traffic;
 
+    private RunningFolder up;
+    private Connection sql;
+    private boolean isDown;
     private int sent;
     private long fee = 1;
     private long bonus;
 
     /** @param options for {@code millrace up} */
     MovingProject(Path folder, String... options) throws Exception {
+        this(folder, () -> new RunningFolder(folder, PIPELINES, options));
+    }
+
+    /** One for {@link #killServer}. */
+    static MovingProject inChildJvm(Path folder, String... options) throws Exception {
+        return new MovingProject(folder, () -> RunningFolder.inChildJvm(folder, PIPELINES, options));
+    }
+
+    private MovingProject(Path folder, Callable<RunningFolder> servers) throws Exception {
         this.folder = folder;
+        this.servers = servers;
         CommandRun.file(folder, "sources.sql", """
                 CREATE TABLE transfers (id INT, payer INT, payee INT, cents BIGINT) WITH (KAFKA, 'topic' = 'transfers');
                 CREATE TABLE copies (id INT, part BIGINT) WITH (KAFKA, 'topic' = 'copies');
@@ -53,11 +66,24 @@ final class MovingProject implements AutoCloseable {
         CommandRun.file(folder, "audit.sql", CHECKPOINTS + """
                 CREATE MATERIALIZED VIEW gap AS SELECT SUM(cents) AS cents FROM (SELECT cents FROM debits UNION ALL SELECT -cents FROM credits);
                 CREATE MATERIALIZED VIEW copied AS SELECT COUNT(*) AS n, COUNT(DISTINCT id) AS ids FROM copies;""");
-        up = new RunningFolder(folder, PIPELINES, options);
-        sql = DriverManager.getConnection("jdbc:" + up.place().sql() + "?sslmode=disable");
+        startServer();
         execute("INSERT INTO fees VALUES (1, 1)");
         send(500);
         traffic = clock.scheduleWithFixedDelay(() -> send(3), 0, 100, TimeUnit.MILLISECONDS);
+    }
+
+    synchronized void startServer() throws Exception {
+        up = servers.call();
+        sql = DriverManager.getConnection("jdbc:" + up.place().sql() + "?sslmode=disable");
+        isDown = false;
+    }
+
+    /** Right after some transfers. No more arrive until it is started again. */
+    synchronized void killServer() throws SQLException {
+        sql.close();
+        send(PAYERS);
+        up.close();
+        isDown = true;
     }
 
     private void writeBooks() throws Exception {
@@ -77,6 +103,9 @@ final class MovingProject implements AutoCloseable {
     }
 
     private synchronized void send(int count) {
+        if (isDown) {
+            return;
+        }
         try {
             up.post(
                     "/api/topics/transfers",
@@ -192,8 +221,10 @@ final class MovingProject implements AutoCloseable {
     @Override
     public void close() throws SQLException {
         clock.shutdownNow();
-        try (up) {
+        try {
             sql.close();
+        } finally {
+            up.close();
         }
     }
 }

@@ -7,6 +7,8 @@ import io.millrace.app.service.FolderClaim;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.testkit.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,7 +26,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 
-/** {@code millrace up} on a thread of this process, on free ports, and a client of its API. */
+/** {@code millrace up} on a thread of this process or in a child JVM, on free ports, and a client of its API. */
 public final class RunningFolder implements AutoCloseable {
     static final Duration LIMIT = Duration.ofSeconds(Long.getLong("test.limitSeconds", 180));
 
@@ -42,11 +45,37 @@ public final class RunningFolder implements AutoCloseable {
         this(folder, started -> started == pipelines, options);
     }
 
-    private RunningFolder(Path folder, LongPredicate areEnough, String... options) throws Exception {
+    /** Returns when enough pipelines have started, or failed to. */
+    RunningFolder(Path folder, LongPredicate areEnough, String... options) throws Exception {
+        this(folder, Main::run, areEnough, options);
+    }
+
+    /** The same in a child JVM, which {@link #close} kills with SIGKILL. */
+    static RunningFolder inChildJvm(Path folder, int pipelines, String... options) throws Exception {
+        return new RunningFolder(
+                folder, arguments -> runChild(folder, arguments), started -> started == pipelines, options);
+    }
+
+    private static void runChild(Path folder, String[] arguments) {
+        try (CommandProcess child = CommandProcess.start(folder, arguments)) {
+            try {
+                child.process().waitFor();
+            } catch (InterruptedException e) {
+                child.process().destroyForcibly().onExit().join();
+            }
+            System.err.print(child.err());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** @param main runs a command line until its thread is interrupted */
+    private RunningFolder(Path folder, Consumer<String[]> main, LongPredicate areEnough, String... options)
+            throws Exception {
         this.folder = folder;
         System.setProperty("millrace.cache", CommandRun.cache().toString());
         boolean hasBroker = List.of(options).contains("--broker");
-        thread = new Thread(() -> Main.run(Stream.concat(
+        thread = new Thread(() -> main.accept(Stream.concat(
                         Stream.of(
                                 "up",
                                 folder.toString(),
