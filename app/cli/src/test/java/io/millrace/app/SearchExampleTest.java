@@ -16,8 +16,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The example {@code examples/search}: what changes in a real PostgreSQL arrives in a real OpenSearch. */
 @Tag("programs")
@@ -28,13 +29,15 @@ class SearchExampleTest {
     @TempDir
     private Path folder;
 
-    @Test
-    void changesOfTheDatabaseArriveInTheIndex() throws Exception {
+    @ParameterizedTest(name = "deployed: {0}")
+    @ValueSource(booleans = {false, true})
+    void changesOfTheDatabaseArriveInTheIndex(boolean isDeployed) throws Exception {
         Path project = Files.createDirectory(folder.resolve("search"));
         Files.copy(EXAMPLE.resolve("orders.sql"), project.resolve("orders.sql"));
         try (SearchEngine search = OpenSearchServer.start();
                 PostgresServer postgres = PostgresServer.start("wal_level=logical");
-                EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort())) {
+                EmbeddedBroker broker = EmbeddedBroker.start(BrokerOptions.onAnyPort());
+                FlinkProcesses flink = isDeployed ? FlinkProcesses.start(folder.resolve("state")) : null) {
             postgres.execute(Files.readString(EXAMPLE.resolve("database").resolve("orders.sql")));
             try (CommandProcess up = CommandProcess.start(
                     folder,
@@ -51,6 +54,17 @@ class SearchExampleTest {
                     "-D",
                     "SEARCH=" + search.url())) {
                 await(search, 2, "{'customer':'Bjarne','product':'Chair','amount':120.00,'status':'paid','clicks':0}");
+                if (flink != null) {
+                    assertThat(CommandRun.succeed(
+                                    "deploy",
+                                    project.toString(),
+                                    "--engine=native",
+                                    "--to=" + flink.place(),
+                                    "-DDB_HOST=127.0.0.1",
+                                    "-DDB_PORT=" + postgres.port(),
+                                    "-DSEARCH=" + search.url()))
+                            .contains("has kept its state");
+                }
 
                 String click =
                         "{\"customer\": \"Aino\", \"product\": \"Table\", \"clicked_at\": \"2024-05-02 07:58:00\"}";
