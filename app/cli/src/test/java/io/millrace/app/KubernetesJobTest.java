@@ -135,7 +135,14 @@ class KubernetesJobTest {
         project.expireTransfers();
         assertThat(project.tryDeploy(copy, "--to=kubernetes").err()).contains("--savepoints");
         assertThat(refusal(copy, "--jar-uri=s3://bucket/copy.jar")).contains("is not a folder");
-        assertThat(refusal(copy, "--parallelism=1000")).contains("--parallelism must be between");
+        assertThat(refusal(copy, "--parallelism=1000")).contains("must be between 1 and 128");
+
+        project.server().command("stop", "copy");
+        assertThat(project.deploy(copy, toKubernetes())).contains("may already run in flinkdeployment/copy");
+        Files.delete(output.resolve("copy.jar"));
+        assertThat(refusal(copy, "--engine=native", "--jar-uri=s3://bucket/copy.jar"))
+                .contains("two jobs would write", "kubectl delete --ignore-not-found flinkdeployment/copy");
+        project.server().command("start", "copy");
 
         assertThat(write(copy, "--engine=flink")).contains("usrlib/copy.jar").doesNotContain("millrace.job");
         assertThat(write(copy)).contains("usrlib/copy.jar").doesNotContain("millrace.job");

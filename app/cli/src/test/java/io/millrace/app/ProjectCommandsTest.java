@@ -78,12 +78,30 @@ class ProjectCommandsTest {
         }
     }
 
+    /** As in a build pipeline, which has neither a server nor the jar of the job that it updates. */
+    @Test
+    void aFileThatDoesNotRunHereKeepsItsFlinkDeployment() throws Exception {
+        CommandRun run = deploy("counts");
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(run.err()).contains("may already run in flinkdeployment/counts", "--engine native");
+        assertThat(folder.resolve("counts.yaml"))
+                .content()
+                .contains("name: \"counts\"", "usrlib/counts.jar")
+                .doesNotContain("millrace.job");
+    }
+
+    @Test
+    void aJobNeedsAWorker() {
+        CommandRun run = CommandRun.of("deploy", folder.toString(), "--to=kubernetes", "--parallelism=0");
+        assertThat(run.exitCode()).isNotZero();
+        assertThat(run.err()).contains("--parallelism must be at least 1, not 0");
+    }
+
     private CommandRun deploy(String name) {
         return CommandRun.of(
                 "deploy",
                 folder.resolve(name + ".sql").toString(),
                 "--to=kubernetes",
-                "--engine=flink",
                 "--broker=kafka:9092",
                 "--savepoints=s3://bucket/flink",
                 "--output=" + folder.resolve(name + ".yaml"));

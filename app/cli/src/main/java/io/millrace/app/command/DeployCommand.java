@@ -3,6 +3,7 @@ package io.millrace.app.command;
 import io.millrace.access.AuditEntry;
 import io.millrace.access.AuditSpool;
 import io.millrace.app.control.BrokerLoginOption;
+import io.millrace.app.control.ServiceOptions;
 import io.millrace.app.deploy.DeployedPipelines;
 import io.millrace.app.deploy.FlinkDeployer;
 import io.millrace.app.deploy.HandOver;
@@ -138,6 +139,13 @@ final class DeployCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Terminal terminal = new Terminal();
+        if (parallelism != null && parallelism < 1) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "--parallelism must be at least 1, not " + parallelism,
+                    "Leave it out to keep that of the job or the cluster.",
+                    null);
+        }
         Path first = script.files().get(0).toAbsolutePath().normalize();
         boolean isProject = Files.isDirectory(first);
         if (isProject && (script.files().size() > 1 || engine == EngineChoice.FLINK)) {
@@ -249,6 +257,9 @@ final class DeployCommand implements Callable<Integer> {
             }
             obstacle = "it cannot be planned with the other files of " + folder + " (" + e.getMessage() + ")";
         }
+        if (obstacle == null && cluster == null) {
+            obstacle = checkForFlinkSqlJobs(folder, jobs, isRequired, addresses.log());
+        }
         if (obstacle == null) {
             FlinkDeployer.Wishes wishes = new FlinkDeployer.Wishes(addresses.log(), savepoints, parallelism, isAnew);
             if (cluster == null) {
@@ -268,6 +279,24 @@ final class DeployCommand implements Callable<Integer> {
             flinkSqlReason = obstacle;
         }
         return obstacle == null;
+    }
+
+    /** Returns why the files keep to Flink SQL, whose manifest updates a job that may exist instead of adding one; null if they do not. */
+    private static @Nullable String checkForFlinkSqlJobs(
+            Path folder, JobDeployer jobs, boolean isRequired, String broker) {
+        String resources =
+                String.join(" ", jobs.operator().possibleFlinkSqlJobs(ServiceOptions.activePipelines(folder, broker)));
+        if (resources.isEmpty()) {
+            return null;
+        } else if (!isRequired) {
+            return "'millrace up' does not run it with this broker, so it may already run in " + resources
+                    + ". If it does not, add --engine native";
+        }
+        new Terminal()
+                .say(
+                        "Warning: if these files were deployed as Flink SQL before, two jobs would write their tables. Before you apply the new one, run:\n  kubectl delete --ignore-not-found "
+                                + resources);
+        return null;
     }
 
     private void deployAsFlinkSql(

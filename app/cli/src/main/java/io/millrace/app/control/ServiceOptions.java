@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -109,8 +110,21 @@ public final class ServiceOptions {
         if (url != null) {
             return new ServiceClient(address(url), null);
         }
+        return client(folder.path(), place().orElseThrow(this::nothingRuns));
+    }
+
+    private static ServiceClient client(Path project, FolderClaim.Place place) {
         return new ServiceClient(
-                address(place().orElseThrow(this::nothingRuns).url()),
-                FolderClaim.token(folder.path()).orElse(null));
+                address(place.url()), FolderClaim.token(project).orElse(null));
+    }
+
+    /** The pipelines that a project's server runs or is starting; none if there is no server, or if it uses another broker. */
+    public static Set<String> activePipelines(Path project, String broker) {
+        return FolderClaim.find(project).filter(place -> broker.equals(place.broker())).stream()
+                .flatMap(place -> client(project, place).pipelines().valueStream())
+                .filter(pipeline -> Set.of("starting", "running")
+                        .contains(pipeline.path("state").asText()))
+                .map(pipeline -> pipeline.path("name").asText())
+                .collect(Collectors.toSet());
     }
 }

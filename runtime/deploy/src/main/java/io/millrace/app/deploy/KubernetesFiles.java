@@ -201,6 +201,11 @@ public final class KubernetesFiles {
                 .collect(Collectors.joining(";"));
     }
 
+    /** The {@code FlinkDeployment} that {@link #write} gives a file, as kubectl takes it. */
+    static String flinkSqlResource(String name) {
+        return "flinkdeployment/" + objectName(name, LONGEST_NAME);
+    }
+
     /** Differs for each move of a job to the operator. */
     static String objectName(Deployment job) {
         String suffix = "-" + job.progress().run().substring(0, 8);

@@ -14,9 +14,11 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
@@ -50,6 +52,24 @@ public final class OperatorDeployer {
     /** Why the files cannot run in such a job, as a clause; null if they can. */
     public @Nullable String obstacle() {
         return files.obstacle(() -> HOSTS);
+    }
+
+    /**
+     * The {@code FlinkDeployment}s in which some of the files may run as Flink SQL, as kubectl takes them. Such a job leaves no record in the
+     * project, so only a file that is known to run elsewhere is ruled out.
+     *
+     * @param active the pipelines that {@code millrace up} runs with the same broker
+     */
+    public List<String> possibleFlinkSqlJobs(Set<String> active) {
+        return files.files().stream()
+                .filter(file ->
+                        files.jobs().stream().noneMatch(job -> job.files().contains(file)))
+                .filter(file -> {
+                    Set<String> pipelines = files.pipelines().plan(Set.of(file)).keySet();
+                    return !pipelines.isEmpty() && Collections.disjoint(pipelines, active);
+                })
+                .map(KubernetesFiles::flinkSqlResource)
+                .toList();
     }
 
     /**
