@@ -24,7 +24,9 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.flink.shaded.asm9.org.objectweb.asm.ClassReader;
+import org.apache.flink.shaded.asm9.org.objectweb.asm.ClassVisitor;
 import org.apache.flink.shaded.asm9.org.objectweb.asm.ClassWriter;
+import org.apache.flink.shaded.asm9.org.objectweb.asm.MethodVisitor;
 import org.apache.flink.shaded.asm9.org.objectweb.asm.Opcodes;
 import org.apache.flink.shaded.asm9.org.objectweb.asm.commons.ClassRemapper;
 import org.apache.flink.shaded.asm9.org.objectweb.asm.commons.Remapper;
@@ -40,6 +42,15 @@ final class NeededClasses {
     private static final String KAFKA_OF_FLINK = "org/apache/flink/kafka/shaded/org/apache/kafka/";
 
     private static final Pattern CLASS_NAME = Pattern.compile("([a-z]\\w*\\.){2,}[A-Z][\\w$]*");
+
+    /** Has a remapper read the code of methods. Without a visitor behind it, it reads only their signatures. */
+    private static final ClassVisitor CODE = new ClassVisitor(Opcodes.ASM9) {
+        @Override
+        public MethodVisitor visitMethod(
+                int access, String name, String descriptor, String signature, String[] exceptions) {
+            return new MethodVisitor(Opcodes.ASM9) {};
+        }
+    };
 
     private final ClassLoader classLoader;
     private final FlinkDistribution flink;
@@ -116,7 +127,10 @@ final class NeededClasses {
             Path jar = path(connection.getJarFileURL());
             if (!flink.has(jar.getFileName().toString())) {
                 libraries.add(jar);
-                read(place).accept(new ClassRemapper(null, new Names(false)), ClassReader.SKIP_DEBUG);
+                read(place)
+                        .accept(
+                                new ClassRemapper(isOfEngine ? CODE : null, new Names(false)),
+                                ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
             }
         }
     }
