@@ -143,6 +143,11 @@ public interface Connector {
         return Set.of();
     }
 
+    /** Whether a table may have files in a bucket that none of its options names. A deployed job then brings the client for S3. */
+    default boolean mayUseBuckets() {
+        return false;
+    }
+
     /** Whether rows that are written go nowhere, so that two versions of a pipeline can write them at the same time. */
     default boolean discardsRows() {
         return false;

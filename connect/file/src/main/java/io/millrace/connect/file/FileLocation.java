@@ -1,12 +1,19 @@
 package io.millrace.connect.file;
 
 import io.millrace.data.NotNativeException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.spi.FileSystemProvider;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,13 +25,36 @@ public final class FileLocation {
     /** Settings of Flink for file systems. Java's are there for the whole process, and so are theirs. */
     private static final String SETTINGS = "s3.";
 
+    private static final String S3 = "s3";
+    private static final Pattern IN_BUCKET = Pattern.compile("s3[an]?:/");
+
+    /** Those of a Flink job, which shares its process with other jobs, but not its classes. */
+    private static final Map<String, String> JOB_SETTINGS = new ConcurrentHashMap<>();
+
+    /** Java finds only the providers on the class path. A Flink job has this one in its jar. */
+    private static final class Buckets {
+        static final boolean IS_INSTALLED = isInstalled(S3);
+        static final Optional<FileSystemProvider> PROVIDER = (IS_INSTALLED
+                        ? FileSystemProvider.installedProviders().stream()
+                        : ServiceLoader.load(FileSystemProvider.class, FileLocation.class.getClassLoader()).stream()
+                                .map(ServiceLoader.Provider::get))
+                .filter(provider -> provider.getScheme().equals(S3))
+                .findFirst();
+
+        private Buckets() {}
+    }
+
     private FileLocation() {}
 
     /** Makes settings of a script known. */
     public static void configure(Map<String, String> configuration) {
         configuration.forEach((key, value) -> {
             if (key.startsWith(SETTINGS)) {
-                System.setProperty(key, value);
+                if (Buckets.IS_INSTALLED) {
+                    System.setProperty(key, value);
+                } else {
+                    JOB_SETTINGS.put(key, value);
+                }
             }
         });
     }
@@ -35,16 +65,45 @@ public final class FileLocation {
         if (!remote.matches()) {
             return Path.of(text);
         }
-        String scheme = remote.group(1).replaceFirst("^s3[an]$", "s3");
-        if (FileSystemProvider.installedProviders().stream()
-                .noneMatch(provider -> provider.getScheme().equalsIgnoreCase(scheme))) {
+        String scheme = isInBucket(text) ? S3 : remote.group(1);
+        boolean isInstalled = isInstalled(scheme);
+        if (!isInstalled && !(scheme.equals(S3) && Buckets.PROVIDER.isPresent())) {
             throw new NotNativeException("file system '" + remote.group(1) + "'");
         }
         try {
             String path = remote.group(3);
-            return Path.of(new URI(scheme, remote.group(2), path == null ? "/" : path, null, null));
+            URI uri = new URI(scheme, remote.group(2), path == null ? "/" : path, null, null);
+            return isInstalled ? Path.of(uri) : bucket(uri, Map.of()).getPath(uri.getPath());
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException("'" + text + "' is not a valid file location: " + e.getMessage(), e);
+        }
+    }
+
+    private static boolean isInstalled(String scheme) {
+        return FileSystemProvider.installedProviders().stream()
+                .anyMatch(provider -> provider.getScheme().equalsIgnoreCase(scheme));
+    }
+
+    /** Whether a text is a location in S3, or in a store that is compatible with it. */
+    public static boolean isInBucket(String text) {
+        return IN_BUCKET.matcher(text).lookingAt();
+    }
+
+    /** The provider for such locations; empty if its jar is missing. */
+    public static Optional<FileSystemProvider> bucketProvider() {
+        return Buckets.PROVIDER;
+    }
+
+    /** @param environment see {@code S3Provider.newFileSystem} */
+    public static FileSystem bucket(URI uri, Map<String, ?> environment) {
+        Map<String, Object> all = new HashMap<>(environment);
+        all.put("defaults", Map.copyOf(JOB_SETTINGS));
+        try {
+            return Buckets.PROVIDER
+                    .orElseThrow(() -> new NotNativeException("file system 's3'"))
+                    .newFileSystem(uri, all);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

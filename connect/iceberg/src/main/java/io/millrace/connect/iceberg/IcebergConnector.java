@@ -36,6 +36,11 @@ public final class IcebergConnector implements Connector {
     }
 
     @Override
+    public boolean mayUseBuckets() {
+        return true;
+    }
+
+    @Override
     public boolean repeatsRowsOnlyOnFlink(TableDefinition table) {
         return !isIdempotent(table);
     }

@@ -1,10 +1,9 @@
 package io.millrace.connect.iceberg;
 
+import io.millrace.connect.file.FileLocation;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -111,12 +110,7 @@ final class VendedCredentials implements AutoCloseable {
     private FileSystem open(String bucket, String prefix) {
         Supplier<Map<String, String>> settings = () -> settings(prefix);
         Runnable refused = this::renewAfterRefusal;
-        try {
-            return FileSystems.newFileSystem(
-                    URI.create("s3://" + bucket), Map.of("settings", settings, "refused", refused));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return FileLocation.bucket(URI.create("s3://" + bucket), Map.of("settings", settings, "refused", refused));
     }
 
     /** The settings for the next request. While the credentials are still valid, the catalog may be away. */

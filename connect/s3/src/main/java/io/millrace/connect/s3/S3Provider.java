@@ -46,30 +46,40 @@ public final class S3Provider extends FileSystemProvider {
     }
 
     /**
-     * With an empty environment, the bucket that the process shares. Otherwise one with credentials of its own, which the caller closes:
+     * Without these two keys, the bucket that the process shares. Otherwise one with credentials of its own, which the caller closes:
      *
      * <ul>
      *   <li>{@code settings}: a {@code Supplier<Map<String, String>>} of settings {@code s3.…} that go before those of the process. It is
      *       asked for {@code s3.access-key}, {@code s3.secret-key} and {@code s3.session-token} before each request.
      *   <li>{@code refused}: a {@code Runnable} that may renew the credentials when S3 has refused them. The request is then repeated once.
      * </ul>
+     *
+     * In both cases, {@code defaults} may be a {@code Map<String, String>} of settings that count as those of the process.
      */
     @Override
     @SuppressWarnings("unchecked")
     public FileSystem newFileSystem(URI uri, Map<String, ?> environment) {
+        Map<String, String> given = S3Settings.given();
+        if (environment.get("defaults") instanceof Map<?, ?> defaults) {
+            given.putAll((Map<String, String>) defaults);
+        }
         if (environment.get("settings") instanceof Supplier<?> settings
                 && environment.get("refused") instanceof Runnable refused) {
             return new S3FileSystem(
-                    this, bucket(uri), S3Settings.connect((Supplier<Map<String, String>>) settings), refused);
+                    this, bucket(uri), S3Settings.connect(given, (Supplier<Map<String, String>>) settings), refused);
         }
-        return getFileSystem(uri);
+        return shared(uri, given);
     }
 
     @Override
     public S3FileSystem getFileSystem(URI uri) {
+        return shared(uri, S3Settings.given());
+    }
+
+    private S3FileSystem shared(URI uri, Map<String, String> given) {
         String bucket = bucket(uri);
         return buckets.computeIfAbsent(
-                List.of(bucket, S3Settings.given()), key -> new S3FileSystem(this, bucket, S3Settings.connect(), null));
+                List.of(bucket, given), key -> new S3FileSystem(this, bucket, S3Settings.connect(given), null));
     }
 
     private static String bucket(URI uri) {

@@ -42,13 +42,14 @@ final class S3Settings {
 
     private S3Settings() {}
 
-    static S3Client connect() {
-        return connect(Map.of(), credentials());
+    /** @param given the settings of the process; see {@link #given} */
+    static S3Client connect(Map<String, String> given) {
+        return connect(given, Map.of(), credentials(given));
     }
 
     /** With settings that go before those of the process, and whose credentials may change from one request to the next. */
-    static S3Client connect(Supplier<Map<String, String>> settings) {
-        return connect(settings.get(), () -> {
+    static S3Client connect(Map<String, String> given, Supplier<Map<String, String>> settings) {
+        return connect(given, settings.get(), () -> {
             Map<String, String> now = settings.get();
             String key = now.get(PREFIX + "access-key");
             String secret = now.get(PREFIX + "secret-key");
@@ -62,17 +63,20 @@ final class S3Settings {
         });
     }
 
-    private static S3Client connect(Map<String, String> own, AwsCredentialsProvider credentials) {
+    private static S3Client connect(
+            Map<String, String> given, Map<String, String> own, AwsCredentialsProvider credentials) {
         String endpoint = first(
                 own.get(PREFIX + "endpoint"),
-                property("endpoint"),
+                given.get(PREFIX + "endpoint"),
                 variable("AWS_ENDPOINT_URL_S3"),
                 variable("AWS_ENDPOINT_URL"));
         String pathStyle = first(
-                own.get(PREFIX + "path-style-access"), property("path.style.access"), property("path-style-access"));
+                own.get(PREFIX + "path-style-access"),
+                given.get(PREFIX + "path.style.access"),
+                given.get(PREFIX + "path-style-access"));
         S3ClientBuilder client = S3Client.builder()
                 .httpClientBuilder(UrlConnectionHttpClient.builder())
-                .region(region(own))
+                .region(region(given, own))
                 .credentialsProvider(credentials)
                 .forcePathStyle(pathStyle == null ? endpoint != null : Boolean.parseBoolean(pathStyle))
                 .crossRegionAccessEnabled(endpoint == null);
@@ -93,10 +97,6 @@ final class S3Settings {
         return given;
     }
 
-    private static @Nullable String property(String name) {
-        return System.getProperty(PREFIX + name);
-    }
-
     private static @Nullable String variable(String name) {
         return System.getenv(name);
     }
@@ -110,14 +110,14 @@ final class S3Settings {
         return null;
     }
 
-    private static Region region(Map<String, String> own) {
-        String given = first(
+    private static Region region(Map<String, String> given, Map<String, String> own) {
+        String name = first(
                 own.get(PREFIX + "region"),
                 own.get(PREFIX + "endpoint.region"),
-                property("region"),
-                property("endpoint.region"));
-        if (given != null) {
-            return Region.of(given);
+                given.get(PREFIX + "region"),
+                given.get(PREFIX + "endpoint.region"));
+        if (name != null) {
+            return Region.of(name);
         }
         try {
             return new AwsRegionProviderChain(new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
@@ -127,9 +127,9 @@ final class S3Settings {
         }
     }
 
-    private static AwsCredentialsProvider credentials() {
-        String key = property("access-key");
-        String secret = property("secret-key");
+    private static AwsCredentialsProvider credentials(Map<String, String> given) {
+        String key = given.get(PREFIX + "access-key");
+        String secret = given.get(PREFIX + "secret-key");
         if (key != null && secret != null) {
             return StaticCredentialsProvider.create(AwsBasicCredentials.create(key, secret));
         }

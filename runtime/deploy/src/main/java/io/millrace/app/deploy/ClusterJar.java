@@ -7,6 +7,7 @@ import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.base.Json;
 import io.millrace.connect.Connector;
 import io.millrace.connect.ConnectorRegistry;
+import io.millrace.connect.file.FileLocation;
 import io.millrace.connect.flink.ConnectorTableFactory;
 import io.millrace.connect.format.Format;
 import io.millrace.connect.kafka.ServedTableFactory;
@@ -19,6 +20,7 @@ import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.planner.PlannedScript;
 import java.io.IOException;
+import java.nio.file.spi.FileSystemProvider;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +40,9 @@ import org.apache.flink.table.factories.ModelProviderFactory;
 /** Puts the connectors and formats of a plan's tables into the jar for a cluster. */
 final class ClusterJar {
     private static final List<String> FORMATS = List.of("format", "key.format", "value.format");
+
+    /** The SDK loads this library by name, to assume the role of a pod or a profile. */
+    private static final String AWS_ROLES = "software.amazon.awssdk.services.sts.StsClient";
 
     private final ClassLoader userClasses;
     private final JobJar jar;
@@ -93,9 +98,14 @@ final class ClusterJar {
     private void addNative(Map<String, String> options, ConnectorRegistry connectors) {
         options.values().forEach(jar::withClassIn);
         String identifier = options.getOrDefault("connector", "");
-        if (connectors.find(identifier) == null) {
+        Connector connector = connectors.find(identifier);
+        if (connector == null) {
             add(options);
             return;
+        }
+        if (connector.mayUseBuckets() || options.values().stream().anyMatch(FileLocation::isInBucket)) {
+            FileLocation.bucketProvider().ifPresent(provider -> jar.with(FileSystemProvider.class, provider.getClass())
+                    .withClassIn(AWS_ROLES));
         }
         // Those of Kafka are no services; the engine has them anyway.
         ServiceLoader.load(Connector.class, userClasses).stream()

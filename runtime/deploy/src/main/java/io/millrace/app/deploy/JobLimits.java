@@ -2,6 +2,7 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.TableTraits;
+import io.millrace.connect.file.FileLocation;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
@@ -22,7 +23,8 @@ final class JobLimits {
                 }
             }
             for (PlannedTable table : usedTables(script)) {
-                if (UnreachableTables.hasScheme(table.options().getOrDefault("path", ""))) {
+                String path = table.options().getOrDefault("path", "");
+                if (UnreachableTables.hasScheme(path) && !FileLocation.isInBucket(path)) {
                     return "the files of " + table.name() + " need a file system of Flink";
                 }
             }
