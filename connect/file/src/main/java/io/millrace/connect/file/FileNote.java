@@ -28,7 +28,9 @@ record FileNote(long size, long modifiedNanos, long bytes, int sum, long records
 
     /** Whether nobody has touched the file since. */
     boolean isUntouched(Path file) throws IOException {
-        return Files.size(file) == size && modifiedNanos(file) == modifiedNanos;
+        // A bucket's listing may have fractions of a second, which the header of an object lacks.
+        long unitNanos = FileLocation.isHere(file) ? 1 : TimeUnit.SECONDS.toNanos(1);
+        return Files.size(file) == size && modifiedNanos(file) / unitNanos == modifiedNanos / unitNanos;
     }
 
     FileNote read(long nowBytes, int nowSum, long nowRecords, long nowTextEnd, boolean isNowWhole) {
