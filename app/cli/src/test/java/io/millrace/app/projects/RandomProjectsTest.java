@@ -100,7 +100,7 @@ class RandomProjectsTest {
             runBatches(flink);
         }
         assertThat(failures.values()).isEmpty();
-        // A read warns while a job and the server are at different offsets of one source.
+        // Reads warn during a move, and while a job and the server are at different offsets.
         assertThat(agreedReads).as("reads without a warning").isGreaterThan(HAS_CLUSTER ? SEEDS : 2 * warnedReads);
     }
 
