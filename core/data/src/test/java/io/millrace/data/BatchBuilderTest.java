@@ -174,4 +174,16 @@ class BatchBuilderTest {
         }
         return row;
     }
+
+    @Test
+    void aColumnThatIsSlightlyLargerThanTheLastDoesNotDouble() {
+        BytesColumnBuilder strings = new BytesColumnBuilder();
+        for (int rows : new int[] {1_000, 1_010, 700, 1_020}) {
+            for (int row = 0; row < rows; row++) {
+                strings.append(new byte[8], 0, 8);
+            }
+            assertThat(strings.capacity()).isLessThan(1_200);
+            assertThat(((BytesColumn) strings.build()).bytes().length).isLessThan(8 * 1_200);
+        }
+    }
 }

@@ -176,7 +176,8 @@ public final class FetchClient implements AutoCloseable {
             // A fetch of only the other partitions could wait for new events, and hold up one with a backlog.
             if (!broker.requested.isEmpty() || isAnyFull(led.getValue())) {
                 continue;
-            } else if (network.connectionFailed(node)) {
+            }
+            if (network.connectionFailed(node)) {
                 throw new KafkaException("the connection to " + node + " has failed");
             } else if (network.ready(node, now)) {
                 send(broker, led.getValue(), now);
@@ -276,7 +277,7 @@ public final class FetchClient implements AutoCloseable {
                 users.incrementAndGet();
                 target.receive(new LocalLog.Slice(batches, aborted(data.abortedTransactions())), () -> {
                     if (users.decrementAndGet() == 0) {
-                        buffers.reuse(batches.array());
+                        buffers.reuse(batches);
                     }
                 });
             }

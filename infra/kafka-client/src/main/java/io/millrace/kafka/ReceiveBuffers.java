@@ -27,8 +27,10 @@ final class ReceiveBuffers implements MemoryPool {
         return ByteBuffer.wrap(array).slice(0, size);
     }
 
-    /** Nothing reads the array any more. */
-    void reuse(byte[] array) {
+    /** Nothing reads any part of the buffer's array any more. */
+    @SuppressWarnings("ByteBufferBackingArray") // the whole array is meant
+    void reuse(ByteBuffer part) {
+        byte[] array = part.array();
         if (array.length >= MIN_REUSED_BYTES && free.size() < MAX_FREE) {
             free.add(array);
         }

@@ -79,6 +79,36 @@ class ReplacedEventsTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("extended")
+    void aReaderWhoseLeaderIsReplacedGoesBackToTheFirstNewEvent() throws Exception {
+        BrokerOptions options = BrokerOptions.onAnyPort().withDataDirectory(folder);
+        EmbeddedBroker first = EmbeddedBroker.start(options);
+        try {
+            send(first, 0, 3);
+            long keptBytes = Files.size(segment());
+            send(first, 3, 6);
+            try (Run run = new Run(source(first), KafkaSourceCase.TYPE, Map.of())) {
+                assertThat(run.awaitRows(6).rows()).hasSize(6);
+                run.setRoom(false); // until its position is in the log again
+                first.close();
+                try (FileChannel file = FileChannel.open(segment(), StandardOpenOption.WRITE)) {
+                    file.truncate(keptBytes);
+                }
+                forgetCleanShutdown();
+                try (EmbeddedBroker second = EmbeddedBroker.start(options.withExactPort(first.port()))) {
+                    send(second, 100, 105);
+                    run.setRoom(true);
+                    await(() -> run.rows().contains("+I(104, null)"));
+                    assertThat(run.rows()).hasSize(11).containsSequence("+I(5, null)", "+I(100, null)");
+                }
+            }
+        } finally {
+            first.close();
+        }
+    }
+
+    @Test
     void theStoredFingerprintsDoNotChange() {
         assertThat(fingerprint(event(16, "a"))).isEqualTo(33_801_835_472L).isNotEqualTo(fingerprint(event(16, "b")));
         assertThat(fingerprint(event(17, "a"))).isEqualTo(33_794_068_883L);
