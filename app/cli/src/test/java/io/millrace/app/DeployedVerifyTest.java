@@ -11,6 +11,7 @@ import io.millrace.backbone.Topics;
 import io.millrace.base.Json;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
+import io.millrace.testkit.PostgresServer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code millrace verify} of views that run in a job on a real Flink cluster, while events keep coming. */
+/** {@code millrace verify} of views and sinks that run in a job on a real Flink cluster, while events keep coming. */
 @Tag("slow")
 @Tag("extended")
 class DeployedVerifyTest {
@@ -44,6 +45,18 @@ class DeployedVerifyTest {
             CREATE MATERIALIZED VIEW of_both AS SELECT d.payer, d.cents / f.fee AS share FROM debits d JOIN fees f ON f.payer = d.payer;
             CREATE MATERIALIZED VIEW seen_in_job AS SELECT ts FROM clicks;
             """ + HOURLY.formatted("hourly_of_job", "seen_in_job") + HOURLY.formatted("hourly_of_server", "seen_here");
+
+    private static final String IN_DATABASE = """
+            CREATE TABLE %1$s (id INT, n BIGINT, PRIMARY KEY (id) NOT ENFORCED)
+              WITH ('connector' = 'jdbc', 'url' = '%2$s', 'username' = '%3$s', 'password' = 'any', 'table-name' = '%1$s');
+            """;
+
+    /** One table grows, and the rows of the other change back and forth. */
+    private static final String EXPORT = """
+            SET 'execution.checkpointing.interval' = '700 ms';
+            INSERT INTO ledger SELECT id, cents FROM transfers ON CONFLICT DO DEDUPLICATE;
+            INSERT INTO parity SELECT payer, MOD(COUNT(*), 2) FROM transfers GROUP BY payer;
+            """;
 
     @TempDir
     private Path state;
@@ -79,6 +92,43 @@ class DeployedVerifyTest {
             // The state that has stayed on this machine has not read all of these events.
             up.expire("clicks");
             assertThat(verify("seen_in_job").path("reason").asText()).startsWith("its input is not stored in full");
+        }
+    }
+
+    @Test
+    @Tag("programs")
+    void aDeployedSinkIsComparedWithItsQuery() throws Exception {
+        try (PostgresServer postgres = PostgresServer.start();
+                FlinkProcesses flink = FlinkProcesses.start(state);
+                MovingProject project = new MovingProject(folder)) {
+            StringBuilder sql = new StringBuilder();
+            for (String table : List.of("ledger", "parity")) {
+                postgres.execute("CREATE TABLE " + table + " (id INT PRIMARY KEY, n BIGINT)");
+                sql.append(IN_DATABASE.formatted(table, postgres.jdbcUrl(), PostgresServer.USER));
+            }
+            CommandRun.file(folder, "export.sql", sql + EXPORT);
+            RunningFolder.until("the sinks have rows", () -> postgres.execute("SELECT count(*) FROM parity")
+                    .equals("7"));
+            project.deploy(List.of("export"), "--to", flink.place(), "--parallelism", "2");
+
+            for (String sink : List.of("ledger", "parity", "parity", "parity")) {
+                JsonNode result = verify(sink);
+                assertThat(result.path("outcome").asText()).as("%s", result).isEqualTo("equal");
+                assertThat(result.path("method").asText()).as("%s", result).isEqualTo("fresh-plan");
+            }
+
+            postgres.execute(
+                    "UPDATE ledger SET n = 0 WHERE id = 7; DELETE FROM ledger WHERE id = 8; INSERT INTO ledger VALUES (-1, 1)");
+            RunningFolder.until(
+                    "the sink differs",
+                    () -> verify("ledger").path("outcome").asText().equals("different"));
+            assertThat(run("--last").out())
+                    .contains(
+                            "ledger DIFFERS from its query",
+                            " 1 missing",
+                            " 1 extra",
+                            " 1 changed",
+                            "{\"id\":7} has {\"n\":0}, not {\"n\":7}");
         }
     }
 

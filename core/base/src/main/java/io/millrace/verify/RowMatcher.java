@@ -113,6 +113,23 @@ public final class RowMatcher implements AutoCloseable {
         actual.put(key, matches ? MATCHED : SKIPPED);
     }
 
+    /**
+     * Adds a row that a key was given while the table was read, which must be complete. The key is equal if it was found with any of its
+     * versions, and is skipped otherwise.
+     */
+    public void expectLater(byte[] key, byte @Nullable [] row) {
+        byte[] found = Objects.requireNonNullElse(actual.get(key), ABSENT);
+        if (!Arrays.equals(found, MATCHED) && !Arrays.equals(found, SKIPPED)) {
+            byte[] before = Objects.requireNonNullElse(expected.get(key), ABSENT);
+            boolean matches = (!Arrays.equals(before, SKIPPED) && isSame(before, found))
+                    || isSame(row == null ? ABSENT : row, found);
+            expected.put(key, matches ? found : SKIPPED);
+            if (matches) {
+                actual.put(key, MATCHED);
+            }
+        }
+    }
+
     /** Leaves a key out of the comparison; called after {@link #found}. */
     public void skip(byte[] key) {
         actual.put(key, SKIPPED);
@@ -193,10 +210,10 @@ public final class RowMatcher implements AutoCloseable {
         private long skipped;
 
         void add(byte[] key, byte[] wanted, byte[] row) {
-            if (Arrays.equals(row, SKIPPED)) {
+            if (Arrays.equals(row, SKIPPED) || Arrays.equals(wanted, SKIPPED)) {
                 skipped++;
             } else if (Arrays.equals(row, MATCHED) || isSame(wanted, row)) {
-                equal++;
+                equal += wanted.length == 0 ? 0 : 1; // a key that was rightly absent is not a row
             } else {
                 missing += row.length == 0 ? 1 : 0;
                 extra += wanted.length == 0 ? 1 : 0;

@@ -29,6 +29,22 @@ class RowMatcherTest {
     }
 
     @Test
+    void aRowThatWasWrittenDuringTheReadMayHaveAnyOfItsVersions() {
+        for (int id = 1; id <= 5; id++) {
+            rows.found(key(id), json("{'a':" + id + "}"));
+            rows.expect(key(id), json("{'a':1}"));
+        }
+        for (int id = 1; id <= 4; id++) {
+            rows.expectLater(key(id), json("{'a':2}"));
+            rows.expectLater(key(id), null);
+            rows.expectLater(key(id), json("{'a':3}"));
+        }
+        rows.expectLater(key(6), json("{'a':6}"));
+
+        assertThat(counts(rows.result())).containsExactly(3L, 0L, 0L, 1L, 1L);
+    }
+
+    @Test
     void namesTheKeysAndColumnsThatDiffer() {
         rows.expect(key(1), json("{'a':null,'f':0.30000000000000004,'undeclared':1}"));
         rows.found(key(1), json("{'f':0.3}"));

@@ -151,7 +151,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 switch (result.path("kind").asText()) {
                     case "cdc" -> "its database";
                     case "view" -> "its query";
-                    default -> "what was delivered";
+                    default -> result.hasNonNull("method") ? "its query" : "what was delivered";
                 };
         String verdict =
                 switch (outcome) {

@@ -24,15 +24,20 @@ import io.millrace.verify.RowPace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,42 +88,128 @@ public final class Recomputation {
      */
     public void run(@Nullable InputProgress bound, @Nullable Alignment alignment, RowPace pace, Consumer<byte[]> rows)
             throws IOException, InterruptedException {
-        Path folder = states.folder(pipeline, "verify" + StateFolder.NEW);
-        FileTrees.delete(folder);
-        try (ShadowMemory memory = ShadowMemory.forCopyOf(pipeline);
-                SpillingMap newest = RowMatcher.temporaryMap(table)) {
-            Graph whole = runtime.link(script);
-            Graph graph = cut(whole, bound != null, (key, row, isAddition) -> {
+        try (SpillingMap newest = RowMatcher.temporaryMap(table)) {
+            run(new Bounds(bound == null ? List.of() : List.of(bound)), alignment, pace, (key, row, isAddition) -> {
                 if (key == null) {
                     rows.accept(row);
                 } else {
                     newest.put(key, isAddition ? row : DELETED);
                 }
             });
+            forEachRow(newest, (key, row) -> rows.accept(row));
+        }
+    }
+
+    /**
+     * Gives a matcher the rows of a table with a key at the first point, and the versions that they have at the later ones.
+     *
+     * @param rows has all that was found
+     * @param isInsertOnly whether the query only inserts. Keys that get different rows are then skipped, because the order of events decides
+     */
+    void expect(
+            List<InputProgress> points,
+            @Nullable Alignment alignment,
+            boolean isInsertOnly,
+            RowPace pace,
+            RowMatcher rows)
+            throws IOException, InterruptedException {
+        Bounds bounds = new Bounds(points);
+        try (SpillingMap first = RowMatcher.temporaryMap(table)) {
+            Runnable expectFirst = () -> {
+                forEachRow(first, rows::expect);
+                first.clear();
+            };
+            AtomicBoolean isPastFirst = new AtomicBoolean();
+            run(bounds, alignment, pace, (keyOrNull, row, isAddition) -> {
+                byte[] key = Objects.requireNonNull(keyOrNull);
+                if (bounds.isAtFirst()) {
+                    byte[] before = isInsertOnly ? first.get(key) : null;
+                    if (before != null && !Arrays.equals(before, row)) {
+                        rows.skip(key);
+                    }
+                    first.put(key, isAddition ? row : DELETED);
+                } else {
+                    if (!isPastFirst.getAndSet(true)) {
+                        expectFirst.run();
+                    }
+                    rows.expectLater(key, isAddition ? row : null);
+                }
+            });
+            expectFirst.run();
+        }
+    }
+
+    private static void forEachRow(SpillingMap newest, BiConsumer<byte[], byte[]> rows) {
+        newest.forEach((key, row) -> {
+            if (row.length > 0) {
+                rows.accept(key, row);
+            }
+        });
+    }
+
+    /** Where the run stops, one after the other. A warm-up asks for its bound again only when it has reached the last answer. */
+    private static final class Bounds {
+        private final List<InputProgress> all;
+        private volatile int index;
+        private int answers;
+
+        Bounds(List<InputProgress> all) {
+            this.all = all;
+        }
+
+        boolean isEmpty() {
+            return all.isEmpty();
+        }
+
+        boolean isAtFirst() {
+            return index == 0;
+        }
+
+        synchronized InputProgress current() {
+            answers++;
+            return all.get(index);
+        }
+
+        synchronized boolean isReached() {
+            return answers > 1;
+        }
+
+        /** False if this was the last one. */
+        synchronized boolean advance() {
+            int next = index + 1;
+            if (next < all.size()) {
+                index = next;
+                answers = 0;
+            }
+            return next < all.size();
+        }
+    }
+
+    private void run(Bounds bounds, @Nullable Alignment alignment, RowPace pace, ResultSink.Receiver changes)
+            throws IOException, InterruptedException {
+        Path folder = states.folder(pipeline, "verify" + StateFolder.NEW);
+        FileTrees.delete(folder);
+        try (ShadowMemory memory = ShadowMemory.forCopyOf(pipeline)) {
+            Graph graph = cut(runtime.link(script), !bounds.isEmpty(), changes);
             StateFolder stateFolder = PipelineStates.open(folder.resolve("state"), pipeline);
             Transition.NONE.withSkips(states.skips(pipeline)).write(stateFolder.files());
             StateSettings state = new StateSettings(stateFolder, SNAPSHOT_INTERVAL_MILLIS);
             PipelineSettings settings = PipelineSettings.of(1, letters -> {});
-            settings = bound == null
+            settings = bounds.isEmpty()
                     ? settings.withState(state)
-                    : settings.withState(state.withOutputs(warmUp(forScansOf(graph, bound), folder)))
+                    : settings.withState(state.withOutputs(warmUp(() -> forScansOf(graph, bounds.current()), folder)))
                             .withAlignment(alignment);
-            await(NativePipeline.start(memory.name(), graph, settings), bound != null, pace);
-            newest.forEach((key, row) -> {
-                if (row.length > 0) {
-                    rows.accept(row);
-                }
-            });
+            await(NativePipeline.start(memory.name(), graph, settings), bounds, pace);
         } finally {
             FileTrees.deleteQuietly(folder);
         }
     }
 
-    private Outputs warmUp(InputProgress bound, Path folder) {
+    private Outputs warmUp(Supplier<InputProgress> bound, Path folder) {
         return new Outputs(
                 List.of(),
                 new DeliveredFolder(folder.resolve(StateTransitions.DELIVERED)),
-                new Outputs.WarmUp(Set.of(table), () -> bound, false),
+                new Outputs.WarmUp(Set.of(table), bound, false),
                 () -> {});
     }
 
@@ -135,10 +226,13 @@ public final class Recomputation {
         return bound.withSources(sources);
     }
 
-    private static void await(NativePipeline run, boolean isBounded, RowPace pace) throws InterruptedException {
+    private static void await(NativePipeline run, Bounds bounds, RowPace pace) throws InterruptedException {
         try (run) {
             long counted = 0;
-            while (!run.await(POLL_MILLIS) && !(isBounded && run.isWarm() && !run.isDelivering())) {
+            while (!run.await(POLL_MILLIS)) {
+                if (bounds.isReached() && !run.isDelivering() && !bounds.advance()) {
+                    break;
+                }
                 long read = run.rowsIn();
                 pace.count(read - counted);
                 counted = read;

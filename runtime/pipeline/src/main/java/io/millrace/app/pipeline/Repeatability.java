@@ -50,9 +50,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param externalCall why it must not be computed again; null if it may
  * @param doubt why the rows may then differ although nothing is wrong; null if they depend on the input alone
+ * @param mayShareKeys whether several statements write the table, or changing rows of the query can have the same primary key
  */
 public record Repeatability(
-        @Nullable String externalCall, @Nullable String doubt) {
+        @Nullable String externalCall, @Nullable String doubt, boolean mayShareKeys) {
     private static final Set<Class<? extends PlanNode>> EXTERNAL = Set.of(
             LookupJoin.class,
             DeltaJoin.class,
@@ -94,10 +95,12 @@ public record Repeatability(
         Plan plan = PlanReader.read(script.planJson(), script.classLoader(userClasses));
         Map<Integer, JsonNode> json = new HashMap<>();
         CompiledPlanJson.parse(script.planJson()).nodes().forEach(node -> json.put(CompiledPlanJson.id(node), node));
-        List<PlanNode> nodes = plan.roots().stream()
+        List<Sink> sinks = plan.roots().stream()
                 .filter(root -> root instanceof Sink sink && writes(sink, table))
-                .flatMap(sink -> plan.upstream(sink).stream())
+                .map(Sink.class::cast)
                 .toList();
+        List<PlanNode> nodes =
+                sinks.stream().flatMap(sink -> plan.upstream(sink).stream()).toList();
         return new Repeatability(
                 nodes.stream()
                         .filter(node -> EXTERNAL.contains(node.getClass()))
@@ -108,7 +111,8 @@ public record Repeatability(
                         .map(node -> doubt(node, json.get(node.id())))
                         .filter(Objects::nonNull)
                         .findFirst()
-                        .orElse(null));
+                        .orElse(null),
+                sinks.size() > 1 || sinks.stream().anyMatch(Sink::requireUpsertMaterialize));
     }
 
     private static boolean writes(Sink sink, String table) {

@@ -15,10 +15,12 @@ import io.millrace.engine.journal.JournalCodec;
 import io.millrace.engine.journal.JournalEntry;
 import io.millrace.engine.journal.RowDifference;
 import io.millrace.engine.journal.RowJournal;
+import io.millrace.engine.recovery.InputProgress;
 import io.millrace.engine.recovery.StateFiles;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.recovery.StateLinks;
 import io.millrace.engine.recovery.StoredProgress;
+import io.millrace.engine.run.Alignment;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.verify.Differences;
@@ -32,11 +34,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a keyed sink with the journal of the rows that were delivered to it, while its pipeline runs. A row is in the journal before it
  * is sent, so the journal after the read names every key that may have changed during it. Those keys are skipped.
+ * A job on a cluster keeps no journal, so its sink is compared with a {@link Recomputation}.
  */
 public final class SinkComparison {
     private final TableTraits traits;
@@ -46,6 +50,7 @@ public final class SinkComparison {
     private final JournalCodec codec;
     private final JsonRows keys;
     private final JsonRows values;
+    private final boolean isInsertOnly;
 
     /** @param table a sink of the script that {@linkplain TableTraits#canReadBack can be read back} */
     public SinkComparison(
@@ -57,13 +62,21 @@ public final class SinkComparison {
         Graph graph = runtime.link(script);
         graph.close();
         GraphNode.SinkRows rows = graph.sinksOf(table.name()).get(0).rows();
+        this.isInsertOnly = rows.isInsertOnly();
         this.codec = new JournalCodec(rows.type(), rows.identity());
         this.keys = new JsonRows(rows.type(), rows.key());
         this.values = new JsonRows(rows.type(), rows.type().getFieldNames());
     }
 
     /** @param converted the columns whose conversion by the sink's system can explain all differences; empty if none can */
-    public record Result(Differences rows, Set<String> converted) {}
+    public record Result(Differences rows, Set<String> converted) {
+        /** Why the differences need not be errors; null if they are. */
+        public @Nullable String doubt() {
+            return converted.isEmpty()
+                    ? null
+                    : "the database converts the strings in " + String.join(", ", converted) + " to its own form";
+        }
+    }
 
     /** Null if no journal has all rows that were delivered. */
     public @Nullable Result compare(RowPace pace) throws Exception {
@@ -90,6 +103,26 @@ public final class SinkComparison {
             return result(rows);
         } finally {
             FileTrees.deleteQuietly(folder);
+        }
+    }
+
+    /**
+     * Compares the sink of a job.
+     *
+     * @param points is called after the read, and gives all that the sink may have been at during it, in their order
+     * @param approximate the columns with floating-point results
+     */
+    public Result compare(
+            Recomputation query,
+            Callable<List<InputProgress>> points,
+            @Nullable Alignment alignment,
+            Set<String> approximate,
+            RowPace pace)
+            throws Exception {
+        try (RowMatcher rows = new RowMatcher(table.name(), codec.type().getFieldNames(), approximate)) {
+            readTable(rows, pace);
+            query.expect(points.call(), alignment, isInsertOnly, pace, rows);
+            return result(rows);
         }
     }
 

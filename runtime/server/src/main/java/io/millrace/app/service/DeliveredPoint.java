@@ -32,11 +32,18 @@ record DeliveredPoint(LogEnds ends, InputProgress input) {
      */
     static @Nullable DeliveredPoint of(
             RemotePipelines.Published job, String pipeline, String topic, Set<String> sources) {
+        JobStatus.Point point = job.status().point();
+        JobStatus.Table table = point == null ? null : point.tables().get(topic);
+        InputProgress input = inputOf(job, pipeline, sources);
+        return table == null || input == null ? null : new DeliveredPoint(table.ends(), input);
+    }
+
+    /** The same without a table, as for a sink. */
+    static @Nullable InputProgress inputOf(RemotePipelines.Published job, String pipeline, Set<String> sources) {
         JobPlan plan = job.plan();
         JobStatus.Point point = job.status().point();
         PipelineProgress progress = job.status().pipelines().get(pipeline);
-        JobStatus.Table table = point == null ? null : point.tables().get(topic);
-        if (point == null || progress == null || table == null || job.status().epoch() != point.epoch()) {
+        if (point == null || progress == null || job.status().epoch() != point.epoch()) {
             return null;
         }
         int index = IntStream.range(0, plan.size())
@@ -64,8 +71,7 @@ record DeliveredPoint(LogEnds ends, InputProgress input) {
                             positions, Map.of(), "", nodes.get(source.index()).watermarkMillis()));
         }
         String lineage = plan.pipeline(index).lineage().id();
-        return new DeliveredPoint(
-                table.ends(), new InputProgress(lineage, point.epoch(), frontiers, point.epoch(), List.of()));
+        return new InputProgress(lineage, point.epoch(), frontiers, point.epoch(), List.of());
     }
 
     private static Map<String, Long> positionsOf(PipelineProgress progress, GraphNode.SourceNode source) {

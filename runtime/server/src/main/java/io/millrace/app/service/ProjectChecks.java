@@ -13,7 +13,6 @@ import io.millrace.serve.pipeline.VerifyControl.Kind;
 import io.millrace.sql.MomentQueries;
 import io.millrace.verify.Differences;
 import io.millrace.verify.RowPace;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -108,7 +107,7 @@ final class ProjectChecks {
                                 : "its connector does not read rows back");
             }
             PipelineStatus status = requireSteady(pipeline, script);
-            if (status.engine() != PipelineStatus.Engine.NATIVE && !(isHosted(pipeline) && table.isServed())) {
+            if (status.engine() != PipelineStatus.Engine.NATIVE && !isHosted(pipeline)) {
                 return Finding.unverifiable("its pipeline runs on Flink");
             }
             Finding found = table.isServed()
@@ -136,8 +135,10 @@ final class ProjectChecks {
                         table.name(),
                         Kind.SINK,
                         comparison,
-                        "To write all rows again, run: millrace reset --resend " + pipeline
-                                + ". Delete extra rows in the database.",
+                        (isHosted(pipeline)
+                                        ? "To compute the whole job and write all rows again, run: millrace reset "
+                                        : "To write all rows again, run: millrace reset --resend ")
+                                + pipeline + ". Delete extra rows in the database.",
                         null,
                         inputs);
     }
@@ -155,19 +156,22 @@ final class ProjectChecks {
 
     private Finding compareView(
             PipelineStatus status, PlannedScript script, PlannedTable view, MomentQueries duckDb, RowPace pace)
-            throws IOException, InterruptedException {
+            throws Exception {
         // DuckDB would not leave out the rows that an error does.
         boolean isWhole = status.nodes().stream().allMatch(node -> node.leftOutRows() == 0);
         Finding found =
                 isWhole ? new DuckDbComparison(factory, duckDb, status.name(), script, view).compare(pace) : null;
         return found != null
                 ? found
-                : new ViewComparison(factory, elsewhere, status.name(), script, view)
+                : new QueryComparison(factory, elsewhere, status.name(), script, view)
                         .compare(status.state() == PipelineStatus.State.FINISHED, pace);
     }
 
     private Finding compareSink(String pipeline, PlannedScript script, PlannedTable table, RowPace pace)
             throws Exception {
+        if (isHosted(pipeline)) {
+            return new QueryComparison(factory, elsewhere, pipeline, script, table).compare(false, pace);
+        }
         factory.starts().awaitSnapshot(pipeline); // which records that the last epoch has arrived
         SinkComparison sink = new SinkComparison(
                 factory.changeContext().runtime(), factory.project().states(), pipeline, script, table);
@@ -175,10 +179,7 @@ final class ProjectChecks {
         if (result == null) {
             return Finding.unverifiable("no journal has all the rows that were delivered to it");
         }
-        String converted = String.join(", ", result.converted());
-        return new Finding(
-                result.rows(),
-                converted.isEmpty() ? null : "the database converts the strings in " + converted + " to its own form");
+        return new Finding(result.rows(), result.doubt());
     }
 
     private static Finding finding(@Nullable Differences rows, String otherwise) {

@@ -4,6 +4,7 @@ import static io.millrace.app.service.ProjectChecks.failure;
 
 import io.millrace.app.pipeline.Recomputation;
 import io.millrace.app.pipeline.Repeatability;
+import io.millrace.app.pipeline.SinkComparison;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.app.verify.TableCheck.Finding;
 import io.millrace.connect.kafka.ServedOptions;
@@ -11,6 +12,7 @@ import io.millrace.engine.align.Read;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.recovery.InputProgress;
 import io.millrace.engine.recovery.StoredProgress;
+import io.millrace.engine.run.Alignment;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
@@ -32,8 +34,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the rows that readers of a served table get at one point with its query, planned afresh and computed from scratch up to that point. */
-final class ViewComparison {
+/** Compares a served table, or the sink of a job, with its query, planned afresh and computed from scratch up to the same point. */
+final class QueryComparison {
     /** The pipelines behind the table take no further input while they wait for a point. */
     private static final Duration POINT_TIMEOUT = Duration.ofSeconds(3);
 
@@ -56,7 +58,7 @@ final class ViewComparison {
     /** @param input what the rows include; null for all */
     private record Point(TableMoment rows, @Nullable InputProgress input) {}
 
-    ViewComparison(
+    QueryComparison(
             ProjectPipelineFactory factory,
             RemotePipelines elsewhere,
             String pipeline,
@@ -72,7 +74,7 @@ final class ViewComparison {
     }
 
     /** @param hasFinished whether all input of the pipeline has ended */
-    Finding compare(boolean hasFinished, RowPace pace) throws IOException, InterruptedException {
+    Finding compare(boolean hasFinished, RowPace pace) throws Exception {
         PlannedScript fresh = factory.outdated().freshPlan(pipeline, script).orElse(null);
         if (fresh == null) {
             return Finding.unverifiable(
@@ -98,8 +100,23 @@ final class ViewComparison {
         if (loss != null) {
             return Finding.unverifiable(loss);
         }
+        Finding found = table.isServed()
+                ? compareServed(recomputation, sources, hasFinished, pace)
+                : compareSink(recomputation, sources, query.mayShareKeys(), pace);
+        loss = loss(sources); // events may have expired meanwhile
+        return loss != null
+                ? Finding.unverifiable(loss)
+                : new Finding(
+                        found.rows(),
+                        query.doubt() != null ? query.doubt() : found.doubt(),
+                        VerifyControl.Method.FRESH_PLAN);
+    }
+
+    private Finding compareServed(
+            Recomputation recomputation, List<PlannedTable> sources, boolean hasFinished, RowPace pace)
+            throws IOException, InterruptedException {
         ServedTable served = factory.servedTables().find(table.name()).orElseThrow(() -> failure("it is not served"));
-        Point point = hasFinished ? finalPoint(served) : point(served, names);
+        Point point = hasFinished ? finalPoint(served) : point(served, Set.copyOf(tableNames(sources)));
         List<String> key =
                 table.primaryKey().stream().anyMatch(ServedFormat::isHidden) ? List.of() : table.primaryKey();
         try (ViewRows rows = new ViewRows(table.name(), columns(false), Set.copyOf(columns(true)), key)) {
@@ -107,19 +124,37 @@ final class ViewComparison {
                 pace.count(1);
                 rows.found(row.json());
             }
-            recomputation.run(
-                    point.input(),
-                    factory.graph().alignment(pipeline, script, factory.plans().readByName(pipeline)),
-                    pace,
-                    rows::expect);
-            loss = loss(sources); // events may have expired meanwhile
-            return loss != null
-                    ? Finding.unverifiable(loss)
-                    : new Finding(
-                            rows.result(),
-                            query.doubt() != null ? query.doubt() : doubt(sources, key),
-                            VerifyControl.Method.FRESH_PLAN);
+            recomputation.run(point.input(), alignment(), pace, rows::expect);
+            return new Finding(rows.result(), doubt(sources, key));
         }
+    }
+
+    private Finding compareSink(
+            Recomputation recomputation, List<PlannedTable> sources, boolean mayShareKeys, RowPace pace)
+            throws Exception {
+        SinkComparison sink =
+                new SinkComparison(context.runtime(), context.project().states(), pipeline, script, table);
+        try (JobPoints points = JobPoints.watch(elsewhere, pipeline, Set.copyOf(tableNames(sources)))) {
+            SinkComparison.Result result =
+                    sink.compare(recomputation, points::finish, alignment(), Set.copyOf(columns(true)), pace);
+            String doubt = result.doubt() != null ? result.doubt() : doubt(sources, table.primaryKey());
+            if (mayShareKeys) {
+                doubt = "several rows of its query can have the same primary key, so the order of events can decide";
+            } else if (hasOtherWriter()) {
+                doubt = "another pipeline writes it too";
+            }
+            return new Finding(result.rows(), doubt != null ? doubt : points.doubt(table.name()));
+        }
+    }
+
+    private boolean hasOtherWriter() {
+        return factory.graph().shownVersions().entrySet().stream()
+                .anyMatch(other -> !other.getKey().equals(pipeline)
+                        && other.getValue().sinks().contains(table));
+    }
+
+    private @Nullable Alignment alignment() {
+        return factory.graph().alignment(pipeline, script, factory.plans().readByName(pipeline));
     }
 
     private static List<String> tableNames(List<PlannedTable> tables) {
@@ -154,7 +189,7 @@ final class ViewComparison {
             return "the rows of " + outside + " may have changed since the pipeline read them";
         } else if (table.options().containsKey(ServedOptions.RETENTION.key())) {
             return "its rows expire";
-        } else if (!factory.plans().maintainedBy(pipeline).contains(table.name())) {
+        } else if (table.isServed() && !factory.plans().maintainedBy(pipeline).contains(table.name())) {
             return "it is written by INSERT, so its rows can depend on the order of events and on earlier versions";
         }
         return key.isEmpty() && !table.primaryKey().isEmpty() && !columns(true).isEmpty()
