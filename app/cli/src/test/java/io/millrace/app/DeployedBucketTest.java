@@ -24,8 +24,7 @@ class DeployedBucketTest {
               'source.monitor-interval' = '200 ms');
             CREATE TABLE archive (id INT) WITH ('connector' = 'filesystem', 'path' = 's3a://dock/out', 'format' = 'parquet',
               'sink.rolling-policy.rollover-interval' = '200 ms', 'source.monitor-interval' = '200 ms');
-            INSERT INTO archive SELECT id FROM parcels;
-            CREATE MATERIALIZED VIEW archived AS SELECT COUNT(*) AS n, COUNT(DISTINCT id) AS ids FROM archive;""";
+            INSERT INTO archive SELECT id FROM parcels;""";
 
     @TempDir
     private Path state;
@@ -47,6 +46,12 @@ class DeployedBucketTest {
                     .map(each -> "SET '%s' = '%s';\n".formatted(each.getKey(), each.getValue()))
                     .collect(Collectors.joining());
             String file = CommandRun.file(folder, "dock.sql", settings + SQL);
+            CommandRun.file(
+                    folder,
+                    "count.sql",
+                    settings
+                            + "CREATE MATERIALIZED VIEW archived AS SELECT COUNT(*) AS n, COUNT(DISTINCT id) AS ids FROM archive;");
+            assertThat(succeed("check", folder.toString(), "--for=flink")).contains("uses no Kafka broker", "0 errors");
             try (RunningFolder up = new RunningFolder(folder, 2)) {
                 awaitAllRows(up);
                 assertThat(succeed("deploy", file, "--to", flink.place(), "--parallelism=2"))
@@ -55,6 +60,7 @@ class DeployedBucketTest {
                 addFile();
                 awaitAllRows(up);
 
+                assertThat(succeed("deploy", folder.toString())).contains("has kept its state");
                 addFile();
                 flink.replaceTaskManager();
                 addFile();

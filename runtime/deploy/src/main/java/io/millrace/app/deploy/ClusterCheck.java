@@ -27,10 +27,21 @@ public final class ClusterCheck {
         if (JobLimits.obstacle(scripts, runtime) != null) {
             return Optional.empty();
         }
-        return Optional.of(scripts.stream()
+        List<Diagnostic> found = new ArrayList<>();
+        scripts.stream()
                 .flatMap(script -> JobLimits.tablesToReach(script, traits).stream())
                 .flatMap(table -> unreachable(table, position).stream())
-                .toList());
+                .forEach(found::add);
+        if (!scripts.isEmpty()
+                && scripts.stream().allMatch(script -> runtime.brokers(script).isEmpty())) {
+            found.add(
+                    new Diagnostic(
+                            position,
+                            false,
+                            "This file uses no Kafka broker, where a job of the native engine keeps its status",
+                            "Deploy it while 'millrace up' runs with a broker that the cluster can reach. Otherwise it runs as Flink SQL; check that with --engine flink."));
+        }
+        return Optional.of(found);
     }
 
     private static List<Diagnostic> unreachable(PlannedTable table, SqlPosition position) {

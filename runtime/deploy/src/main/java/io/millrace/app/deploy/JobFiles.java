@@ -150,7 +150,7 @@ final class JobFiles {
         return LocalServer.acknowledges(project.folder()) && !UnreachableTables.isOutOfReach(broker, hosts.get())
                 ? null
                 : "it has no table at the broker " + broker
-                        + ", where such a job would keep its status; name another with --broker";
+                        + ", where such a job would keep its status; name that of its tables with --broker, or run 'millrace up' with one that the cluster can reach";
     }
 
     FlinkDeployer.Wishes withEarlier(FlinkDeployer.Wishes wishes) {

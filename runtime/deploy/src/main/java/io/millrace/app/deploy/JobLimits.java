@@ -29,9 +29,7 @@ final class JobLimits {
                 }
             }
         }
-        return scripts.stream().allMatch(script -> runtime.brokers(script).isEmpty())
-                ? "it uses no Kafka broker, where such a job would keep its status"
-                : null;
+        return null;
     }
 
     static List<PlannedTable> usedTables(PlannedScript script) {
