@@ -54,6 +54,9 @@ final class KafkaSinkWriter implements SinkWriter {
 
     @Override
     public void write(Batch batch, IntConsumer refused) {
+        if (staged.rows() == 0) {
+            staged = new StagedEvents(); // a list that has waited may be tenured, and would get all its events promoted
+        }
         for (int row = 0; row < batch.size(); row++) {
             try {
                 writeRow(batch, row, target.upsert() && !Batch.isAddition(batch.rowKind(row)));
