@@ -4,6 +4,7 @@ import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
+import io.millrace.bench.checksum.TopicChecksum;
 import io.millrace.bench.event.EventSettings;
 import java.io.IOException;
 
@@ -29,6 +30,9 @@ public final class BrokerProcess {
                 topics.create(TopicSpec.of(TOPIC).withPartitions(partitions));
             }
             long bytes = new TopicFill(broker.bootstrapServers(), TOPIC, partitions).write(settings, events);
+            if (events > 0) { // the first read takes more kernel time, which would count against the first engine
+                var unused = TopicChecksum.of(broker.bootstrapServers(), TOPIC, false);
+            }
             System.out.println(READY + " " + broker.bootstrapServers() + " " + bytes);
             System.out.flush();
             while (System.in.read() >= 0) {
