@@ -109,12 +109,11 @@ public final class Frames {
     }
 
     /** Each range gets the round's tick from the sender that has its first lane. */
-    void endRound(Lanes own, Tick tick) {
-        Message message = Message.of(Message.Type.TICK, 0, 0, Message.json(tick));
+    void endRound(Lanes own, Message tick) {
         for (int receiver = 0; receiver < buffers.length; receiver++) {
             Lanes lanes = receivers.get(receiver);
             if (own.contains(lanes.first())) {
-                send(lanes.first(), message);
+                send(lanes.first(), tick);
             }
             emit(receiver, own.count() * lanes.count());
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public abstract sealed class JobTask implements AutoCloseable permits Stage, Tail {
     private final int roundWeight;
     private int weight;
-    private @Nullable Tick tick;
+    private @Nullable Message tick;
 
     /** @param lanes those that get the end of each round */
     JobTask(Lanes lanes) {
@@ -27,22 +27,26 @@ public abstract sealed class JobTask implements AutoCloseable permits Stage, Tai
         Frames.read(frame, (lane, message) -> {
             if (message.type() != Message.Type.TICK) {
                 accept(lane, message);
-            } else if (tick == null) {
-                tick = Message.parse(message.body(), Tick.class);
+            } else {
+                tick = message;
             }
         });
         weight += Frames.weightOf(frame);
         if (weight == roundWeight) {
-            Tick current = Objects.requireNonNull(tick, "a round has no tick");
+            Message current = Objects.requireNonNull(tick, "a round has no tick");
             weight = 0;
             tick = null;
-            run(current);
+            run(Message.parse(current.body().duplicate(), Tick.class));
+            passOn(current);
         }
     }
 
     abstract void accept(int lane, Message message) throws Exception;
 
     abstract void run(Tick current) throws Exception;
+
+    /** Ends a round for the next stage, if there is one. */
+    void passOn(Message current) {}
 
     /** Sends what belongs into the checkpoint of a later task. */
     public void beforeCheckpoint() throws Exception {

@@ -98,6 +98,10 @@ public final class Stage extends JobTask {
                     lanes.first(),
                     Message.of(Message.Type.REPORT, plan.stageCount(), 0, Message.json(new Report(taken, reports))));
         }
+    }
+
+    @Override
+    void passOn(Message tick) {
         frames.endRound(lanes, tick);
     }
 
