@@ -222,13 +222,6 @@
       <version>${flink.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Flink's distribution has it too, and a deployed job then takes its checkpoints through it. -->
-    <dependency>
-      <groupId>org.apache.flink</groupId>
-      <artifactId>flink-statebackend-rocksdb</artifactId>
-      <version>${flink.version}</version>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

@@ -32,7 +32,7 @@ public final class FlinkProcesses implements AutoCloseable {
     /** What Flink's distribution has in {@code lib/}. */
     private static final String LIBRARIES =
             ".*/(flink-(?!sql-|connector-jdbc|protobuf|kubernetes|test)|kryo-|minlog-|objenesis-|slf4j-api-"
-                    + "|logback-|commons-|snakeyaml-engine-|snappy-java-|lz4-java-|javassist-|frocksdbjni-|async-profiler-)[^/]*\\.jar";
+                    + "|logback-|commons-|snakeyaml-engine-|snappy-java-|lz4-java-|javassist-|async-profiler-)[^/]*\\.jar";
 
     private static final String SETTINGS = """
             jobmanager.rpc.address: 127.0.0.1
@@ -50,7 +50,7 @@ public final class FlinkProcesses implements AutoCloseable {
             taskmanager.memory.task.heap.size: 256m
             taskmanager.memory.framework.off-heap.size: 64m
             taskmanager.memory.task.off-heap.size: 0m
-            taskmanager.memory.managed.size: 512m
+            taskmanager.memory.managed.size: 32m
             taskmanager.memory.network.min: 32m
             taskmanager.memory.network.max: 32m
             taskmanager.memory.jvm-metaspace.size: 256m

@@ -83,8 +83,9 @@ record Deployment(
      * @param image null: Flink's own
      * @param jarFolder where the cluster finds the jar, with a slash at the end; null: within the image
      * @param returnCount how often it has been asked for its state
+     * @param isTuned whether its TaskManagers are set up for the engine; not those of an older jar, which need managed memory
      */
-    record Operator(@Nullable String image, @Nullable String jarFolder, int returnCount) {}
+    record Operator(@Nullable String image, @Nullable String jarFolder, int returnCount, boolean isTuned) {}
 
     @Nullable
     Operator operator() {

@@ -32,6 +32,13 @@ public final class KubernetesFiles {
     private static final String IN_IMAGE = "local:///opt/flink/usrlib/";
     private static final String CHECKPOINTS = "execution.checkpointing.dir";
 
+    /** The launcher's collector, and the options of {@code app/native.jvmoptions}. */
+    static final String JVM_OPTIONS = "-XX:+UseParallelGC -XX:NewSize=256m -XX:MaxNewSize=256m -XX:SurvivorRatio=3"
+            + " -XX:-UseAdaptiveSizePolicy -XX:MaxTenuringThreshold=1 -XX:MinHeapDeltaBytes=64m"
+            + " -XX:Tier3MinInvocationThreshold=3 -XX:Tier4InvocationThreshold=8000"
+            + " -XX:Tier4MinInvocationThreshold=10 -XX:Tier4CompileThreshold=300000"
+            + " -XX:Tier4BackEdgeThreshold=500000 -XX:InlineSmallCode=500 -XX:MaxInlineLevel=4 -XX:FreqInlineSize=100";
+
     private static final String TEXT = """
             apiVersion: flink.apache.org/v1beta1
             kind: FlinkDeployment
@@ -137,6 +144,10 @@ public final class KubernetesFiles {
         Deployment.Operator operator = Objects.requireNonNull(job.operator());
         Map<String, String> options = options(job.name(), stateFolder(job.savepoints()));
         options.put(JobStart.OPTION, job.start().toOption());
+        if (operator.isTuned()) {
+            options.put("env.java.opts.taskmanager", JVM_OPTIONS);
+            options.put("taskmanager.memory.managed.fraction", "0");
+        }
         String jarUri = Objects.requireNonNullElse(operator.jarFolder(), IN_IMAGE) + job.jar();
         return manifest(
                 job.jobId(),

@@ -91,7 +91,11 @@ public final class OperatorDeployer {
             Deployment before = unchanged(scripts);
             requireRoom(before, wishes.parallelism());
             job = before.with(wishes.parallelism(), wishes.savepoints())
-                    .with(new Deployment.Operator(places.image(), places.jarUri(), returnCount(before)));
+                    .with(new Deployment.Operator(
+                            places.image(),
+                            places.jarUri(),
+                            returnCount(before),
+                            Objects.requireNonNull(before.operator()).isTuned()));
             folder.save(job);
         }
         Path jar = output.resolve(job.jar());
@@ -199,7 +203,7 @@ public final class OperatorDeployer {
             }
         }
         Deployment written = files.record(isAnew ? scripts : files.awaitLocalState(), ADDRESS, List.of(), wishes)
-                .with(new Deployment.Operator(places.image(), places.jarUri(), 0));
+                .with(new Deployment.Operator(places.image(), places.jarUri(), 0, true));
         Deployment next = isAnew ? folder.fromScratch(written) : written;
         folder.save(next);
         Deployment started;

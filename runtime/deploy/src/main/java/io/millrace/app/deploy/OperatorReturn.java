@@ -86,7 +86,8 @@ final class OperatorReturn implements AutoCloseable {
     private StateDownload request() throws IOException, InterruptedException {
         Deployment.Operator before = operator();
         StateDownload download = open(before.returnCount() + 1);
-        job = job.with(new Deployment.Operator(before.image(), before.jarFolder(), before.returnCount() + 1));
+        job = job.with(new Deployment.Operator(
+                before.image(), before.jarFolder(), before.returnCount() + 1, before.isTuned()));
         folder.save(job);
         notices.accept(
                 "To have " + job.name() + " stop and return its state, run this while 'millrace deploy' waits:\n  "

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.ObjectMapper;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
@@ -48,6 +49,17 @@ class KubernetesFilesTest {
     @AfterEach
     void close() {
         runtime.close();
+    }
+
+    @Test
+    void taskManagersGetTheOptionsOfTheLauncherAndOfTheManual() throws Exception {
+        String launcher = Files.readAllLines(Path.of("../../app/native.jvmoptions")).stream()
+                .filter(line -> line.startsWith("-"))
+                .collect(Collectors.joining(" "));
+
+        assertThat(KubernetesFiles.JVM_OPTIONS).isEqualTo("-XX:+UseParallelGC " + launcher);
+        assertThat(Files.readString(Path.of("../../docs/operations/flink.md")))
+                .containsIgnoringWhitespaces(KubernetesFiles.JVM_OPTIONS);
     }
 
     @Test
