@@ -18,7 +18,7 @@ final class LaneDeliveries implements AutoCloseable {
     /** Encoded rows wait on the heap, so a checkpoint with more than this for a lane is several commits, each of whole epochs. */
     private static final long COMMIT_BYTES = 2 << 20;
 
-    private static final long MAX_UNACKNOWLEDGED_BYTES = 4 * COMMIT_BYTES;
+    private static final long MAX_UNACKNOWLEDGED_BYTES = 3 << 20;
 
     private final JobPlan plan;
     private final int stage;
