@@ -183,7 +183,7 @@ public final class Conductor implements AutoCloseable {
         lastGapNanos = Math.min(MAX_PERIOD_NANOS, now - begunNanos);
         begunNanos = now;
         inFlight = tick;
-        frames(out).endRound(plan.lanes(), Message.of(Message.Type.TICK, 0, 0, Message.json(tick)));
+        frames(out).endRound(plan.lanes(), Message.of(Message.Type.TICK, 0, 0, RoundCodec.encode(tick)));
     }
 
     /** A source does not learn how many tasks follow it, so each lane gets frames of its own. */

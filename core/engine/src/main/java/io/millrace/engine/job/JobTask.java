@@ -36,7 +36,7 @@ public abstract sealed class JobTask implements AutoCloseable permits Stage, Tai
             Message current = Objects.requireNonNull(tick, "a round has no tick");
             weight = 0;
             tick = null;
-            run(Message.parse(current.body().duplicate(), Tick.class));
+            run(RoundCodec.decodeTick(current.body()));
             passOn(current);
         }
     }

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  */
 record Message(Type type, int stage, int pipeline, int rows, ByteBuffer body) {
     enum Type {
-        /** A {@link Tick} as JSON. */
+        /** A {@link Tick}; see {@link RoundCodec}. */
         TICK,
         /** From one {@link io.millrace.engine.run.GraphSlice} to another. */
         SLICE,
@@ -23,7 +23,7 @@ record Message(Type type, int stage, int pipeline, int rows, ByteBuffer body) {
         LINK_TIME,
         /** A {@link StateChunk}. */
         STATE,
-        /** A {@link Report} as JSON. */
+        /** A {@link Report}. */
         REPORT,
         /** See {@link PendingOutput}. */
         OUTPUT,

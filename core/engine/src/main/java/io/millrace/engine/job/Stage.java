@@ -96,7 +96,8 @@ public final class Stage extends JobTask {
         if (!reports.isEmpty() || !taken.equals(Report.Input.NONE)) {
             frames.send(
                     lanes.first(),
-                    Message.of(Message.Type.REPORT, plan.stageCount(), 0, Message.json(new Report(taken, reports))));
+                    Message.of(
+                            Message.Type.REPORT, plan.stageCount(), 0, RoundCodec.encode(new Report(taken, reports))));
         }
     }
 

@@ -56,7 +56,7 @@ public final class Tail extends JobTask {
     void accept(int lane, Message message) throws InterruptedException {
         ByteBuffer body = message.body();
         switch (message.type()) {
-            case REPORT -> reports.add(Message.parse(body, Report.class));
+            case REPORT -> reports.add(RoundCodec.decodeReport(body));
             case OUTPUT -> pending.add(body);
             case PROGRESS ->
                 progress.computeIfAbsent(message.pipeline(), first -> new TreeMap<>())
