@@ -58,6 +58,11 @@ final class AskedSums implements Operator {
     }
 
     @Override
+    public long stateBytes() {
+        return 100L * sums.size();
+    }
+
+    @Override
     public void snapshot(DataOutput out) throws IOException {
         out.writeInt(sums.size());
         for (Map.Entry<String, Long> sum : sums.entrySet()) {

@@ -21,6 +21,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the bytes of a snapshot in memory; in chunks, so that there may be more of them than an array holds. Epochs wait
@@ -29,6 +31,7 @@ import java.util.concurrent.BlockingQueue;
 public final class StateOutput extends OutputStream implements DataOutput {
     private static final int FIRST_CHUNK_BYTES = 1 << 10;
     private static final int MAX_CHUNK_BYTES = 1 << 20;
+    private static final int DRAINED_CHUNK_BYTES = 1 << 16;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
@@ -41,6 +44,7 @@ public final class StateOutput extends OutputStream implements DataOutput {
     private byte[] chunk = new byte[FIRST_CHUNK_BYTES];
     private int position;
     private long fullBytes;
+    private @Nullable Consumer<Chunk> drain;
 
     public StateOutput() {
         this("");
@@ -74,6 +78,20 @@ public final class StateOutput extends OutputStream implements DataOutput {
             throw new UncheckedIOException("what is to be kept cannot be written", e); // memory takes everything
         }
         return out;
+    }
+
+    /**
+     * Hands what {@code writing} writes over in pieces, each valid during that call, and keeps none of it.
+     *
+     * @return the {@link #files}, to be released by the caller
+     */
+    public static List<SpillFile> stream(Writing writing, Consumer<Chunk> pieces) {
+        StateOutput rest = of(out -> {
+            out.drain = pieces;
+            writing.to(out);
+        });
+        rest.chunks().forEach(pieces);
+        return rest.files;
     }
 
     /** Empty if it has none. */
@@ -132,6 +150,13 @@ public final class StateOutput extends OutputStream implements DataOutput {
     }
 
     private void nextChunk() {
+        if (drain != null) {
+            drain.accept(new Chunk(chunk, position));
+            fullBytes += position;
+            position = 0;
+            chunk = chunk.length < DRAINED_CHUNK_BYTES ? new byte[DRAINED_CHUNK_BYTES] : chunk;
+            return;
+        }
         full.add(new Chunk(chunk, position));
         fullBytes += position;
         int bytes = Math.min(2 * chunk.length, MAX_CHUNK_BYTES);

@@ -124,7 +124,7 @@ final class SlicedDataflow implements AutoCloseable {
             if (!shards.containsKey(key) || random.nextBoolean()) {
                 Shard old = shards.put(
                         key,
-                        new Shard(parts.stream().map(part -> part.bytes().get()).toList(), new ArrayList<>()));
+                        new Shard(parts.stream().map(GraphSlice.Part::bytes).toList(), new ArrayList<>()));
                 Optional.ofNullable(old).ifPresent(shard -> shard.snapshot().forEach(StateOutput::release));
             }
         });
@@ -204,7 +204,7 @@ final class SlicedDataflow implements AutoCloseable {
 
     private void move() throws IOException {
         snapshotShards();
-        List<StateOutput> parts = parts(false).map(part -> part.bytes().get()).toList();
+        List<StateOutput> parts = parts(false).map(GraphSlice.Part::bytes).toList();
         slices.forEach(each -> each.slice().close());
         restore(Stream.concat(parts.stream(), shards.values().stream().flatMap(shard -> shard.snapshot().stream()))
                 .toList());

@@ -18,13 +18,16 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * The checkpointed state of a task: the {@link Blobs} of its lanes, in local files that never change once a checkpoint has them. So the host
@@ -34,24 +37,40 @@ public final class BlobStore implements AutoCloseable {
     /** Files are compacted when they have more dead bytes than this, and than live ones. */
     private static final long MIN_DEAD_BYTES = 1 << 20;
 
+    /** Beyond so many bytes between two checkpoints, an archived blob continues in a file of its own, which is never compacted. */
+    private static final long MAX_PACKED_BYTES = 1 << 18;
+
     private final SpillFolder folder = new SpillFolder();
     private final Map<Integer, Blobs> byLane = new TreeMap<>();
 
     // What has been written since the last checkpoint. Output dies much sooner than the rest.
     private final ScratchFile state = new ScratchFile(folder);
     private final ScratchFile output = new ScratchFile(folder);
+    private final IdentityHashMap<List<ScratchFile.Block>, Archive> archives = new IdentityHashMap<>();
 
     /** By name, all other files. It retains each until a checkpoint finds it unused. */
     private final Map<String, SpillFile> files = new TreeMap<>();
+
+    /** Those of them that it will not read again. */
+    private final Set<String> evictable = new HashSet<>();
+
+    /** Those that it has released for that reason, and of which it uses only the name and the size. */
+    private final Set<String> evicted = new TreeSet<>();
+
+    private final class Archive {
+        final ScratchFile file = new ScratchFile(folder);
+        long bytes;
+    }
 
     /**
      * All that {@link #restore} needs.
      *
      * @param index the number of files (int) and their names, and then the number of lanes and their {@linkplain Blobs#writeIndex indexes}
      * @param files to be released by the caller
+     * @param evicted the names of further files, which only the host has
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Checkpoint(byte[] index, List<SpillFile> files) {}
+    public record Checkpoint(byte[] index, List<SpillFile> files, List<String> evicted) {}
 
     /** Opens a file of a checkpoint by its name. */
     @FunctionalInterface
@@ -108,6 +127,31 @@ public final class BlobStore implements AutoCloseable {
         return (blob.startsWith(BlobNames.OUTPUT) ? output : state).write(bytes, length);
     }
 
+    ScratchFile.Block archive(List<ScratchFile.Block> blob, byte[] bytes, int length) {
+        Archive own = archives.computeIfAbsent(blob, first -> new Archive());
+        own.bytes += length;
+        if (own.bytes <= MAX_PACKED_BYTES) {
+            return state.write(bytes, length);
+        }
+        ScratchFile.Block block = own.file.write(bytes, length);
+        evictable.add(block.file().name());
+        return block;
+    }
+
+    /** The host keeps these files for as long as checkpoints name them, so local copies that nothing reads are deleted. */
+    public void evict(Set<String> names) {
+        for (String name : names) {
+            if (evictable.remove(name)) {
+                evicted.add(name);
+                Objects.requireNonNull(files.get(name)).release();
+            }
+        }
+    }
+
+    private Stream<SpillFile> localFiles() {
+        return files.values().stream().filter(file -> !evicted.contains(file.name()));
+    }
+
     public Checkpoint checkpoint() {
         Map<String, Long> liveBytes = seal();
         Set<String> sparse = sparseFiles(liveBytes);
@@ -133,7 +177,7 @@ public final class BlobStore implements AutoCloseable {
             }
         });
         return new Checkpoint(
-                index.toBytes(), files.values().stream().map(SpillFile::retain).toList());
+                index.toBytes(), localFiles().map(SpillFile::retain).toList(), List.copyOf(evicted));
     }
 
     /** Ends the files that are being written, and deletes the unused ones. Returns the live bytes of each file that is left. */
@@ -144,13 +188,19 @@ public final class BlobStore implements AutoCloseable {
                         lane.forEachUse((file, bytes) -> used.computeIfAbsent(file, first -> new long[1])[0] += bytes));
         Map<String, Long> liveBytes = new HashMap<>();
         used.forEach((file, bytes) -> liveBytes.put(keep(file).name(), bytes[0]));
+        keepOnly(liveBytes.keySet());
+        return liveBytes;
+    }
+
+    private void keepOnly(Set<String> names) {
         state.clear();
         output.clear();
-        files.values().stream()
-                .filter(file -> !liveBytes.containsKey(file.name()))
-                .forEach(SpillFile::release);
-        files.keySet().retainAll(liveBytes.keySet());
-        return liveBytes;
+        archives.values().forEach(archive -> archive.file.clear());
+        archives.clear();
+        localFiles().filter(file -> !names.contains(file.name())).forEach(SpillFile::release);
+        files.keySet().retainAll(names);
+        evictable.retainAll(names);
+        evicted.retainAll(names);
     }
 
     /** The files with the smallest share of live bytes, as many as it takes to get rid of the excess. */
@@ -163,7 +213,7 @@ public final class BlobStore implements AutoCloseable {
         byShare.sort(Comparator.comparingDouble(file -> (double) live.applyAsLong(file) / file.size()));
         Set<String> sparse = new HashSet<>();
         for (SpillFile file : byShare) {
-            if (excess > 0) {
+            if (excess > 0 && live.applyAsLong(file) < file.size()) {
                 sparse.add(file.name());
                 excess -= file.size() - live.applyAsLong(file);
             }
@@ -173,10 +223,7 @@ public final class BlobStore implements AutoCloseable {
 
     @Override
     public void close() {
-        state.clear();
-        output.clear();
-        files.values().forEach(SpillFile::release);
-        files.clear();
+        keepOnly(Set.of());
         folder.close();
     }
 }

@@ -2,7 +2,6 @@ package io.millrace.engine.job;
 
 import io.millrace.spill.ScratchFile.Block;
 import io.millrace.spill.SpillFile;
-import io.millrace.state.StateOutput;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
@@ -98,9 +97,10 @@ public final class Blobs {
         append(name, bytes, bytes.length);
     }
 
-    void put(String name, StateOutput part) {
-        remove(name);
-        part.chunks().forEach(chunk -> append(name, chunk.bytes(), chunk.length()));
+    /** Like {@link #append}, for bytes that only another task reads once a checkpoint has them. */
+    public void archive(String name, byte[] bytes, int length) {
+        List<Block> blob = blocks.computeIfAbsent(name, first -> new ArrayList<>());
+        blob.add(store.archive(blob, bytes, length));
     }
 
     /** Shares a file without copying it. The blob has the file's name behind a prefix. */

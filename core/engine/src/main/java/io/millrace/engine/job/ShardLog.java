@@ -33,6 +33,8 @@ final class ShardLog {
     private boolean isKept = true;
 
     private long snapshotBytes;
+    private long heapBytesOfSnapshot;
+    private long heapBytes;
     private long inputBytes;
     private long intervalBytes;
     private int checkpoints;
@@ -77,7 +79,18 @@ final class ShardLog {
     }
 
     private boolean isCheaperThanSnapshot() {
-        return intervalBytes <= MAX_INTERVAL_FACTOR * snapshotBytes;
+        return intervalBytes <= MAX_INTERVAL_FACTOR * nextSnapshotBytes();
+    }
+
+    /** Tells it how much memory the state takes; first when the snapshot has been restored. */
+    void measure(long bytes) {
+        heapBytes = Math.max(1, bytes);
+        heapBytesOfSnapshot = heapBytesOfSnapshot == 0 ? heapBytes : heapBytesOfSnapshot;
+    }
+
+    /** An estimate. If the state keeps all its input, a snapshot would be no smaller than the log. */
+    private double nextSnapshotBytes() {
+        return (double) snapshotBytes * heapBytes / heapBytesOfSnapshot;
     }
 
     private void write(ByteBuffer bytes) {
@@ -96,7 +109,7 @@ final class ShardLog {
 
     private void flush() {
         if (buffered > 0) {
-            blobs.append(name, buffer, buffered);
+            blobs.archive(name, buffer, buffered);
             buffered = 0;
         }
     }
@@ -124,7 +137,7 @@ final class ShardLog {
     /** At least 1 if a snapshot is due. */
     double urgency() {
         return Math.max(
-                (double) inputBytes / Math.max(1, MAX_LOG_FACTOR * snapshotBytes),
+                inputBytes / Math.max(1, MAX_LOG_FACTOR * nextSnapshotBytes()),
                 Math.max((double) checkpoints / MAX_CHECKPOINTS, (double) replayNanos / MAX_REPLAY_NANOS));
     }
 
@@ -137,6 +150,7 @@ final class ShardLog {
         blobs.remove(name);
         buffered = 0;
         snapshotBytes = bytes;
+        heapBytesOfSnapshot = heapBytes;
         inputBytes = 0;
         checkpoints = 0;
         replayNanos = 0;

@@ -2,6 +2,7 @@ package io.millrace.engine.job;
 
 import io.millrace.engine.run.GraphSlice;
 import io.millrace.engine.run.InstanceId;
+import io.millrace.spill.SpillFile;
 import io.millrace.state.StateInput;
 import io.millrace.state.StateOutput;
 import java.io.IOException;
@@ -53,6 +54,7 @@ final class SliceState implements GraphSlice.Log {
                 slice.restore(new StateInput(lane.open(name)), file -> lane.file(BlobNames.files(pipeline), file));
             }
         }
+        measure(partsOfInstances(slice.parts()));
         long begunNanos = System.nanoTime();
         for (Map.Entry<Integer, ShardLog> log : logs.entrySet()) {
             if (!log.getValue().isEmpty()) {
@@ -82,6 +84,7 @@ final class SliceState implements GraphSlice.Log {
                 snapshot(lane, byLane.getOrDefault(lane, List.of()), exchanges);
             }
         }
+        measure(byLane);
         long leftBytes = Math.max(
                 SNAPSHOT_BYTES,
                 logs.values().stream().mapToLong(ShardLog::intervalBytes).sum());
@@ -105,6 +108,12 @@ final class SliceState implements GraphSlice.Log {
         save(slice);
     }
 
+    private void measure(Map<Integer, List<GraphSlice.Part>> byLane) {
+        logs.forEach((lane, log) -> log.measure(byLane.getOrDefault(lane, List.of()).stream()
+                .mapToLong(GraphSlice.Part::heapBytes)
+                .sum()));
+    }
+
     /** By lane. */
     private Map<Integer, List<GraphSlice.Part>> partsOfInstances(List<GraphSlice.Part> parts) {
         Map<Integer, List<GraphSlice.Part>> byLane = new TreeMap<>();
@@ -123,7 +132,7 @@ final class SliceState implements GraphSlice.Log {
         Set<String> names = new HashSet<>();
         for (GraphSlice.Part part : parts) {
             if (part.name().instance() == null) {
-                byte[] bytes = part.bytes().get().toBytes();
+                byte[] bytes = part.bytes().toBytes();
                 blobs.values().forEach(lane -> lane.put(nameOf(part), bytes));
                 names.add(nameOf(part));
             }
@@ -151,17 +160,17 @@ final class SliceState implements GraphSlice.Log {
     }
 
     private Saved write(Blobs lane, GraphSlice.Part part) {
-        StateOutput bytes = part.bytes().get();
-        try {
-            String prefix = BlobNames.files(pipeline);
-            lane.put(nameOf(part), bytes);
-            bytes.files().forEach(file -> lane.putFile(prefix, file));
-            return new Saved(
-                    part.runs(),
-                    bytes.files().stream().map(file -> prefix + file.name()).toList());
-        } finally {
-            bytes.release();
+        String name = nameOf(part);
+        String prefix = BlobNames.files(pipeline);
+        lane.remove(name);
+        List<SpillFile> files =
+                StateOutput.stream(part.content(), chunk -> lane.archive(name, chunk.bytes(), chunk.length()));
+        for (SpillFile file : files) {
+            lane.putFile(prefix, file);
+            file.release();
         }
+        return new Saved(
+                part.runs(), files.stream().map(file -> prefix + file.name()).toList());
     }
 
     /** Spilled files do not count, because a snapshot does not write them. */

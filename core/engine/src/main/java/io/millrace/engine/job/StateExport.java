@@ -159,7 +159,7 @@ public final class StateExport implements AutoCloseable {
                 }
             });
             for (GraphSlice.Part part : empty.parts()) {
-                StateOutput bytes = part.bytes().get();
+                StateOutput bytes = part.bytes();
                 parts.putIfAbsent(part.name(), () -> bytes);
             }
         }

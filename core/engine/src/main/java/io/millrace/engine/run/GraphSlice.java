@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -82,8 +81,13 @@ public final class GraphSlice implements AutoCloseable {
      * A part of the state. Every slice of a level has the same parts for that level's exchanges.
      *
      * @param runs for a part of a shard, a number that changes whenever the part does
+     * @param heapBytes about how much memory its state takes
      */
-    public record Part(PartName name, long runs, Supplier<StateOutput> bytes) {}
+    public record Part(PartName name, long runs, long heapBytes, StateOutput.Writing content) {
+        public StateOutput bytes() {
+            return StateOutput.of(content);
+        }
+    }
 
     /** The graph's sources and sinks are not used. */
     public GraphSlice(Graph graph, Setup setup, MemoryBudget budget, BatchCodec codec, Log log) {
@@ -257,13 +261,19 @@ public final class GraphSlice implements AutoCloseable {
         for (Exchange exchange : exchanges) {
             if (receives(exchange)) {
                 parts.add(new Part(
-                        PartName.of(exchange.edge()), 0, () -> dataflow.parts().ofExchange(exchange)));
+                        PartName.of(exchange.edge()),
+                        0,
+                        0,
+                        out -> out.write(dataflow.parts().ofExchange(exchange).toBytes())));
             }
         }
         for (GraphNode node : graph.nodes()) {
             for (Instance instance : instances.running(node.index())) {
-                parts.add(new Part(new PartName(node.index(), instance.id(), 0), instance.runs(), () -> dataflow.parts()
-                        .ofInstance(dataflow.epoch(), instance)));
+                parts.add(new Part(
+                        new PartName(node.index(), instance.id(), 0),
+                        instance.runs(),
+                        instance.operator().stateBytes(),
+                        dataflow.parts().writing(dataflow.epoch(), instance)));
             }
         }
         return parts;

@@ -105,8 +105,12 @@ public final class StateParts {
 
     /** @param epoch after which epoch this is */
     StateOutput ofInstance(long epoch, Instance instance) {
+        return StateOutput.of(instance.node().index() + " " + instance.id(), writing(epoch, instance));
+    }
+
+    StateOutput.Writing writing(long epoch, Instance instance) {
         InstanceId id = instance.id();
-        return StateOutput.of(instance.node().index() + " " + id, out -> {
+        return out -> {
             ColdState cold = instance.coldState();
             boolean isCounting = instance.leftOut().count() > 0;
             out.writeByte(PartKinds.ofInstance(cold.isUsed(), isCounting));
@@ -127,7 +131,7 @@ public final class StateParts {
                 out.writeStore(cold.store());
             }
             instance.operator().snapshot(out);
-        });
+        };
     }
 
     /**

@@ -132,6 +132,32 @@ class SliceStateTest {
         run(IntStream.range(0, 1_000));
     }
 
+    @Test
+    void stateThatKeepsItsInputIsWrittenOnce() throws IOException {
+        long written = 0;
+        for (int round = 0; round < 12; round++) {
+            run(IntStream.range(round * 1_000, (round + 1) * 1_000));
+            written += checkpoint();
+        }
+        tasks.get(0).state().settle(tasks.get(0).slice());
+
+        assertThat(written).isLessThan(checkpoint() * 3 / 2);
+    }
+
+    @Test
+    void restoresLargeSnapshotsAndLogsThatHaveLeftTheLocalDisk() throws IOException {
+        for (int round = 0; round < 3; round++) {
+            run(IntStream.range(0, 15 * MANY_WORDS));
+            checkpoint();
+        }
+        BlobStore.Checkpoint taken = tasks.get(0).store().checkpoint();
+        taken.files().forEach(SpillFile::release);
+        assertThat(taken.evicted()).hasSize(3 * ALL.total());
+
+        restart(2);
+        run(IntStream.range(0, 15 * MANY_WORDS));
+    }
+
     private GraphSlice slice(int level, Lanes lanes, GraphSlice.Log log) {
         GraphSlice.Setup setup =
                 new GraphSlice.Setup("test", level + lanes.first(), level, lanes, initial.after(epoch, epoch));
@@ -190,6 +216,8 @@ class SliceStateTest {
                 }
                 file.release();
             }
+            used.addAll(taken.evicted());
+            task.store().evict(used);
         }
         uploaded.keySet().retainAll(used);
         checkpointedSums = new HashMap<>(sums);

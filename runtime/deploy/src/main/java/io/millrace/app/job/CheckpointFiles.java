@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.flink.runtime.checkpoint.SnapshotType.SharingFilesStrategy;
 import org.apache.flink.runtime.state.AsyncSnapshotCallable;
 import org.apache.flink.runtime.state.CheckpointStateOutputStream;
@@ -41,8 +42,11 @@ final class CheckpointFiles {
     private final KeyGroupRange lanes;
     private final UUID backend = UUID.randomUUID();
 
-    /** By name, files that the JobManager keeps for certain: a complete checkpoint has them, and so has each one that has begun since. */
+    /** By name, the files of the last checkpoint that is known to be complete, as far as they are still in use. */
     private final Map<String, StreamStateHandle> confirmed = new HashMap<>();
+
+    /** False after a checkpoint has begun without them, since the JobManager may not keep them then. */
+    private boolean canReuse = true;
 
     /** Only this one can confirm files. An earlier one may have been replaced by a checkpoint that has uploaded them again. */
     private @Nullable Upload newest;
@@ -77,15 +81,15 @@ final class CheckpointFiles {
     AsyncSnapshotCallable<SnapshotResult<KeyedStateHandle>> snapshot(
             long id, SharingFilesStrategy sharing, CheckpointStreamFactory storage) {
         BlobStore.Checkpoint content = store.checkpoint();
-        if (sharing == SharingFilesStrategy.NO_SHARING) {
-            return new Upload(id, content, Map.of(), CheckpointedStateScope.EXCLUSIVE, storage);
-        } else if (sharing == SharingFilesStrategy.FORWARD) {
-            confirmed.clear(); // they belong to a checkpoint that this job has not claimed
-        }
         confirmed
                 .keySet()
-                .retainAll(content.files().stream().map(SpillFile::name).collect(Collectors.toSet()));
-        Upload upload = new Upload(id, content, Map.copyOf(confirmed), CheckpointedStateScope.SHARED, storage);
+                .retainAll(Stream.concat(content.files().stream().map(SpillFile::name), content.evicted().stream())
+                        .collect(Collectors.toSet()));
+        if (sharing == SharingFilesStrategy.NO_SHARING) {
+            return new Upload(id, content, false, CheckpointedStateScope.EXCLUSIVE, storage);
+        }
+        canReuse &= sharing == SharingFilesStrategy.FORWARD_BACKWARD;
+        Upload upload = new Upload(id, content, canReuse, CheckpointedStateScope.SHARED, storage);
         newest = upload;
         return upload;
     }
@@ -93,13 +97,16 @@ final class CheckpointFiles {
     void completed(long id) {
         if (newest != null && newest.id == id) {
             confirmed.putAll(newest.uploaded);
+            canReuse = true;
+            store.evict(confirmed.keySet());
         }
     }
 
     private final class Upload extends AsyncSnapshotCallable<SnapshotResult<KeyedStateHandle>> {
         private final long id;
         private final BlobStore.Checkpoint content;
-        private final Map<String, StreamStateHandle> reused;
+        private final Map<String, StreamStateHandle> earlier = Map.copyOf(confirmed);
+        private final boolean reuses;
         private final CheckpointedStateScope scope;
         private final CheckpointStreamFactory storage;
         private final Map<String, StreamStateHandle> uploaded = new ConcurrentHashMap<>();
@@ -107,12 +114,12 @@ final class CheckpointFiles {
         Upload(
                 long id,
                 BlobStore.Checkpoint content,
-                Map<String, StreamStateHandle> reused,
+                boolean reuses,
                 CheckpointedStateScope scope,
                 CheckpointStreamFactory storage) {
             this.id = id;
             this.content = content;
-            this.reused = reused;
+            this.reuses = reuses;
             this.scope = scope;
             this.storage = storage;
         }
@@ -122,7 +129,10 @@ final class CheckpointFiles {
             try {
                 List<HandleAndLocalPath> files = new ArrayList<>();
                 for (SpillFile file : content.files()) {
-                    files.add(HandleAndLocalPath.of(handleOf(file), file.name()));
+                    files.add(HandleAndLocalPath.of(handleOf(file.name(), file::copyTo), file.name()));
+                }
+                for (String name : content.evicted()) {
+                    files.add(HandleAndLocalPath.of(handleOf(name, out -> copyEarlier(name, out)), name));
                 }
                 StreamStateHandle index = write(CheckpointedStateScope.EXCLUSIVE, out -> out.write(content.index()));
                 long bytes = index.getStateSize()
@@ -139,14 +149,22 @@ final class CheckpointFiles {
         }
 
         /** An aborted checkpoint deletes its files, except for placeholders. */
-        private StreamStateHandle handleOf(SpillFile file) throws IOException {
-            StreamStateHandle known = reused.get(file.name());
-            if (known != null) {
+        private StreamStateHandle handleOf(String name, ThrowingConsumer<OutputStream, IOException> bytes)
+                throws IOException {
+            StreamStateHandle known = earlier.get(name);
+            if (known != null && reuses) {
                 return new PlaceholderStreamStateHandle(known.getStreamStateHandleID(), known.getStateSize(), false);
             }
-            StreamStateHandle written = write(scope, file::copyTo);
-            uploaded.put(file.name(), written);
+            StreamStateHandle written = write(scope, bytes);
+            uploaded.put(name, written);
             return written;
+        }
+
+        private void copyEarlier(String name, OutputStream out) throws IOException {
+            try (InputStream in =
+                    Objects.requireNonNull(earlier.get(name), name).openInputStream()) {
+                in.transferTo(out);
+            }
         }
 
         private StreamStateHandle write(CheckpointedStateScope where, ThrowingConsumer<OutputStream, IOException> bytes)

@@ -24,6 +24,8 @@ import org.apache.flink.runtime.state.filesystem.FsCheckpointStreamFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Against Flink's own file storage and registry of shared files. The test plays the checkpoint coordinator. */
 class CheckpointFilesTest {
@@ -109,6 +111,22 @@ class CheckpointFilesTest {
         restore(complete(take(SharingFilesStrategy.FORWARD_BACKWARD, "third")));
 
         assertThat(content()).isEqualTo(Map.of("a", "kept"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(SharingFilesStrategy.class)
+    void aLargeBlobLeavesTheLocalDiskAndStaysInCheckpoints(SharingFilesStrategy sharing) throws Exception {
+        String text = "x".repeat(1 << 20);
+        store.byLane().get(0).archive("large", text.getBytes(StandardCharsets.UTF_8), text.length());
+        take(SharingFilesStrategy.FORWARD_BACKWARD, "job").discardState();
+        complete(take(SharingFilesStrategy.FORWARD_BACKWARD, "job"));
+        files.completed(id);
+        assertThat(store.checkpoint().files()).isEmpty();
+
+        take(sharing, "job").discardState();
+        restore(complete(take(sharing, "job")));
+
+        assertThat(content()).isEqualTo(Map.of("large", text));
     }
 
     private KeyedStateHandle take(SharingFilesStrategy sharing, String directory) throws Exception {
