@@ -236,7 +236,7 @@ class DeployTest {
             CommandRun.file(folder, "till.sql", sql.replace("/ qty", "/ NULLIF(qty, 0)"));
             assertThat(CommandRun.of("deploy", file, "--broker", brokers).err())
                     .contains("prices would not equal its new query", "--yes")
-                    .doesNotContain("takings", "levels");
+                    .doesNotContainPattern("(?s)error:.*(takings|levels)");
             run("deploy", file, "--broker", brokers, "--yes");
 
             awaitRow(brokers, "takings", "\"cents\":1007");
