@@ -10,7 +10,7 @@
   </parent>
 
   <artifactId>millrace-rewrite</artifactId>
-  <description>Rewrites of a query's logical tree, compiled against Flink's planner and run in a child of its class loader.</description>
+  <description>The import of a query's logical tree, compiled against Flink's planner and run in a child of its class loader.</description>
 
   <dependencies>
     <dependency>

@@ -5,7 +5,7 @@ import io.millrace.data.BatchBuilder;
 import io.millrace.plan.Calc;
 import io.millrace.plan.Plan;
 import io.millrace.plan.json.PlanReader;
-import io.millrace.planner.PlanJson;
+import io.millrace.rewrite.Rewrites;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.flink.configuration.Configuration;
@@ -18,9 +18,11 @@ import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.api.TableDescriptor;
 import org.apache.flink.table.api.TableResult;
 import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
+import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.data.conversion.DataStructureConverter;
 import org.apache.flink.table.data.conversion.DataStructureConverters;
+import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.runtime.typeutils.ExternalTypeInfo;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
@@ -96,7 +98,11 @@ final class FlinkOracle {
                 TableDescriptor.forConnector("blackhole")
                         .schema(Schema.newBuilder().fromRowDataType(type).build())
                         .build());
-        String json = PlanJson.of(tables, tables.compilePlanSql("INSERT INTO " + sink + " " + select));
+        ModifyOperation insert = (ModifyOperation) ((TableEnvironmentInternal) tables)
+                .getParser()
+                .parse("INSERT INTO " + sink + " " + select)
+                .get(0);
+        String json = Rewrites.of(tables).flinkPlan(tables, List.of(insert));
         Plan plan = PlanReader.read(json);
         return (Calc) plan.nodes().stream()
                 .filter(Calc.class::isInstance)

@@ -12,8 +12,10 @@ public enum SinkMarker {
     /** The state was written with a NOT NULL check before the sink, so the graph keeps that operator even if it has no column to check. */
     KEEPS_NULL_CHECK("millrace.keeps-null-check"),
 
-    /** Millrace's optimizer has made the plan. It runs as it is, without the corrections that Flink's plans get, and only on Millrace's operators. */
-    FINAL_PLAN("millrace.final-plan");
+    /** Millrace's optimizer has made the plan. It runs as it is, without the corrections that Flink's plans get. */
+    FINAL_PLAN("millrace.final-plan"),
+    /** Flink's unmodified optimizer has made the plan, so only Flink's operators run it. The value says why. */
+    FLINK_ONLY("millrace.flink-only");
 
     private final String key;
 
@@ -36,6 +38,10 @@ public enum SinkMarker {
 
     /** Marks a sink node of a plan's JSON. */
     public void set(ObjectNode sink) {
-        sink.withObjectProperty("configuration").put(key, "true");
+        set(sink, "true");
+    }
+
+    public void set(ObjectNode sink, String value) {
+        sink.withObjectProperty("configuration").put(key, value);
     }
 }

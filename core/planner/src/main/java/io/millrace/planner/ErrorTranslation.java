@@ -31,13 +31,8 @@ final class ErrorTranslation {
     private static final Pattern TYPES_DIFFER =
             Pattern.compile("(?s)Column types of query result and sink for '(.*?)' do not match\\.\\s*Cause: (.*?)\\s*"
                     + "Query schema:\\s*(.*?)\\s*Sink schema:\\s*(.*)");
-    private static final Pattern NEEDS_UPDATES = Pattern.compile(
-            "(?s)Table sink '(.*?)' doesn't support consuming (.*?) changes? which is produced by node (.*)");
-    private static final Pattern NO_TARGET = Pattern.compile("(?s)Cannot find table '(.*?)' in any of the catalogs.*");
 
-    private static final Pattern OTHER_KEY = Pattern.compile(
-            "(?s)The query has an upsert key that differs from the primary key of the sink table '(.*?)'\\. "
-                    + "Primary key: \\[(.*?)], upsert key: .*");
+    private static final Pattern NO_TARGET = Pattern.compile("(?s)Cannot find table '(.*?)' in any of the catalogs.*");
 
     private static final Pattern ENFORCED_KEY =
             Pattern.compile("(?s)Flink doesn't support ENFORCED mode for (PRIMARY KEY|UNIQUE) constraint.*");
@@ -66,8 +61,7 @@ final class ErrorTranslation {
         if (failure instanceof SqlError known) {
             return known;
         } else if (failure instanceof PlanningException refusal) {
-            return new QueryText(statement, declarations.values())
-                    .error(refusal.clause().keywords(), String.valueOf(refusal.getMessage()), refusal.hint(), failure);
+            return refused(refusal, statement);
         }
         List<String> messages = messages(failure);
         return SyntaxErrors.translate(messages, statement, failure)
@@ -77,8 +71,17 @@ final class ErrorTranslation {
                 .or(() -> extraAggregate(messages, statement, failure))
                 .or(() -> PlannerErrors.translate(messages, new QueryText(statement, declarations.values()), failure))
                 .or(() -> placed(messages, statement, failure))
-                .or(() -> TimeErrors.translate(messages, statement, failure))
                 .orElseGet(() -> unplaced(failure, messages, statement));
+    }
+
+    private SqlError refused(PlanningException refusal, SqlStatement statement) {
+        String reason = String.valueOf(refusal.getMessage());
+        Optional<SqlToken> place = refusal.clause() == PlanningException.Clause.INSERT
+                ? Optional.of(target(statement))
+                : refusal.column().flatMap(statement::identifier);
+        return place.map(token -> at(statement, token, reason, refusal.hint(), refusal))
+                .orElseGet(() -> new QueryText(statement, declarations.values())
+                        .error(refusal.clause().keywords(), reason, refusal.hint(), refusal));
     }
 
     /** The messages of the chain from the outside in, without Flink's prefixes. */
@@ -144,28 +147,6 @@ final class ErrorTranslation {
                 String reason = "The query does not fit table '" + lastPart(types.group(1)) + "': "
                         + withoutStop(types.group(2));
                 String hint = "The query returns " + types.group(3) + "; the table expects " + types.group(4) + ".";
-                return Optional.of(at(statement, target(statement), reason, hint, failure));
-            }
-            Matcher updates = NEEDS_UPDATES.matcher(message);
-            if (updates.matches()) {
-                String reason = "Table '" + lastPart(updates.group(1)) + "' does not accept " + updates.group(2)
-                        + " changes, but the query produces them in " + updates.group(3);
-                String hint = "Write to a table that keeps one row per key (PRIMARY KEY and 'connector' = "
-                        + "'upsert-kafka' or 'served'), or aggregate in windows, whose rows are final.";
-                return Optional.of(at(statement, target(statement), reason, hint, failure));
-            }
-            Matcher otherKey = OTHER_KEY.matcher(message);
-            if (otherKey.matches()) {
-                String reason = "The key of table '" + lastPart(otherKey.group(1)) + "' (" + otherKey.group(2)
-                        + ") may be the same in several rows of the query, which would overwrite each other";
-                String hint =
-                        "Add all columns that identify a row to the key, such as those of GROUP BY, or specify at the end of the"
-                                + " INSERT which row is kept: ON CONFLICT DO DEDUPLICATE (the last), DO NOTHING (the first)"
-                                + " or DO ERROR.";
-                if (statement.kind() == StatementKind.CREATE_TABLE_AS
-                        && statement.optionKey("connector").isEmpty()) {
-                    hint = "Remove the PRIMARY KEY: the table then gets a key that is unique.";
-                }
                 return Optional.of(at(statement, target(statement), reason, hint, failure));
             }
             Matcher noTarget = NO_TARGET.matcher(message);

@@ -4,7 +4,7 @@ import io.millrace.plan.PlanCorrection;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.catalog.LostOrder;
-import io.millrace.rewrite.AppliedCorrections;
+import io.millrace.rewrite.Rewrites;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
@@ -13,15 +13,14 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.table.api.ValidationException;
-import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.catalog.CatalogManager;
 import org.apache.flink.table.catalog.ContextResolvedModel;
 import org.apache.flink.table.catalog.ContextResolvedTable;
-import org.apache.flink.table.catalog.FunctionCatalog;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.catalog.UniqueConstraint;
 import org.apache.flink.table.catalog.UnresolvedIdentifier;
+import org.apache.flink.table.functions.FunctionDefinition;
 import org.apache.flink.table.functions.FunctionKind;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -70,13 +69,7 @@ final class FlinkCatalog implements Catalog {
             return Optional.empty();
         }
         try {
-            Object planner = ((TableEnvironmentImpl) flink).getPlanner();
-            FunctionCatalog functions = (FunctionCatalog)
-                    planner.getClass().getMethod("functionCatalog").invoke(planner);
-            return functions.lookupFunction(UnresolvedIdentifier.of(name)).map(function -> function.getDefinition()
-                    .getKind());
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("Flink's planner is not that of Flink 2.3", e);
+            return Rewrites.of(flink).function(flink, name).map(FunctionDefinition::getKind);
         } catch (ValidationException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }

@@ -6,7 +6,10 @@ import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.plan.Explain;
 import io.millrace.plan.Plan;
+import io.millrace.plan.SinkMarker;
 import io.millrace.plan.expression.ConstantEvaluator;
+import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.json.PlanWriter;
 import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.rewrite.Rewrites;
 import java.util.List;
@@ -30,21 +33,31 @@ public final class NativePlanner {
 
     private NativePlanner() {}
 
-    public static boolean isChosen(TableEnvironment environment) {
-        return environment.getConfig().get(OptimizerChoice.OPTION) == OptimizerChoice.MILLRACE;
-    }
-
     /**
+     * The plan as JSON, by the optimizer that {@link OptimizerChoice} chooses.
+     *
      * @param isMaintained the tables that must equal their query as time passes
      * @param stages see {@link Optimizer#optimize}
      * @throws PlanningException for a query that cannot be planned
      */
-    public static Plan plan(
+    public static String plan(
             TableEnvironment environment,
             StatementSet inserts,
             Predicate<ObjectIdentifier> isMaintained,
             BiConsumer<String, LogicalPlan> stages) {
-        return plan(environment, ((StatementSetImpl<?>) inserts).getOperations(), isMaintained, stages);
+        List<ModifyOperation> operations = ((StatementSetImpl<?>) inserts).getOperations();
+        return OptimizerChoice.choose(
+                environment.getConfig(),
+                () -> PlanWriter.write(plan(environment, operations, isMaintained, stages)),
+                reason -> flinkOnly(Rewrites.of(environment).flinkPlan(environment, operations), reason));
+    }
+
+    private static String flinkOnly(String planJson, String reason) {
+        CompiledPlanJson plan = CompiledPlanJson.parseExact(planJson);
+        plan.nodes().stream()
+                .filter(node -> !CompiledPlanJson.sinkTable(node).isMissingNode())
+                .forEach(sink -> SinkMarker.FLINK_ONLY.set(sink, reason));
+        return PlanNumbering.fromOne(plan.toJson());
     }
 
     private static Plan plan(
@@ -57,8 +70,16 @@ public final class NativePlanner {
                 Rewrites.of(environment).logicalPlan(environment, inserts, isMaintained, context), context, stages);
     }
 
-    /** The answer to {@code EXPLAIN}: the stages, and then the operators. */
+    /** The answer to {@code EXPLAIN}. */
     static String explain(TableEnvironmentImpl environment, ExplainOperation statement) {
+        return OptimizerChoice.choose(
+                environment.getConfig(),
+                () -> stagesAndOperators(environment, statement),
+                reason -> String.valueOf(
+                        environment.executeInternal(statement).collect().next().getField(0)));
+    }
+
+    private static String stagesAndOperators(TableEnvironmentImpl environment, ExplainOperation statement) {
         StringBuilder text = new StringBuilder();
         BiConsumer<String, LogicalPlan> stages = PlanPrinter.changedStages(text::append);
         Operation subject = statement.getChild() instanceof CreateTableASOperation create
@@ -71,7 +92,12 @@ public final class NativePlanner {
                     .addInsert(
                             CollectTableFactory.table(query.getResolvedSchema(), "explain"),
                             environment.createTable(query));
-            plan = plan(environment, shown, table -> false, stages);
+            boolean isMaintained = statement.getChild() instanceof CreateTableASOperation create
+                    && !create.getCreateTableOperation()
+                            .getCatalogTable()
+                            .getOptions()
+                            .containsKey("connector");
+            plan = plan(environment, ((StatementSetImpl<?>) shown).getOperations(), table -> isMaintained, stages);
         } else {
             plan = plan(
                     environment,

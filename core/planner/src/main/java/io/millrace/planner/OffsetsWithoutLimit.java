@@ -1,7 +1,6 @@
 package io.millrace.planner;
 
 import io.millrace.plan.PlanCorrection;
-import io.millrace.rewrite.AppliedCorrections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.flink.table.api.TableConfig;

@@ -65,21 +65,12 @@ final class PlanAnalysis {
             if (StructuredKeys.matterIn(plan)) {
                 settings.put(StructuredKeys.EVERYWHERE.key(), "true");
             }
-            if (!plan.isFinal() && SoundPlan.looksDecorrelated(plan)) {
-                settings.put(SoundPlan.DECORRELATED_BY_FLINK.key(), "false");
-                if (SoundPlan.wouldMatchNulls(plan)) {
-                    corrections.add(PlanCorrection.NULL_JOIN);
-                }
-            }
+
             if (retainsResults(plan)) {
                 settings.put(RetainedResults.OPTION.key(), "true");
                 corrections.add(PlanCorrection.RETRACTION);
             }
-            if (plan.nodes().stream().anyMatch(RisingRows::isClaimed)
-                    && forgetfulNodes(plan, true) != forgetfulNodes(plan, false)) {
-                settings.put(RisingRows.OPTION.key(), "true");
-                corrections.add(PlanCorrection.FALLING_ROW);
-            }
+
         } catch (PlanException | MillraceException e) {
             // The native engine cannot run this plan, and reports that itself.
         }
@@ -93,26 +84,15 @@ final class PlanAnalysis {
                         .isPresent();
     }
 
-    /** How many top-Ns and aggregates over updates keep only their best rows. */
-    private long forgetfulNodes(Plan plan, boolean checksRisingRows) {
-        return sound(plan, sink -> true, checksRisingRows).stream()
-                .flatMap(sound -> sound.plan().nodes().stream())
-                .filter(RisingRows::isClaimed)
-                .count();
-    }
-
     /** Empty if the native engine refuses the plan, which it reports itself. */
     Optional<SoundPlan> sound(Plan plan, Predicate<Sink> takesUpdates) {
-        return sound(plan, takesUpdates, true);
-    }
 
-    private Optional<SoundPlan> sound(Plan plan, Predicate<Sink> takesUpdates, boolean checksRisingRows) {
         Map<Integer, Set<RowKind>> kinds = new HashMap<>();
         Map<String, String> settings =
                 new HashMap<>(flink.getConfig().getConfiguration().toMap());
         settings.put(SoundPlan.DECORRELATED_BY_FLINK.key(), "false");
         settings.put(RetainedResults.OPTION.key(), "true");
-        settings.put(RisingRows.OPTION.key(), Boolean.toString(checksRisingRows));
+        settings.put(RisingRows.OPTION.key(), "true");
         try {
             return Optional.of(SoundPlan.of(
                     plan, scan -> kinds.computeIfAbsent(scan.id(), id -> rowKinds(scan)), takesUpdates, settings));

@@ -7,8 +7,6 @@ import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.json.CompiledPlanJson;
-import io.millrace.plan.json.PlanWriter;
-import io.millrace.rewrite.AppliedCorrections;
 import io.millrace.rewrite.Rewrites;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -75,7 +73,6 @@ final class PlanningEnvironment {
     /** All inserts that were validated so far; parsing them again for the plan would double its time. */
     private StatementSet inserts;
 
-    private boolean hasGroupingSets;
     private BiConsumer<String, LogicalPlan> stages = (name, plan) -> {};
 
     private PlanningEnvironment(TableEnvironmentInternal environment, PlannerOptions options, ClassLoader loader) {
@@ -112,8 +109,7 @@ final class PlanningEnvironment {
                     .getClassLoader()
                     .setPackageAssertionStatus("org.apache.calcite", false);
         }
-        Rewrites.of(environment).prepareOptimizer(environment);
-        NeighborTypes.correct(environment);
+        Rewrites.of(environment).prepareValidator(environment);
         return new PlanningEnvironment((TableEnvironmentInternal) environment, options, loader);
     }
 
@@ -141,19 +137,15 @@ final class PlanningEnvironment {
         // The translation of a query needs the columns of its files; a table gets its columns in Flink's dialect.
         boolean readsFiles = given.dialect() == SqlDialect.POSTGRES && given.kind() != StatementKind.CREATE_TABLE;
         SqlStatement statement = dialects.inFlink(readsFiles ? files.declare(given) : given);
-        if (!hasGroupingSets && GroupingSetKeys.isNeededFor(statement)) {
-            hasGroupingSets = true;
-            GroupingSetKeys.correct(environment);
-            EmptyGroupingSets.correct(environment);
-        }
+
         return RecursiveSyntax.rewrite(
                 recursions,
                 this::typeOf,
                 AggregateSyntax.rewrite(
                         environment,
                         extraAggregates,
-                        files.declare(
-                                NativePlanner.isChosen(environment) ? PrevSyntax.rewrite(statement) : statement)));
+                        files.declare(OptimizerChoice.choose(
+                                environment.getConfig(), () -> PrevSyntax.rewrite(statement), reason -> statement))));
     }
 
     private RowType typeOf(SqlStatement query) {
@@ -315,9 +307,7 @@ final class PlanningEnvironment {
                     && environment.getParser().parse(text).get(0) instanceof CreateTableOperation create) {
                 return environment.executeInternal(TransactionPrefix.addTo(create));
             }
-            return statement.kind() == StatementKind.EXPLAIN
-                    ? PlannerRules.withProgram(environment, null, () -> environment.executeSql(text))
-                    : environment.executeSql(text);
+            return environment.executeSql(text);
         } catch (Exception | LinkageError | AssertionError e) { // Flink lets a checked exception of its parser through.
             throw errors.translate(e, statement);
         }
@@ -406,7 +396,7 @@ final class PlanningEnvironment {
     PlannedScript compile(List<SqlStatement> statements) {
         String json;
         try {
-            json = PlanNumbering.fromOne(adjusted(plan(inserts)));
+            json = adjusted(plan(inserts));
         } catch (Exception
                 | LinkageError
                 | AssertionError e) { // Flink lets a checked exception of its JSON library through.
@@ -427,14 +417,12 @@ final class PlanningEnvironment {
         stages = observer;
     }
 
-    /** With Millrace's optimizer. */
-    String planNatively(StatementSet statements) {
-        return PlanWriter.write(NativePlanner.plan(
-                environment, statements, table -> maintained.containsKey(String.join(".", table.toList())), stages));
+    String plan(StatementSet statements) {
+        return NativePlanner.plan(
+                environment, statements, table -> maintained.containsKey(String.join(".", table.toList())), stages);
     }
 
-    /** With Millrace's optimizer. */
-    String explainNatively(SqlStatement statement) {
+    String explain(SqlStatement statement) {
         try {
             return NativePlanner.explain((TableEnvironmentImpl) environment, (ExplainOperation) environment
                     .getParser()
@@ -443,12 +431,6 @@ final class PlanningEnvironment {
         } catch (Exception | LinkageError | AssertionError e) { // As above.
             throw errors.translate(e, statement);
         }
-    }
-
-    private String plan(StatementSet statements) throws Exception {
-        return NativePlanner.isChosen(environment)
-                ? planNatively(statements)
-                : WindowKeys.compile(environment, configuration(), statements);
     }
 
     private List<SqlWarning> warnings(List<SqlStatement> statements, String planJson, PlannedScript planned) {
@@ -491,7 +473,7 @@ final class PlanningEnvironment {
                 identity.adjust(node);
             }
         }
-        return plan.toJson();
+        return plan.toPrettyJson();
     }
 
     PlannedScript planned(String compiled, List<PlannedScript.Insert> places, List<SqlFile> files) {

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.TableConfig;
@@ -47,19 +46,6 @@ final class Settings {
         Map<String, String> all = new LinkedHashMap<>(configuration);
         all.putAll(FIXED);
         return all;
-    }
-
-    /** Makes a plan with another value of an option. */
-    static <T> String with(TableEnvironment environment, ConfigOption<T> option, T value, Supplier<String> plan) {
-        TableConfig config = environment.getConfig();
-        T before = config.get(option);
-        config.set(option, value);
-        try {
-            return plan.get();
-        } finally {
-            // Not removed: what was set for a plan stays behind in the configuration below this one.
-            config.set(option, before);
-        }
     }
 
     /** Every option in force, by key. */

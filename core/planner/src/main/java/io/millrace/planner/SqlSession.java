@@ -7,6 +7,8 @@ import io.millrace.data.Secrets;
 import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.collect.CollectTableFactory;
+import io.millrace.rewrite.OuterOrder;
+import io.millrace.rewrite.Rewrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -118,10 +120,10 @@ public final class SqlSession {
                 environment.reset(statement);
                 return new SqlResult.Done();
             }
-            case EXPLAIN, SHOW, DESCRIBE -> {
-                if (statement.kind() == StatementKind.EXPLAIN && NativePlanner.isChosen(environment.flink())) {
-                    return new SqlResult.Text(environment.explainNatively(statement));
-                }
+            case EXPLAIN -> {
+                return withoutSecrets(environment.explain(statement));
+            }
+            case SHOW, DESCRIBE -> {
                 SqlResult result = show(environment.execute(statement));
                 return files.size() == 1 && result instanceof SqlResult.Rows rows
                         ? new SqlResult.Rows(
@@ -153,10 +155,11 @@ public final class SqlSession {
         result.collect().forEachRemaining(row -> rows.add(values(row)));
         boolean isText =
                 columns.size() == 1 && rows.size() == 1 && rows.get(0).get(0).indexOf('\n') >= 0;
-        return isText
-                ? new SqlResult.Text(SecretOptions.hideInHints(
-                        SecretOptions.hideInSql(Secrets.hide(rows.get(0).get(0)))))
-                : new SqlResult.Rows(columns, rows);
+        return isText ? withoutSecrets(rows.get(0).get(0)) : new SqlResult.Rows(columns, rows);
+    }
+
+    private static SqlResult withoutSecrets(String text) {
+        return new SqlResult.Text(SecretOptions.hideInHints(SecretOptions.hideInSql(Secrets.hide(text))));
     }
 
     private static List<String> values(Row row) {
@@ -238,22 +241,17 @@ public final class SqlSession {
             List<PlannedTable.Column> columns = query.getResolvedSchema().getColumns().stream()
                     .map(PlannedTables::describe)
                     .toList();
-            OuterOrder outer = OuterOrder.of(flink, query);
+            OuterOrder outer = Rewrites.of(flink).outerOrder(flink, query);
             Table taken = isSorted ? outer.query() : query;
             // Not a temporary table: a plan holds only the name of one, so it could not be loaded elsewhere.
             flink.createTable(path, CollectTableFactory.table(nullable(taken.getResolvedSchema()), collection));
-            String json = untilNow(PlanNumbering.fromOne(
-                    NativePlanner.isChosen(flink)
-                            ? environment.planNatively(
-                                    flink.createStatementSet().addInsert(path, taken))
-                            : JoinOrder.plan(flink, environment.configuration(), () -> taken.insertInto(path)
-                                    .compilePlan())));
+            String json = untilNow(environment.plan(flink.createStatementSet().addInsert(path, taken)));
             return new PlannedQuery(
                     environment.planned(json, List.of(), List.of()),
                     collection,
                     columns,
                     changes(json),
-                    isSorted ? outer.order() : List.of(),
+                    isSorted ? sortColumns(outer) : List.of(),
                     outer.limit());
         } catch (Exception
                 | LinkageError
@@ -262,6 +260,18 @@ public final class SqlSession {
         } finally {
             flink.dropTable(path, true);
         }
+    }
+
+    private static List<PlannedQuery.SortColumn> sortColumns(OuterOrder outer) {
+        ResolvedSchema schema = outer.query().getResolvedSchema();
+        return outer.order().stream()
+                .map(key -> new PlannedQuery.SortColumn(
+                        key.index(),
+                        PlannedTables.describe(schema.getColumns().get(key.index()))
+                                .type(),
+                        !key.isAscending(),
+                        key.nullIsLast()))
+                .toList();
     }
 
     /** A result has no constraints: the grand total of no rows is NULL even where Flink has derived {@code NOT NULL}. */

@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import io.millrace.rewrite.Rewrites;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -98,7 +99,7 @@ final class StatementText {
 
     private static boolean isValid(TableEnvironmentInternal environment, SqlStatement statement) {
         return queryInPlace(statement)
-                .flatMap(query -> ValidatedQuery.text(environment, query))
+                .flatMap(query -> Rewrites.of(environment).validatedText(environment, query))
                 .isPresent();
     }
 
@@ -115,9 +116,9 @@ final class StatementText {
 
     /** Empty if no clause needs it, or if the query is invalid: planning the original text then reports the error at its position. */
     private static Optional<String> withQualifyRewritten(TableEnvironmentInternal environment, String query) {
-        return ValidatedQuery.text(environment, query)
-                .flatMap(validated ->
-                        Optional.of(QualifyClauses.rewrite(validated)).filter(text -> !text.equals(validated)));
+        return Rewrites.of(environment).validatedText(environment, query).flatMap(validated -> Optional.of(
+                        QualifyClauses.rewrite(validated))
+                .filter(text -> !text.equals(validated)));
     }
 
     private static String text(SqlStatement statement, int from, int to) {

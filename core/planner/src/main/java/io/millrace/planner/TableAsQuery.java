@@ -4,9 +4,7 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Sort;
 import io.millrace.plan.changelog.ConstantColumns;
-import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.changelog.UniqueKeys;
-import io.millrace.plan.json.PlanWriter;
 import io.millrace.planner.collect.CollectTableFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -170,16 +168,13 @@ final class TableAsQuery {
             return create(unsorted.get().withoutClause(), unsorted.get());
         }
         RowIdentity identity = RowIdentity.of(plan, trial, declaredKey, statement, analysis);
-        boolean hasGrandTotal = !plan.isFinal() && SoundPlan.hasGrandTotal(plan);
+
         RowType derived = plan.roots().get(0).outputType();
 
         Map<String, DataType> columns = new LinkedHashMap<>();
         for (Column column : table.getResolvedSchema().getColumns()) {
             DataType type = DataTypeUtils.removeTimeAttribute(column.getDataType());
-            boolean isRelaxed = (hasGrandTotal
-                            || (plan.isFinal()
-                                    && derived.getTypeAt(columns.size()).isNullable()))
-                    && !declaredKey.contains(columns.size());
+            boolean isRelaxed = derived.getTypeAt(columns.size()).isNullable() && !declaredKey.contains(columns.size());
             columns.put(names.get(columns.size()), isRelaxed ? type.nullable() : type);
         }
         List<String> key =
@@ -295,13 +290,8 @@ final class TableAsQuery {
     private String trialPlan(Table query) throws Exception {
         flink.createTable(TRIAL, CollectTableFactory.table(query.getResolvedSchema(), TRIAL));
         try {
-            return NativePlanner.isChosen(flink)
-                    ? PlanWriter.write(NativePlanner.plan(
-                            flink,
-                            flink.createStatementSet().addInsert(TRIAL, query),
-                            table -> true,
-                            (name, stage) -> {}))
-                    : PlannerRules.plan(flink, () -> query.insertInto(TRIAL).compilePlan());
+            return NativePlanner.plan(
+                    flink, flink.createStatementSet().addInsert(TRIAL, query), table -> true, (name, stage) -> {});
         } finally {
             flink.dropTable(TRIAL, true);
         }

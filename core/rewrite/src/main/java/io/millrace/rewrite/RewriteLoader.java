@@ -24,7 +24,7 @@ final class RewriteLoader extends ClassLoader {
         return LOADED.computeIfAbsent(planner, parent -> {
             try {
                 return new RewriteLoader(parent)
-                        .loadClass(PACKAGE + "OptimizerSteps")
+                        .loadClass(PACKAGE + "PlannerAccess")
                         .asSubclass(Rewrites.class)
                         .getConstructor()
                         .newInstance();

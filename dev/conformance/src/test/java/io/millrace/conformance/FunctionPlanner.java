@@ -4,7 +4,7 @@ import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.OnOverflow;
 import io.millrace.plan.Plan;
 import io.millrace.plan.json.PlanReader;
-import io.millrace.planner.OptimizerChoice;
+import io.millrace.rewrite.Rewrites;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,7 +54,7 @@ final class FunctionPlanner {
     FunctionPlanner(Configuration configuration) {
         environment = TableEnvironment.create(EnvironmentSettings.newInstance().build());
         environment.getConfig().addConfiguration(configuration);
-        environment.getConfig().set(OptimizerChoice.OPTION, TestedOptimizer.CHOICE);
+        Rewrites.of(environment).prepareValidator(environment);
         environment.getConfig().set(OnOverflow.OPTION, OnOverflow.WRAP); // as Flink does
         RelOptPlanner planner = ((PlannerBase) ((TableEnvironmentImpl) environment).getPlanner())
                 .createRelBuilder()

@@ -7,12 +7,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.OnError;
 import io.millrace.plan.OnOverflow;
-import io.millrace.plan.Plan;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.json.PlanWriter;
 import io.millrace.planner.NativePlanner;
-import io.millrace.planner.OptimizerChoice;
-import io.millrace.planner.PlanJson;
+import io.millrace.rewrite.Rewrites;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,14 +120,9 @@ final class ProgramCompiler {
         return environment.createStatementSet().addInsert(RESULT_TABLE, query);
     }
 
-    /** The plan by the optimizer that the environment names. */
     static String json(TableEnvironment environment, StatementSet inserts) {
-        if (!NativePlanner.isChosen(environment)) {
-            return PlanJson.of(environment, inserts.compilePlan());
-        }
-        Plan plan = NativePlanner.plan(environment, inserts, table -> false, (name, stage) -> {});
-        String json = PlanWriter.write(plan);
-        if (!PlanReader.read(json).equals(plan)) {
+        String json = NativePlanner.plan(environment, inserts, table -> false, (name, stage) -> {});
+        if (!PlanWriter.write(PlanReader.read(json)).equals(json)) {
             throw new IllegalStateException("The plan changes when it is stored");
         }
         return json;
@@ -140,7 +133,7 @@ final class ProgramCompiler {
         TableEnvironment environment = TableEnvironment.create(EnvironmentSettings.inStreamingMode());
         environment.getConfig().addConfiguration(program.defaults());
         environment.getConfig().set(OnError.OPTION, OnError.FAIL); // as Flink does
-        environment.getConfig().set(OptimizerChoice.OPTION, TestedOptimizer.CHOICE);
+        Rewrites.of(environment).prepareValidator(environment);
         environment.getConfig().set(OnOverflow.OPTION, OnOverflow.WRAP);
         for (TestStep step : program.setupSteps()) {
             setUp(environment, step);
@@ -201,9 +194,6 @@ final class ProgramCompiler {
         } else if (step instanceof FunctionTestStep function) {
             function.apply(environment);
         } else if (step instanceof TemporalFunctionTestStep function) {
-            environment
-                    .getConfig()
-                    .set(OptimizerChoice.OPTION, OptimizerChoice.FLINK); // SQL cannot define such a function
 
             function.apply(environment);
         } else if (step instanceof ModelTestStep model) {
@@ -268,7 +258,7 @@ final class ProgramCompiler {
                         .createStatementSet()
                         .addInsert(
                                 sinkName(api),
-                                NativePlanner.isChosen(environment) && hasApiNodes(table.getQueryOperation())
+                                hasApiNodes(table.getQueryOperation())
                                         ? environment.sqlQuery(table.getQueryOperation()
                                                 .asSerializableString(DefaultSqlFactory.INSTANCE))
                                         : table);

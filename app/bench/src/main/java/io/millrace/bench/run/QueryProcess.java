@@ -53,9 +53,8 @@ public final class QueryProcess {
 
     static PlannedScript plan(QueryRun run, Script script) {
         Map<String, String> configuration = new HashMap<>(run.engine().configuration());
-        String optimizer = System.getProperty(OptimizerChoice.OPTION.key());
-        if (optimizer != null && !run.engine().isFlink()) {
-            configuration.put(OptimizerChoice.OPTION.key(), optimizer);
+        if (run.engine().isFlink()) {
+            configuration.put(OptimizerChoice.OPTION.key(), OptimizerChoice.FLINK.toString());
         }
         if (run.lasting() != null && run.engine() != BenchEngine.NATIVE) {
             configuration.put("execution.checkpointing.interval", FLINK_COMMITS);

@@ -11,8 +11,8 @@ import io.millrace.optimizer.PlanPrinter;
 import io.millrace.plan.Explain;
 import io.millrace.plan.Plan;
 import io.millrace.plan.SinkMarker;
+import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
-import io.millrace.planner.OptimizerChoice;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlSession;
@@ -39,10 +39,7 @@ final class ExplainCommand implements Callable<Integer> {
     @Mixin
     private ScriptOptions script = new ScriptOptions();
 
-    @Option(
-            names = "--stages",
-            description =
-                    "Also show the logical plan after each pass that changes it. Needs SET 'millrace.optimizer' = 'millrace'.")
+    @Option(names = "--stages", description = "Also show the logical plan after each pass that changes it.")
     private boolean showsStages;
 
     @Override
@@ -58,13 +55,12 @@ final class ExplainCommand implements Callable<Integer> {
                     ? plans(read, session(runtime, places))
                     : List.of(StandaloneScript.planAsServed(read, runtime::plan))) {
                 if (showsStages
-                        && !OptimizerChoice.MILLRACE
-                                .toString()
-                                .equalsIgnoreCase(planned.configuration().get(OptimizerChoice.OPTION.key()))) {
+                        && CompiledPlanJson.parse(planned.planJson()).nodes().stream()
+                                .anyMatch(SinkMarker.FLINK_ONLY::isOn)) {
                     throw new MillraceException(
                             ErrorCode.USAGE,
                             "--stages shows the passes of Millrace's optimizer, but Flink's plans this SQL",
-                            "Begin it with SET 'millrace.optimizer' = 'millrace';",
+                            "Without --stages, the plan says why.",
                             null);
                 }
                 explain(planned, runtime);
@@ -126,9 +122,7 @@ final class ExplainCommand implements Callable<Integer> {
 
     private static String verdict(List<NodeCoverage> coverage) {
         long missing = coverage.stream().filter(node -> !node.isNative()).count();
-        if (missing > 0 && coverage.stream().map(NodeCoverage::node).anyMatch(SinkMarker.FINAL_PLAN::isOn)) {
-            return "Neither engine runs this plan. Flink may, with SET 'millrace.optimizer' = 'flink'.";
-        }
+
         return missing == 0
                 ? "The native engine runs this plan."
                 : "Flink runs this plan, in this process: the native engine does not support " + missing + " of its "

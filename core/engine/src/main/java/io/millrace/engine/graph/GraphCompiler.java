@@ -15,6 +15,7 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Recursion;
 import io.millrace.plan.Sink;
+import io.millrace.plan.SinkMarker;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.Union;
 import io.millrace.plan.Values;
@@ -241,6 +242,9 @@ public final class GraphCompiler implements AutoCloseable {
             }
         } else if (node instanceof Values values) {
             return new Prepared(new ValuesSource(values), List.of(), null);
+        } else if (SinkMarker.FLINK_ONLY.isOn(node)) {
+            throw new NotNativeException(
+                    Objects.requireNonNull(node.configuration().get(SinkMarker.FLINK_ONLY.key())));
         } else if (node instanceof Sink sink) {
             PlanNode input = plan.node(sink.inputs().get(0).sourceId());
             return new Prepared(null, table.beforeSink(sink), connectors.createSink(Tables.sinkRequest(sink, input)));

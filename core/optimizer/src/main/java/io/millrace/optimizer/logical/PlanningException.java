@@ -1,6 +1,8 @@
 package io.millrace.optimizer.logical;
 
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A valid query that cannot be planned. */
 public final class PlanningException extends RuntimeException {
@@ -16,6 +18,10 @@ public final class PlanningException extends RuntimeException {
         MATCH("MATCH_RECOGNIZE"),
         TABLE_FUNCTION("ML_PREDICT", "VECTOR_SEARCH", "LATERAL", "UNNEST", "FROM"),
         INSERT("INSERT"),
+        WINDOW_SIZE("INTERVAL"),
+        MONTHS("MONTH", "YEAR"),
+        ALL_ROWS("ALL"),
+        COUNT("COUNT"),
         SAMPLE("TABLESAMPLE"),
         COLLECTION("ARRAY", "MAP", "MULTISET"),
         NEIGHBOR("LAG", "LEAD");
@@ -33,9 +39,16 @@ public final class PlanningException extends RuntimeException {
 
     private final Clause clause;
     private final String hint;
+    private final @Nullable String column;
 
     public PlanningException(Clause clause, String reason, String hint) {
+        this(clause, null, reason, hint);
+    }
+
+    /** @param column the name of the column that it is about */
+    public PlanningException(Clause clause, @Nullable String column, String reason, String hint) {
         super(reason);
+        this.column = column;
         this.clause = clause;
         this.hint = hint;
     }
@@ -46,5 +59,9 @@ public final class PlanningException extends RuntimeException {
 
     public String hint() {
         return hint;
+    }
+
+    public Optional<String> column() {
+        return Optional.ofNullable(column);
     }
 }

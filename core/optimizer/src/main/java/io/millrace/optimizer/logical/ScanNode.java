@@ -5,9 +5,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.plan.spec.CatalogTable;
 import java.util.List;
-import java.util.Set;
+import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.table.connector.source.DynamicTableSource;
+import org.apache.flink.table.connector.source.ScanTableSource;
 import org.apache.flink.table.types.logical.RowType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads some columns of a table.
@@ -16,22 +19,23 @@ import org.apache.flink.table.types.logical.RowType;
  */
 public record ScanNode(Source source, List<Column> columns, List<Integer> positions) implements LogicalNode {
 
-    /** What a connector can do for the query. */
-    public enum Pushdown {
-        PROJECTION,
-        FILTER,
-        LIMIT,
-        WATERMARK,
-        SOURCE_WATERMARK
-    }
-
-    /** @param rowType the physical columns, followed by one for each metadata key */
+    /**
+     * @param rowType the physical columns, followed by one for each metadata key
+     * @param connector is only asked what it can do, and never changed
+     * @param catalog lists the partitions if the connector does not
+     */
     public record Source(
             CatalogTable table,
             RowType rowType,
             List<String> metadataKeys,
-            ChangelogMode changes,
-            Set<Pushdown> pushdowns) {
+            DynamicTableSource connector,
+            @Nullable Catalog catalog) {
+        public ChangelogMode changes() {
+            return connector instanceof ScanTableSource scanned
+                    ? scanned.getChangelogMode()
+                    : ChangelogMode.insertOnly();
+        }
+
         public CatalogTable.Definition definition() {
             return requireNonNull(table.definition());
         }

@@ -91,8 +91,11 @@ record RowStream(Draft operator, List<Column> columns, StreamTraits traits) {
         if (!traits.isInsertOnly()) {
             throw new PlanningException(
                     clause,
-                    reader + " needs append-only input, but these rows can be updated or deleted",
-                    "Apply it to the events, before any aggregate, outer join or top-N.");
+                    reader + " cannot read rows that change",
+                    "It takes only tables whose rows are never updated or deleted, such as topics of events. "
+                            + (clause == PlanningException.Clause.MATCH
+                                    ? "Over changing rows, compare neighbors with LAG and LEAD."
+                                    : "Apply it before the join or aggregate."));
         }
         return this;
     }
@@ -102,8 +105,11 @@ record RowStream(Draft operator, List<Column> columns, StreamTraits traits) {
         if (!isTime(column)) {
             throw new PlanningException(
                     clause,
-                    reader + " needs a time attribute, but '" + column.name() + "' is an ordinary column here",
-                    "Declare a WATERMARK for it, and select it unchanged. A join or an aggregate without a time bound makes it an ordinary timestamp.");
+                    column.name(),
+                    "Column '" + column.name() + "' has no watermark here, and " + reader + " needs one",
+                    "Declare it among the columns of the table: WATERMARK FOR `" + column.name() + "` AS `"
+                            + column.name()
+                            + "` - INTERVAL '5' SECOND, if rows come up to 5 seconds late. Expressions, joins and GROUP BY in between do not pass it on.");
         }
     }
 }

@@ -36,6 +36,11 @@ import java.util.Set;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.config.ExecutionConfigOptions;
 import org.apache.flink.table.api.config.OptimizerConfigOptions;
+import org.apache.flink.table.connector.source.abilities.SupportsFilterPushDown;
+import org.apache.flink.table.connector.source.abilities.SupportsLimitPushDown;
+import org.apache.flink.table.connector.source.abilities.SupportsProjectionPushDown;
+import org.apache.flink.table.connector.source.abilities.SupportsSourceWatermark;
+import org.apache.flink.table.connector.source.abilities.SupportsWatermarkPushDown;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.TimestampKind;
@@ -59,7 +64,7 @@ final class Scans {
         int physical = whole.getFieldCount() - source.metadataKeys().size();
         List<Integer> produced = matching(
                 range(whole.getFieldCount()),
-                i -> !source.pushdowns().contains(ScanNode.Pushdown.PROJECTION)
+                i -> !(source.connector() instanceof SupportsProjectionPushDown)
                         || i >= physical
                         || scan.positions().contains(i)
                         || (i == 0 && scan.positions().stream().allMatch(position -> position >= physical)));
@@ -89,7 +94,7 @@ final class Scans {
         Set<Integer> physical = Column.ids(projection.columns.subList(
                 0, projection.columns.size() - source.metadataKeys().size()));
         List<Expression> offered = matching(conjuncts(condition), test -> readsOnly(test, physical) && isSimple(test));
-        if (isInsertOnly && !offered.isEmpty() && source.pushdowns().contains(ScanNode.Pushdown.FILTER)) {
+        if (isInsertOnly && !offered.isEmpty() && source.connector() instanceof SupportsFilterPushDown) {
             abilities.add(
                     0,
                     new Ability.FilterPushDown(map(
@@ -97,7 +102,7 @@ final class Scans {
                             test -> InputColumns.moved(
                                     test, id -> scan.positions().get(RowStream.position(scan.columns(), id))))));
         }
-        if (isInsertOnly && limit < Long.MAX_VALUE && source.pushdowns().contains(ScanNode.Pushdown.LIMIT)) {
+        if (isInsertOnly && limit < Long.MAX_VALUE && source.connector() instanceof SupportsLimitPushDown) {
             abilities.add(new Ability.LimitPushDown(limit));
         }
         return read(scan, projection.columns, abilities);
@@ -138,9 +143,9 @@ final class Scans {
         boolean isOfSource = operator(node.watermark()).equals("SOURCE_WATERMARK");
         if (project.input() instanceof ScanNode scan
                 && !lowering.context.effects().isVolatile(time)
-                && scan.source()
-                        .pushdowns()
-                        .contains(isOfSource ? ScanNode.Pushdown.SOURCE_WATERMARK : ScanNode.Pushdown.WATERMARK)) {
+                && (isOfSource
+                        ? scan.source().connector() instanceof SupportsSourceWatermark
+                        : scan.source().connector() instanceof SupportsWatermarkPushDown)) {
             Projection projection = projection(scan);
             List<Column> columns = time instanceof InputReference reference
                     ? withEventTime(projection.columns, reference.index())

@@ -14,6 +14,7 @@ import io.millrace.optimizer.logical.LookupJoinNode;
 import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.logical.SharedNode;
+import io.millrace.plan.Calc;
 import io.millrace.plan.Sink;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.Union;
@@ -169,12 +170,7 @@ final class Sinks {
                 .map(goal -> lowering.lower(node.input(), goal))
                 .filter(each -> takes(target, each.traits()))
                 .findFirst()
-                .orElseThrow(
-                        () -> new PlanningException(
-                                PlanningException.Clause.INSERT,
-                                "The query updates or deletes rows, but table '" + target.name()
-                                        + "' cannot take such changes",
-                                "Write to a table with a PRIMARY KEY, such as a materialized view or 'upsert-kafka', or aggregate by time windows, whose rows are final."));
+                .orElseThrow(() -> unwantedChanges(target, lowering.lower(node.input(), Goal.PLAIN)));
         RowStream named = lowering.calcs.select(
                 rows,
                 node.operands(),
@@ -182,6 +178,23 @@ final class Sinks {
         // A table has one event time. The last is that of the window, if there is one.
         List<Column> times = matching(named.columns(), column -> named.timeKind(column) == TimestampKind.ROWTIME);
         return lowering.calcs.ordinary(named, column -> times.isEmpty() || !column.equals(times.get(times.size() - 1)));
+    }
+
+    private static PlanningException unwantedChanges(InsertNode.Target target, RowStream rows) {
+        StreamTraits traits = rows.traits();
+        String kinds = !traits.updates() ? "delete" : traits.deletes() ? "update and delete" : "update";
+        return new PlanningException(
+                PlanningException.Clause.INSERT,
+                "Table '" + target.name() + "' does not accept " + kinds + " changes, but the query produces them in "
+                        + origin(rows.operator()).prototype.description(),
+                "Write to a table that keeps one row per key (PRIMARY KEY and 'connector' = 'upsert-kafka' or 'served'), or aggregate in windows, whose rows are final.");
+    }
+
+    /** The last operator that does more than pass changes on. */
+    private static Draft origin(Draft operator) {
+        return operator.prototype instanceof Calc
+                ? origin(operator.inputs.get(0).from())
+                : operator;
     }
 
     private static ChangelogMode accepted(InsertNode.Target target, StreamTraits traits) {
@@ -203,9 +216,12 @@ final class Sinks {
                 && settings.get(ExecutionConfigOptions.TABLE_EXEC_SINK_REQUIRE_ON_CONFLICT)) {
             throw new PlanningException(
                     PlanningException.Clause.INSERT,
-                    "Several rows of the query can have the same primary key " + map(target.key(), target.names()::get)
-                            + " of table '" + target.name() + "'",
-                    "Make the key that of the query, or end the INSERT with ON CONFLICT DO DEDUPLICATE, DO NOTHING or DO ERROR.");
+                    "The key of table '" + target.name() + "' ("
+                            + String.join(", ", map(target.key(), target.names()::get))
+                            + ") may be the same in several rows of the query, which would overwrite each other",
+                    target.isMaintained()
+                            ? "Remove the PRIMARY KEY: the table then gets a key that is unique."
+                            : "Add all columns that identify a row to the key, such as those of GROUP BY, or specify at the end of the INSERT which row is kept: ON CONFLICT DO DEDUPLICATE (the last), DO NOTHING (the first) or DO ERROR.");
         }
         return !traits.isInsertOnly()
                 || !("DEDUPLICATE".equals(target.onConflict()) || (isUnique && target.onConflict() == null));

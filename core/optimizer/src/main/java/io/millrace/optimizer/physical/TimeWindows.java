@@ -61,7 +61,7 @@ final class TimeWindows {
 
     private RowStream input(TimeWindowNode node) {
         RowStream input = lowering.lower(node.input(), Goal.APPEND_ONLY);
-        input.requireTime(node.time(), PlanningException.Clause.TIME_WINDOW, "A time window");
+        input.requireTime(node.time(), PlanningException.Clause.TIME_WINDOW, "a window");
         return input;
     }
 

@@ -82,7 +82,7 @@ final class ScalarImport {
     }
 
     /** The exact converter lacks this type (FLINK-40255). */
-    private static boolean hasVariant(@Nullable RelDataType type) {
+    static boolean hasVariant(@Nullable RelDataType type) {
         return type != null
                 && (type.getSqlTypeName() == SqlTypeName.VARIANT
                         || hasVariant(type.getComponentType())

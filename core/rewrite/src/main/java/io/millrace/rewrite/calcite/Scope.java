@@ -1,6 +1,6 @@
 package io.millrace.rewrite.calcite;
 
-import io.millrace.rewrite.UnsupportedSubqueryException;
+import io.millrace.optimizer.logical.PlanningException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +13,7 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.rex.RexCorrelVariable;
 import org.apache.calcite.rex.RexFieldAccess;
+import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,11 +34,6 @@ final class Scope {
         this.node = node;
         this.variables = new HashSet<>(node.getVariablesSet());
         this.declaresVariables = declaresVariables || !variables.isEmpty();
-    }
-
-    /** Complete for the subqueries that have been visited. */
-    OuterRow row() {
-        return new OuterRow(Set.copyOf(variables));
     }
 
     /** Assigns the variable of a column to the one scope that it belongs to. */
@@ -65,8 +61,10 @@ final class Scope {
         return candidates.get(0);
     }
 
-    private static UnsupportedSubqueryException unresolved() {
-        return new UnsupportedSubqueryException(
+    private static PlanningException unresolved() {
+        return new PlanningException(
+                PlanningException.Clause.SUBQUERY,
+                "A subquery of this form is not supported here",
                 "The planner cannot tell which outer query a column belongs to. Select the subquery in a derived table, and use that column.");
     }
 
@@ -79,11 +77,18 @@ final class Scope {
     }
 
     private boolean beginsWith(RelDataType type, int columns) {
-        Expressions rex = new Expressions(node);
+
         List<RelDataTypeField> own = rowType().getFieldList();
         return columns <= own.size()
                 && IntStream.range(0, columns)
-                        .allMatch(i -> rex.isSameType(
+                        .allMatch(i -> isSameType(
                                 own.get(i).getType(), type.getFieldList().get(i).getType()));
+    }
+
+    /** Whether the types differ at most in nullability, or in being a time attribute. */
+    private boolean isSameType(RelDataType one, RelDataType other) {
+        return SqlTypeUtil.isTimestamp(one)
+                ? one.getSqlTypeName() == other.getSqlTypeName() && one.getPrecision() == other.getPrecision()
+                : SqlTypeUtil.equalSansNullability(node.getCluster().getTypeFactory(), one, other);
     }
 }

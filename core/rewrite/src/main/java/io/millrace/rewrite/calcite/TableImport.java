@@ -23,12 +23,12 @@ import io.millrace.plan.spec.SinkAbility;
 import io.millrace.plan.spec.SinkTable;
 import io.millrace.plan.spec.TableColumn;
 import io.millrace.plan.spec.WatermarkDeclaration;
+import io.millrace.rewrite.FlinkOnlyException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,15 +42,9 @@ import org.apache.flink.table.catalog.Column.MetadataColumn;
 import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.catalog.ResolvedSchema;
-import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.sink.abilities.SupportsWritingMetadata;
 import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.connector.source.ScanTableSource;
-import org.apache.flink.table.connector.source.abilities.SupportsFilterPushDown;
-import org.apache.flink.table.connector.source.abilities.SupportsLimitPushDown;
-import org.apache.flink.table.connector.source.abilities.SupportsProjectionPushDown;
-import org.apache.flink.table.connector.source.abilities.SupportsSourceWatermark;
-import org.apache.flink.table.connector.source.abilities.SupportsWatermarkPushDown;
 import org.apache.flink.table.expressions.DefaultSqlFactory;
 import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.planner.connectors.DynamicSinkUtils;
@@ -74,7 +68,7 @@ final class TableImport {
     private record Shared(SharedNode.Definition definition, List<Column> fields) {}
 
     private final TreeImport trees;
-    private final Map<ScanNode.Source, Shared> shared = new HashMap<>();
+    private final Map<CatalogTable, Shared> shared = new HashMap<>();
 
     TableImport(TreeImport trees) {
         this.trees = trees;
@@ -83,7 +77,8 @@ final class TableImport {
     static TableSourceTable table(TableScan scan) {
         TableSourceTable table = scan.getTable().unwrap(TableSourceTable.class);
         if (table == null) {
-            throw TreeImport.unsupported(scan);
+            throw new FlinkOnlyException("the legacy connector of table "
+                    + String.join(".", scan.getTable().getQualifiedName()));
         }
         return table;
     }
@@ -99,7 +94,7 @@ final class TableImport {
                     "Table '" + source.table().displayName() + "' can only be looked up",
                     "Join it with FOR SYSTEM_TIME AS OF a processing time.");
         }
-        if (!shared.containsKey(source)
+        if (!shared.containsKey(source.table())
                 || !trees.context.settings().get(OptimizerConfigOptions.TABLE_OPTIMIZER_REUSE_SOURCE_ENABLED)) {
             Imported rows = stored(node);
             ResolvedSchema schema = table.contextResolvedTable().getResolvedSchema();
@@ -108,7 +103,7 @@ final class TableImport {
             List<Column> key = rows.at(
                     map(source.definition().primaryKey(), node.getRowType().getFieldNames()::indexOf));
             shared.put(
-                    source,
+                    source.table(),
                     new Shared(
                             new SharedNode.Definition(
                                     upserts
@@ -119,7 +114,7 @@ final class TableImport {
                                             : rows.node()),
                             rows.columns()));
         }
-        Shared known = requireNonNull(shared.get(source));
+        Shared known = requireNonNull(shared.get(source.table()));
         return new Imported(new SharedNode(known.definition, trees.context.copies(known.fields), known.fields));
     }
 
@@ -151,14 +146,7 @@ final class TableImport {
                 .flatMap(spec ->
                         spec instanceof ReadingMetadataSpec reading ? reading.getMetadataKeys().stream() : Stream.of())
                 .toList();
-        List<ScanNode.Pushdown> pushdowns =
-                matching(List.of(ScanNode.Pushdown.values()), pushdown -> switch (pushdown) {
-                    case PROJECTION -> connector instanceof SupportsProjectionPushDown;
-                    case FILTER -> connector instanceof SupportsFilterPushDown;
-                    case LIMIT -> connector instanceof SupportsLimitPushDown;
-                    case WATERMARK -> connector instanceof SupportsWatermarkPushDown;
-                    case SOURCE_WATERMARK -> connector instanceof SupportsSourceWatermark;
-                });
+
         RowType rowType = new RowType(map(
                 table.getRowType().getFieldList(),
                 field -> new RowType.RowField(field.getName(), trees.scalars.type(field.getType()))));
@@ -166,8 +154,8 @@ final class TableImport {
                 catalogTable(table.contextResolvedTable()),
                 rowType,
                 metadata,
-                connector instanceof ScanTableSource scanned ? scanned.getChangelogMode() : ChangelogMode.insertOnly(),
-                Set.copyOf(pushdowns));
+                connector,
+                table.contextResolvedTable().getCatalog().orElse(null));
     }
 
     @SuppressWarnings("deprecation") // Nothing else has the column list of the INSERT.
@@ -218,7 +206,7 @@ final class TableImport {
                                     && metadata.metadataKey().equals(key))),
                     consumed);
         }
-        throw TreeImport.unsupported(sink);
+        throw new FlinkOnlyException("row-level changes to table " + sink.contextResolvedTable());
     }
 
     private CatalogTable catalogTable(ContextResolvedTable resolved) {

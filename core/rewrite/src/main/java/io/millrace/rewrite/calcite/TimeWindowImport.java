@@ -22,6 +22,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.core.TableFunctionScan;
 import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexLiteral;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.type.SqlTypeName;
+import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.util.ImmutableIntList;
 import org.apache.flink.table.planner.plan.logical.CumulativeWindowSpec;
 import org.apache.flink.table.planner.plan.logical.HoppingWindowSpec;
@@ -47,6 +52,10 @@ final class TimeWindowImport {
     }
 
     Imported tableFunction(TableFunctionScan node, Imported input) {
+        ((RexCall) node.getCall())
+                .getOperands().stream()
+                        .filter(operand -> SqlTypeUtil.isInterval(operand.getType()))
+                        .forEach(TimeWindowImport::requireFixedLength);
         TimeAttributeWindowingStrategy windowing =
                 WindowUtil.convertToWindowingStrategy((RexCall) node.getCall(), node.getInput(0));
         List<Column> partition = List.of();
@@ -69,6 +78,20 @@ final class TimeWindowImport {
                 concat(input.columns(), bounds.all()));
     }
 
+    private static void requireFixedLength(RexNode interval) {
+        if (SqlTypeName.YEAR_INTERVAL_TYPES.contains(interval.getType().getSqlTypeName())) {
+            throw new PlanningException(
+                    PlanningException.Clause.MONTHS,
+                    "A window cannot be measured in months or years",
+                    "Group by FLOOR(ts TO MONTH) instead.");
+        } else if (!(interval instanceof RexLiteral || interval.isA(SqlKind.DEFAULT))) {
+            throw new PlanningException(
+                    PlanningException.Clause.WINDOW_SIZE,
+                    "The size of a window must be a constant in quotes",
+                    "Write INTERVAL '1' DAY.");
+        }
+    }
+
     private static long millis(@Nullable Duration duration) {
         return duration == null ? 0 : duration.toMillis();
     }
@@ -85,6 +108,7 @@ final class TimeWindowImport {
     /** The rows in the windows of a call such as {@code TUMBLE(ts, INTERVAL '1' MINUTE)}. */
     TimeWindowNode groupWindow(RexCall call, LogicalNode rows, Expression time, TimeWindowNode.Bounds bounds) {
         List<Long> sizes = map(call.getOperands().subList(1, call.getOperands().size()), operand -> {
+            requireFixedLength(operand);
             if (trees.scalars.positional(operand) instanceof Literal size
                     && size.type() instanceof DayTimeIntervalType
                     && size.value() instanceof Long millis

@@ -38,6 +38,7 @@ import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.optimizer.physical.TimeAttributes;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
+import io.millrace.rewrite.FlinkOnlyException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -145,7 +146,7 @@ final class TreeImport {
         return resolved;
     }
 
-    static PlanningException unsupported(RelNode node) {
+    static RuntimeException unsupported(RelNode node) {
         if (node instanceof Sample) {
             return new PlanningException(
                     PlanningException.Clause.SAMPLE,
@@ -154,10 +155,7 @@ final class TreeImport {
         } else if (node instanceof Collect) {
             return collectedQuery();
         }
-        return new PlanningException(
-                PlanningException.Clause.QUERY,
-                "A part of this query is not supported: " + node.getRelTypeName(),
-                "SET 'millrace.optimizer' = 'flink' may plan it.");
+        return new FlinkOnlyException("the operation " + node.getRelTypeName());
     }
 
     static PlanningException collectedQuery() {
@@ -310,7 +308,12 @@ final class TreeImport {
     private Aggregation aggregation(AggregateCall call, String name, Imported input) {
         List<Expression> arguments = new ArrayList<>(map(input.at(call.getArgList()), Column::reference));
         SqlKind kind = call.getAggregation().getKind();
-        if (kind == SqlKind.JSON_ARRAYAGG || kind == SqlKind.JSON_OBJECTAGG) {
+        if (kind == SqlKind.COUNT && arguments.size() > 1) {
+            throw new PlanningException(
+                    PlanningException.Clause.COUNT,
+                    "COUNT takes one argument",
+                    "To count combinations, write COUNT(DISTINCT ROW(a, b)).");
+        } else if (kind == SqlKind.JSON_ARRAYAGG || kind == SqlKind.JSON_OBJECTAGG) {
             arguments.add(builtIn("JSON_STRING", VarCharType.STRING_TYPE, arguments.remove(arguments.size() - 1)));
         }
         boolean getsNulls = anyNullable(arguments)
@@ -387,7 +390,7 @@ final class TreeImport {
     }
 
     /** Two of them can be added. */
-    private static long count(RexNode rows) {
+    static long count(RexNode rows) {
         return requireNonNull(((RexLiteral) rows).getValueAs(BigDecimal.class))
                 .min(BigDecimal.valueOf(Long.MAX_VALUE / 2))
                 .longValue();
@@ -397,6 +400,11 @@ final class TreeImport {
         if (node.isStrictStart() || node.isStrictEnd()) {
             throw new PlanningException(
                     PlanningException.Clause.MATCH, "A pattern cannot be anchored with ^ or $", "Remove the anchor.");
+        } else if (node.isAllRows()) {
+            throw new PlanningException(
+                    PlanningException.Clause.ALL_ROWS,
+                    "ALL ROWS PER MATCH is not supported",
+                    "Use ONE ROW PER MATCH, with ARRAY_AGG among the measures.");
         }
         Map<String, List<String>> subsets = new LinkedHashMap<>();
         node.getSubsets().forEach((name, variables) -> subsets.put(name, List.copyOf(variables)));

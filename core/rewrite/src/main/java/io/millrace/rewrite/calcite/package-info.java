@@ -1,3 +1,3 @@
-/** Rewrites of Calcite's logical tree. Only {@link io.millrace.rewrite.Rewrites#of} can load these classes. */
+/** Imports Calcite's trees. Only {@link io.millrace.rewrite.Rewrites#of} can load these classes. */
 @org.jspecify.annotations.NullMarked
 package io.millrace.rewrite.calcite;

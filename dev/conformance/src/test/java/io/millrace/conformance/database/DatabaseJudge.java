@@ -4,18 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.conformance.Failures;
 import io.millrace.conformance.FoldedTable;
-import io.millrace.conformance.TestedOptimizer;
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.data.NotNativeException;
 import io.millrace.planner.OptimizerChoice;
 import io.millrace.planner.PlannedQuery;
 import io.millrace.planner.PlannerErrors;
+import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlSession;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.flink.types.Row;
 import org.jspecify.annotations.Nullable;
@@ -48,11 +49,15 @@ final class DatabaseJudge implements AutoCloseable {
     }
 
     static SqlSession newSession(List<InputTable> tables) {
-        return newSession(tables, TestedOptimizer.CHOICE);
+        return newSession(tables, OptimizerChoice.MILLRACE);
     }
 
     static SqlSession newSession(List<InputTable> tables, OptimizerChoice optimizer) {
-        SqlSession opened = new SqlSession(TestedOptimizer.options(optimizer));
+        SqlSession opened = new SqlSession(PlannerOptions.defaults()
+                .withConfiguration(
+                        optimizer == OptimizerChoice.MILLRACE
+                                ? Map.of()
+                                : Map.of(OptimizerChoice.OPTION.key(), optimizer.toString())));
         for (InputTable table : tables) {
             opened.execute(Script.of("table", table.planned()).statements().get(0));
         }

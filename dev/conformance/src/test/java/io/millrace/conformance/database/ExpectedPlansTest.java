@@ -1,13 +1,8 @@
 package io.millrace.conformance.database;
 
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.conformance.oracle.Choices;
-import io.millrace.engine.change.GraphVersion;
-import io.millrace.engine.change.StateMapping;
 import io.millrace.plan.Explain;
-import io.millrace.planner.OptimizerChoice;
-import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlSession;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,16 +15,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The files in {@code resources/plans} have queries, each followed by the plan that Millrace's optimizer makes of it as a materialized view.
- * {@code -Dplans.update=true} rewrites them, so that a change shows as a diff. A line after each plan says what becomes of the state of that view
- * when it switches from Flink's optimizer.
+ * {@code -Dplans.update=true} rewrites them, so that a change shows as a diff.
  */
 @Tag("slow")
 class ExpectedPlansTest {
     private static final Path FOLDER = Path.of("src/test/resources/plans");
     private static final String RULE = "\n----\n";
 
-    private final SqlSession ours = DatabaseJudge.newSession(InputTables.ALL, OptimizerChoice.MILLRACE);
-    private final SqlSession flinks = DatabaseJudge.newSession(InputTables.ALL, OptimizerChoice.FLINK);
+    private final SqlSession ours = DatabaseJudge.newSession(InputTables.ALL);
 
     @ParameterizedTest
     @ValueSource(strings = {"aggregates", "joins", "ranks", "subqueries", "time"})
@@ -51,7 +44,7 @@ class ExpectedPlansTest {
                         + Explain.text(view.version().plan())
                                 .replace("default_catalog.default_database.", "")
                                 .replaceAll("#\\d+ ", "")
-                        + "key: " + view.table().primaryKey() + "; state: " + stateAfterSwitch(sql, view));
+                        + "key: " + view.table().primaryKey());
                 softly.assertThat(view.fold(view.run(data, NativeQuery.Cut.ROW_BY_ROW, 1)))
                         .as(sql)
                         .isEqualTo(database.query(Dialects.database(sql)));
@@ -65,22 +58,5 @@ class ExpectedPlansTest {
         }
         softly.assertThat(file).hasContent(actual.toString());
         softly.assertAll();
-    }
-
-    private String stateAfterSwitch(String sql, MaintainedTable view) {
-        GraphVersion stored;
-        try {
-            stored = new MaintainedTable(flinks, "v", Dialects.flink(sql), InputTables.ALL).version();
-        } catch (SqlError e) {
-            assertThat(e).hasMessageContaining("subquery");
-            return "none, because Flink's optimizer refuses the query";
-        }
-        StateMapping mapping = new StateMapping(stored, view.version());
-
-        return mapping.isExact(table -> false)
-                ? "kept"
-                : mapping.isExact(table -> true)
-                        ? "kept by the operators, while the table is written again"
-                        : "rebuilt";
     }
 }

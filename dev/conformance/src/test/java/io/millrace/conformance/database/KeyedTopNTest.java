@@ -3,9 +3,9 @@ package io.millrace.conformance.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.conformance.FoldedTable;
-import io.millrace.conformance.TestedOptimizer;
 import io.millrace.conformance.database.NativeQuery.Cut;
 import io.millrace.conformance.oracle.Choices;
+import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.SqlStatement;
@@ -39,7 +39,7 @@ class KeyedTopNTest {
             "(SELECT *, ROW_NUMBER() OVER (ORDER BY score DESC, id) AS place FROM (INPUT) AS i) AS r";
     private static final String UNRANKED = "SELECT id, score, CAST(0 AS BIGINT) AS place FROM ";
 
-    private final SqlSession session = new SqlSession(TestedOptimizer.options());
+    private final SqlSession session = new SqlSession(PlannerOptions.defaults());
     private Database database;
     private int sinks;
 

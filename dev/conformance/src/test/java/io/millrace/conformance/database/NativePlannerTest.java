@@ -40,7 +40,7 @@ class NativePlannerTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             OVER        | months           | SELECT COUNT(*) OVER (ORDER BY d RANGE INTERVAL '1' MONTH PRECEDING) FROM accounts
             LAG         | decimal places   | SELECT LAG(n, 1, 0.5) OVER (ORDER BY id) FROM items
-            TUMBLE      | time attribute   | SELECT * FROM TUMBLE(TABLE accounts, DESCRIPTOR(d), INTERVAL '1' DAY)
+            d)          | no watermark     | SELECT * FROM TUMBLE(TABLE accounts, DESCRIPTOR(d), INTERVAL '1' DAY)
             SYSTEM_TIME | primary key      | SELECT r.g FROM events e JOIN rates FOR SYSTEM_TIME AS OF e.ts r ON r.n = e.n
             TABLESAMPLE | is not supported | SELECT id FROM items TABLESAMPLE BERNOULLI(10)
             JOIN        | only one of      | SELECT 1 FROM items i FULL JOIN notes o ON i.n + o.n IN (SELECT n FROM lines)

@@ -1,9 +1,9 @@
 package io.millrace.conformance.database;
 
-import io.millrace.conformance.TestedOptimizer;
 import io.millrace.planner.MaintainedTables;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
+import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlDialect;
 import io.millrace.planner.SqlFile;
@@ -35,7 +35,7 @@ final class PostgresView {
 
     /** @param tables their fields have the types of PostgreSQL */
     static SqlSession session(List<InputTable> tables, String zone) {
-        SqlSession session = new SqlSession(TestedOptimizer.options());
+        SqlSession session = new SqlSession(PlannerOptions.defaults());
         session.execute(statement("SET 'table.local-time-zone' = '" + zone + "'"));
         tables.forEach(table -> session.execute(statement(table.planned())));
         return session;

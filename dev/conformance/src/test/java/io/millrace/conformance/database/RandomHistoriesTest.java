@@ -3,13 +3,13 @@ package io.millrace.conformance.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.conformance.Failures;
-import io.millrace.conformance.TestedOptimizer;
 import io.millrace.conformance.UncomparedSeeds;
 import io.millrace.conformance.database.NativeQuery.Cut;
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.data.NotNativeException;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.planner.PlannerErrors;
+import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlSession;
 import java.time.Duration;
@@ -78,7 +78,7 @@ class RandomHistoriesTest {
 
     /** The tables are planned like topics of a CDC tool: all their columns are read, and the planner's own option for these is set. */
     private static SqlSession newSession() {
-        SqlSession session = new SqlSession(TestedOptimizer.options());
+        SqlSession session = new SqlSession(PlannerOptions.defaults());
         for (InputTable table : TABLES) {
             session.execute(MaintainedTable.statement(
                     table.planned().replace("WITH (", "WITH ('enable-projection-push-down'='false', ")));

@@ -4,12 +4,12 @@ import static io.millrace.conformance.database.MaintainedTable.statement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.conformance.Failures;
-import io.millrace.conformance.TestedOptimizer;
 import io.millrace.conformance.UncomparedSeeds;
 import io.millrace.conformance.database.NativeQuery.Cut;
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.data.NotNativeException;
 import io.millrace.planner.MaintainedTables;
+import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -121,7 +121,7 @@ class RandomMaintainedTablesTest {
     private MaintainedTable create(String sql) {
         if (planned++ % QUERIES_OF_SESSION == 0) {
             writers = DatabaseJudge.newSession(InputTables.ALL);
-            readers = new SqlSession(TestedOptimizer.options());
+            readers = new SqlSession(PlannerOptions.defaults());
         }
         return new MaintainedTable(writers, "base", Dialects.flink(sql), InputTables.ALL);
     }

@@ -3,7 +3,6 @@ package io.millrace.conformance.database;
 import static io.millrace.conformance.database.MaintainedTable.statement;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.conformance.TestedOptimizer;
 import io.millrace.conformance.database.NativeQuery.Cut;
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.plan.Calc;
@@ -15,6 +14,7 @@ import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.OptimizerChoice;
 import io.millrace.planner.PlannedScript;
+import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.SqlWarning;
 import java.time.Duration;
@@ -45,7 +45,7 @@ class TemporalFiltersTest {
     /** Event times are seconds after this, and the column {@code accounts.d} is half days after it. */
     private static final Instant START = Instant.parse("2024-02-28T23:59:30Z");
 
-    private final SqlSession session = new SqlSession(TestedOptimizer.options());
+    private final SqlSession session = new SqlSession(PlannerOptions.defaults());
     private Database database;
 
     @BeforeAll

@@ -1,4 +1,4 @@
-package io.millrace.rewrite;
+package io.millrace.planner;
 
 import io.millrace.plan.PlanCorrection;
 import java.util.List;
