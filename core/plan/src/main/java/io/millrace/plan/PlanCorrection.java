@@ -1,7 +1,7 @@
 package io.millrace.plan;
 
 /**
- * A fault of earlier planners that a revision has corrected. The planner notes a correction only where it changes the rows of the query at hand.
+ * A fault of earlier planners that a revision has corrected. The planner notes those for a query that a stored plan does not show by itself.
  * Stored plans contain these names.
  */
 public enum PlanCorrection {
@@ -15,7 +15,10 @@ public enum PlanCorrection {
     OFFSET(1, "an OFFSET without LIMIT in a subquery is ignored"),
     ELEMENT_ORDER(1, "a LIMIT, window or DISTINCT ON ignores the order of the rows of a function, such as unnest"),
     RETRACTION(1, "an update or deletion repeats a lookup or call, and can retract another row than was added"),
-    FALLING_ROW(2, "a top-N, MIN or MAX can keep an outdated result after an update has moved a row down");
+    FALLING_ROW(2, "a top-N, MIN or MAX can keep an outdated result after an update has moved a row down"),
+    SESSION_FILTER(3, "a filter on the rows of session windows is applied before the sessions are formed"),
+    BACKTRACKING(3, "a greedy quantifier in a pattern can miss a match, or give another one than the standard"),
+    PREVIOUS_ROW(3, "PREV in a pattern is read as LAST");
 
     private final int revision;
     private final String fault;

@@ -11,6 +11,7 @@ import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanWriter;
 import io.millrace.planner.collect.CollectTableFactory;
+import io.millrace.planner.faults.FormerFaults;
 import io.millrace.rewrite.Rewrites;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -66,8 +67,9 @@ public final class NativePlanner {
             Predicate<ObjectIdentifier> isMaintained,
             BiConsumer<String, LogicalPlan> stages) {
         PlanningContext context = new PlanningContext(environment.getConfig(), EVALUATOR);
-        return Optimizer.optimize(
-                Rewrites.of(environment).logicalPlan(environment, inserts, isMaintained, context), context, stages);
+        LogicalPlan written = Rewrites.of(environment).logicalPlan(environment, inserts, isMaintained, context);
+        FormerFaults.in(written).forEach(fault -> AppliedCorrections.add(environment.getConfig(), fault));
+        return Optimizer.optimize(written, context, stages);
     }
 
     /** The answer to {@code EXPLAIN}. */

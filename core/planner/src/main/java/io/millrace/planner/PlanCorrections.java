@@ -1,14 +1,17 @@
 package io.millrace.planner;
 
 import io.millrace.data.MillraceException;
+import io.millrace.plan.Plan;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.PlanException;
 import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
+import io.millrace.planner.faults.StoredFaults;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Finds the faults of a stored plan. A fresh plan often has another shape than an older one that is right, so a difference alone proves nothing. */
 public final class PlanCorrections {
@@ -23,14 +26,36 @@ public final class PlanCorrections {
      * @param fresh this planner's plan of the same SQL
      */
     public static List<String> between(PlannedScript stored, PlannedScript fresh) {
-        if (stored.planJson().equals(fresh.planJson()) && stored.configuration().equals(fresh.configuration())) {
+        if (stored.revision().number() >= PlannerRevision.CURRENT
+                || (stored.planJson().equals(fresh.planJson())
+                        && stored.configuration().equals(fresh.configuration()))) {
             return List.of();
         }
-        return fresh.revision().corrections().stream()
+        List<PlanCorrection> open = Stream.of(PlanCorrection.values())
                 .filter(correction -> correction.revision() > stored.revision().number())
+                .toList();
+        return found(open, stored, fresh).stream()
                 .filter(correction -> !hasAvoided(stored, correction))
                 .map(PlanCorrection::fault)
                 .toList();
+    }
+
+    private static List<PlanCorrection> found(List<PlanCorrection> among, PlannedScript stored, PlannedScript fresh) {
+        List<PlanCorrection> noted = fresh.revision().corrections();
+        try {
+            Plan old = PlanReader.read(stored.planJson());
+            Plan now = PlanReader.read(fresh.planJson());
+            StoredFaults faults = new StoredFaults(old, stored.configuration());
+            return old.isFinal()
+                    ? List.of()
+                    : among.stream()
+                            .filter(fault -> faults.has(fault, noted.contains(fault), now))
+                            .toList();
+        } catch (PlanException | MillraceException e) {
+            return among.stream()
+                    .filter(noted::contains)
+                    .toList(); // such as a plan with a type from one of the script's jars
+        }
     }
 
     /** Whether a plan of revision 0 shows that its planner took a way around the fault. */
@@ -38,8 +63,7 @@ public final class PlanCorrections {
         boolean isMarked = stored.configuration().containsKey(SoundPlan.DECORRELATED_BY_FLINK.key());
         return switch (correction) {
             case NULL_JOIN -> isMarked;
-            case SUBQUERY -> isMarked || hasOwnDecorrelation(stored);
-            case NULL_PARAMETER -> isMarked || hasOwnDecorrelation(stored) || isCorrectedByEngine(stored);
+            case SUBQUERY, NULL_PARAMETER -> isMarked || hasOwnDecorrelation(stored);
             default -> false;
         };
     }
@@ -54,13 +78,5 @@ public final class PlanCorrections {
                                 .contains(join.path("joinType").asText()))
                         .flatMap(join -> join.path("filterNulls").valueStream())
                         .anyMatch(filtersNulls -> !filtersNulls.asBoolean());
-    }
-
-    private static boolean isCorrectedByEngine(PlannedScript stored) {
-        try {
-            return SoundPlan.wouldMatchNulls(PlanReader.read(stored.planJson()));
-        } catch (PlanException | MillraceException e) {
-            return false;
-        }
     }
 }

@@ -15,7 +15,7 @@ public enum SqlDialect {
     public static final String KEY = "table.sql-dialect";
 
     /** Marks a statement as PostgreSQL's in the stored SQL of a pipeline, which mixes statements of several files. */
-    static final String MARK = "/*$postgres*/";
+    public static final String MARK = "/*$postgres*/";
 
     public static SqlDialect of(Map<String, String> variables) {
         return named(variables.getOrDefault(KEY, "flink")).orElse(FLINK);
