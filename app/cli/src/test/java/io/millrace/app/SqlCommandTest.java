@@ -198,7 +198,7 @@ class SqlCommandTest {
         assertThat(run.out())
                 .contains("table name\n----------\nnumbers\n(1 row)\n")
                 .contains("BIGINT")
-                .contains("== Optimized Execution Plan ==");
+                .contains("== operators ==");
     }
 
     @Test

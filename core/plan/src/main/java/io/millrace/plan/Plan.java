@@ -53,6 +53,19 @@ public record Plan(String flinkVersion, List<PlanNode> nodes) {
         return nodes.stream().filter(other -> needed.contains(other.id())).toList();
     }
 
+    /** All nodes that read a node, directly or not, in plan order. */
+    public List<PlanNode> downstream(PlanNode node) {
+        Set<Integer> reached = new HashSet<>(Set.of(node.id()));
+        List<PlanNode> readers = new ArrayList<>();
+        for (PlanNode other : nodes) {
+            if (other.inputs().stream().anyMatch(input -> reached.contains(input.sourceId()))) {
+                reached.add(other.id());
+                readers.add(other);
+            }
+        }
+        return readers;
+    }
+
     /** See {@link SinkMarker#FINAL_PLAN}. */
     public boolean isFinal() {
         return nodes.stream().anyMatch(SinkMarker.FINAL_PLAN::isOn);

@@ -14,7 +14,7 @@ public enum SinkMarker {
 
     /** Millrace's optimizer has made the plan. It runs as it is, without the corrections that Flink's plans get. */
     FINAL_PLAN("millrace.final-plan"),
-    /** Flink's unmodified optimizer has made the plan, so only Flink's operators run it. The value says why. */
+    /** Only Flink's operators run the plan: Flink's optimizer has made it, or it has been adapted to them. The value says why. */
     FLINK_ONLY("millrace.flink-only");
 
     private final String key;

@@ -87,6 +87,11 @@ public record PlannedScript(
                 planJson, configuration, tables, inserts, jars, functions, files, sql, newWarnings, code, revision);
     }
 
+    public PlannedScript withPlan(String newPlanJson) {
+        return new PlannedScript(
+                newPlanJson, configuration, tables, inserts, jars, functions, files, sql, warnings, code, revision);
+    }
+
     public PlannedScript withCode(@Nullable FunctionCode newCode) {
         return new PlannedScript(
                 planJson, configuration, tables, inserts, jars, functions, files, sql, warnings, newCode, revision);

@@ -92,6 +92,11 @@ public final class Planner {
         return ScriptCompiler.compile(script, options).of(sql(script, files));
     }
 
+    /** The plans with this {@link PlannedScript#sql} that any release has left in the cache. */
+    public static List<PlannedScript> cachedPlans(String sql, PlannerOptions options) {
+        return options.cacheDirectory() == null ? List.of() : new PlanCache(options.cacheDirectory()).withSql(sql);
+    }
+
     /** The {@link PlannedScript#sql} that the plan of a script has, without planning it. */
     public static String sqlOf(Script script, PlannerOptions options) {
         return sql(script, declarations(script.statements(), options.files()));

@@ -15,8 +15,6 @@ import io.millrace.plan.json.PlanReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.flink.table.api.EnvironmentSettings;
-import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.types.RowKind;
 import org.junit.jupiter.api.Test;
 
@@ -36,14 +34,19 @@ class SoundPlanTest {
               'topic' = 'answers', 'properties.bootstrap.servers' = 'localhost:1', 'key.format' = 'json', 'value.format' = 'json');
             """;
 
-    private static Plan planned(String query) {
-        return planned("printed", query);
+    /** Earlier releases stored the plans of Flink's optimizer. */
+    private static Plan stored(String query) {
+        return plan("SET 'millrace.optimizer' = 'flink'; INSERT INTO printed " + query);
     }
 
-    private static Plan planned(String table, String query) {
-        Script script = Script.read(
-                List.of(new SqlFile("inn.sql", TABLES + "INSERT INTO " + table + " " + query + ";")), Map.of());
-        return PlanReader.read(Planner.plan(script, PlannerOptions.defaults().withCacheDirectory(null))
+    private static Plan planned(String query) {
+        return plan("INSERT INTO printed " + query);
+    }
+
+    private static Plan plan(String statements) {
+        return PlanReader.read(Planner.plan(
+                        Script.of("inn.sql", TABLES + statements),
+                        PlannerOptions.defaults().withCacheDirectory(null))
                 .planJson());
     }
 
@@ -64,7 +67,7 @@ class SoundPlanTest {
     @Test
     void aJoinIsToldWhichInputsHaveNoRowsBeforeUpdates() {
         SoundPlan sound =
-                sound(planned("answers", "SELECT g.id, r.storey FROM guests g LEFT JOIN rooms r ON g.id = r.id"));
+                sound(plan("INSERT INTO answers SELECT g.id, r.storey FROM guests g LEFT JOIN rooms r ON g.id = r.id"));
 
         Join join = nodes(sound.plan(), Join.class).get(0);
 
@@ -74,7 +77,7 @@ class SoundPlanTest {
 
     @Test
     void whoCountsBestRowsTakesBackThoseThatWereBetterOnce() {
-        Plan plan = planned(
+        Plan plan = stored(
                 "SELECT room, COUNT(*) FROM (SELECT room, ROW_NUMBER() OVER (PARTITION BY room ORDER BY price) AS n"
                         + " FROM stays) WHERE n = 1 GROUP BY room");
         assertThat(nodes(plan, GroupAggregate.class).get(0).needRetraction()).isFalse();
@@ -87,7 +90,7 @@ class SoundPlanTest {
 
     @Test
     void theSmallestKeyIsTakenBackWithItsRow() {
-        Plan plan = planned("SELECT MIN(id), COUNT(*) FROM guests");
+        Plan plan = stored("SELECT MIN(id), COUNT(*) FROM guests");
         assertThat(nodes(plan, GroupAggregate.class).get(0).needRetractions()).contains(false);
 
         assertThat(nodes(sound(plan).plan(), GroupAggregate.class).get(0).needRetractions())
@@ -96,14 +99,14 @@ class SoundPlanTest {
 
     @Test
     void aSoundPlanStaysAsItIs() {
-        Plan plan = planned("SELECT room, COUNT(*) FROM stays GROUP BY room");
+        Plan plan = stored("SELECT room, COUNT(*) FROM stays GROUP BY room");
 
         assertThat(sound(plan).plan()).isEqualTo(plan);
     }
 
     @Test
     void aViewOfTheNewestRowsHandsAllVersionsToATemporalJoin() {
-        Plan plan = planned(
+        Plan plan = stored(
                 "SELECT s.room, CAST(p.price AS BIGINT) FROM stays s LEFT JOIN prices FOR SYSTEM_TIME AS OF s.`from` AS p"
                         + " ON s.room = p.room");
         assertThat(nodes(plan, Deduplicate.class)).hasSize(1);
@@ -114,7 +117,7 @@ class SoundPlanTest {
     @Test
     void aTopNOfSharedRanksRanksAllRows() {
         Plan plan =
-                planned("SELECT room, n FROM (SELECT room, RANK() OVER (ORDER BY price) AS n FROM stays) WHERE n <= 3");
+                stored("SELECT room, n FROM (SELECT room, RANK() OVER (ORDER BY price) AS n FROM stays) WHERE n <= 3");
 
         Plan sound = sound(plan).plan();
 
@@ -127,12 +130,8 @@ class SoundPlanTest {
     void theAnswerOfASubqueryForNullMeetsWhoAskedForIt() {
         String query = "SELECT s.room, (SELECT COUNT(*) FROM guests g"
                 + " WHERE CAST(g.room AS STRING) > CONCAT_WS('', CAST(s.room AS STRING))) FROM stays s";
-        // Earlier releases stored Flink's own plan.
-        TableEnvironment flink = TableEnvironment.create(EnvironmentSettings.inStreamingMode());
-        Script.of("inn.sql", TABLES).statements().forEach(statement -> flink.executeSql(statement.text()));
-        Plan plan = PlanReader.read(
-                flink.compilePlanSql("INSERT INTO printed " + query).asJsonString());
-        Plan byHand = planned(
+        Plan plan = stored(query);
+        Plan byHand = stored(
                 "SELECT s.room, CAST(1 AS BIGINT) FROM stays s JOIN (SELECT DISTINCT room FROM stays) r ON r.room = s.room");
 
         assertThat(last(plan).join().filterNulls()).containsExactly(true);

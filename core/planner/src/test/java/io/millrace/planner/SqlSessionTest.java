@@ -3,6 +3,7 @@ package io.millrace.planner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.plan.SinkMarker;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +34,7 @@ class SqlSessionTest {
                 .extracting(row -> row.get(0) + " " + row.get(1))
                 .containsExactly("id BIGINT", "fruit_name STRING");
         assertThat(((SqlResult.Text) execute("EXPLAIN SELECT id FROM fruits")).text())
-                .contains("== Optimized Execution Plan ==");
+                .contains("== operators ==");
         assertThat(((SqlResult.Text) execute("SHOW CREATE TABLE fruits")).text())
                 .contains("'connector' = 'datagen'");
         execute("SET 'table.local-time-zone' = 'UTC'");
@@ -176,5 +177,26 @@ class SqlSessionTest {
 
     private List<String> complete(String text, int cursor) {
         return session.complete(text, cursor);
+    }
+
+    @Test
+    void flinksOptimizerPlansOnRequestAndOnlyForFlink() {
+        createTables();
+        execute("SET 'millrace.optimizer' = 'flink'");
+
+        assertThat(execute("EXPLAIN SELECT id FROM fruits")).asString().contains("== Optimized Execution Plan ==");
+        assertThat(session.planQuery(statement("SELECT PARSE_JSON(fruit_name) FROM fruits"), true)
+                        .script()
+                        .planJson())
+                .contains(SinkMarker.FLINK_ONLY.key(), "VARIANT")
+                .doesNotContain(SinkMarker.FINAL_PLAN.key());
+    }
+
+    @Test
+    void explainShowsTheTemporalFilterOfAMaintainedTable() {
+        createTables();
+        assertThat(execute("EXPLAIN CREATE TABLE due AS SELECT id FROM fruits WHERE id < UNIX_TIMESTAMP()"))
+                .asString()
+                .contains("TemporalFilter");
     }
 }

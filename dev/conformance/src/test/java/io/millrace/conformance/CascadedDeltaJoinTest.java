@@ -109,7 +109,8 @@ class CascadedDeltaJoinTest {
     void givesWhatARegularJoinGives(boolean cached) throws Exception {
         TestProgram program = new TestProgram("DeltaJoin", program(cached), true, new Configuration());
 
-        Plan plan = PlanReader.read(ProgramCompiler.compile(program).json());
+        ProgramCompiler.Compiled stored = ProgramCompiler.compileWithFlink(program);
+        Plan plan = PlanReader.read(stored.json());
         assertThat(plan.nodes())
                 .filteredOn(DeltaJoin.class::isInstance)
                 .hasSize(3)
@@ -121,7 +122,7 @@ class CascadedDeltaJoinTest {
                     assertThat(join.tree()).isNotNull();
                     assertThat(join.tree().tables()).containsExactly(0, 1, 2, 3);
                 });
-        assertThat(ProgramExaminer.examine(program))
+        assertThat(ProgramExaminer.examine(program, stored))
                 .isEqualTo(new ProgramResult("DeltaJoin", program.id(), Outcome.NATIVE, List.of()));
     }
 }

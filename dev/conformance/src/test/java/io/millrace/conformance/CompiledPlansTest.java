@@ -72,4 +72,19 @@ class CompiledPlansTest {
                 .findFirst()
                 .orElseThrow();
     }
+
+    /** Only stored plans have these nodes. */
+    @Test
+    void deltaJoinsMultiJoinsAndSplitAggregatesStillRun() throws Exception {
+        List<TestProgram> programs = ProgramCatalog.streaming().stream()
+                .filter(program -> program.topic().matches("DeltaJoin|MultiJoin|IncrementalGroupAggregate"))
+                .toList();
+        assertThat(programs).hasSizeGreaterThan(10);
+        for (TestProgram program : programs) {
+            assertThat(ProgramExaminer.examine(program, ProgramCompiler.compileWithFlink(program))
+                            .outcome())
+                    .as(program.toString())
+                    .isIn(Outcome.NATIVE, Outcome.DIVERGES);
+        }
+    }
 }

@@ -85,6 +85,14 @@ final class ProgramCompiler {
         return new Compiled(withPhases(json, program), environment.getConfig().getConfiguration(), functions(program));
     }
 
+    /** The plan that an earlier release has stored, which can have nodes that only Flink's optimizer makes. */
+    static Compiled compileWithFlink(TestProgram program) throws JsonProcessingException {
+        TableEnvironment environment = environment(program);
+        String json =
+                plan(environment, program.program().runSteps).compilePlan().asJsonString();
+        return new Compiled(withPhases(json, program), environment.getConfig().getConfiguration(), functions(program));
+    }
+
     /** Compiles a step that Flink's test expects to fail; a query goes into a table that takes all changes. */
     static Compiled compile(TestProgram program, TestStep failing) throws JsonProcessingException {
         TableEnvironment environment = environment(program);
@@ -130,7 +138,10 @@ final class ProgramCompiler {
 
     /** An environment with the program's settings, tables, functions and models. */
     static TableEnvironment environment(TestProgram program) {
-        TableEnvironment environment = TableEnvironment.create(EnvironmentSettings.inStreamingMode());
+        return environment(program, TableEnvironment.create(EnvironmentSettings.inStreamingMode()));
+    }
+
+    static TableEnvironment environment(TestProgram program, TableEnvironment environment) {
         environment.getConfig().addConfiguration(program.defaults());
         environment.getConfig().set(OnError.OPTION, OnError.FAIL); // as Flink does
         Rewrites.of(environment).prepareValidator(environment);
@@ -240,7 +251,7 @@ final class ProgramCompiler {
     }
 
     /** Several run steps write the same table one after the other, and Flink's test sees what the last one wrote. */
-    private static StatementSet plan(TableEnvironment environment, List<TestStep> steps) {
+    static StatementSet plan(TableEnvironment environment, List<TestStep> steps) {
         for (int i = steps.size() - 1; i >= 0; i--) {
             TestStep step = steps.get(i);
             if (step instanceof StatementSetTestStep set) {

@@ -36,6 +36,10 @@ final class ProgramExaminer {
                     Outcome.FLINK,
                     "no compiled plan: " + Failures.root(e).getMessage());
         }
+        return examine(program, compiled);
+    }
+
+    static ProgramResult examine(TestProgram program, ProgramCompiler.Compiled compiled) {
         try {
             ProgramExaminer examiner = new ProgramExaminer(program, compiled);
             List<String> refusals = refusals(examiner.plan, compiled);

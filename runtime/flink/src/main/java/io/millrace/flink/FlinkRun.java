@@ -4,6 +4,7 @@ import io.millrace.base.FileTrees;
 import io.millrace.base.WorkFolder;
 import io.millrace.data.MillraceException;
 import io.millrace.flink.job.PlanFunctions;
+import io.millrace.plan.changelog.FlinkOperators;
 import io.millrace.planner.PlannedScript;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -88,7 +89,8 @@ public final class FlinkRun {
             TableEnvironment environment = TableEnvironment.create(settings);
             PlanFunctions.register(plan.functions(), environment, classLoader);
             JobClient client = environment
-                    .loadPlan(PlanReference.fromJsonString(plan.planJson()))
+                    .loadPlan(PlanReference.fromJsonString(
+                            FlinkOperators.adapt(plan.planJson(), plan.configuration(), classLoader)))
                     .execute()
                     .getJobClient()
                     .orElseThrow(() -> new IllegalStateException("A plan with sinks is a job"));

@@ -5,6 +5,7 @@ import io.millrace.access.AuditSpool;
 import io.millrace.app.control.BrokerLoginOption;
 import io.millrace.app.control.ServiceOptions;
 import io.millrace.app.deploy.DeployedPipelines;
+import io.millrace.app.deploy.EarlierJob;
 import io.millrace.app.deploy.FlinkDeployer;
 import io.millrace.app.deploy.HandOver;
 import io.millrace.app.deploy.JobDeployer;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -319,6 +321,12 @@ final class DeployCommand implements Callable<Integer> {
         }
         URI cluster = KUBERNETES.equals(place) ? null : cluster(deployer.placeOf(name));
         PlannedScript planned = planner.get();
+        Optional<Path> jar =
+                cluster == null ? Optional.of(outputFolder().resolve(name + ".jar")) : deployer.jarOf(name);
+        if (jar.isPresent() && !isAnew) {
+            planned = new EarlierJob(name, addresses.log(), runtime)
+                    .planFor(jar.get(), script.read(places(addresses)), planned);
+        }
         if (flinkSqlReason != null) {
             notices.accept(name + " is deployed as Flink SQL, because " + flinkSqlReason + ".");
         }

@@ -5,6 +5,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.data.NotNativeException;
 import io.millrace.data.Secrets;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.FilterExpressions;
 import io.millrace.plan.spec.Ability;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.SourceTable;
@@ -12,8 +13,6 @@ import io.millrace.plan.spec.TableColumn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Collectors;
 import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.api.TableException;
@@ -30,7 +29,6 @@ import org.apache.flink.table.connector.source.abilities.SupportsLimitPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsPartitionPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsProjectionPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsReadingMetadata;
-import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.RowType;
@@ -144,17 +142,8 @@ public final class HostedTable {
     }
 
     private void filter(List<Expression> predicates, SupportsFilterPushDown filtering) {
-        FilterExpressions expressions = new FilterExpressions(producedType);
-        List<@Nullable ResolvedExpression> converted =
-                predicates.stream().map(expressions::of).collect(Collectors.toList());
-        List<ResolvedExpression> offered =
-                converted.stream().filter(Objects::nonNull).toList();
-        List<ResolvedExpression> accepted = filtering.applyFilters(offered).getAcceptedFilters();
-        for (int i = 0; i < predicates.size(); i++) {
-            if (converted.get(i) == null || !accepted.contains(converted.get(i))) {
-                remainingFilters.add(predicates.get(i));
-            }
-        }
+        List<Expression> accepted = new FilterExpressions(producedType).offer(predicates, filtering);
+        predicates.stream().filter(predicate -> !accepted.contains(predicate)).forEach(remainingFilters::add);
     }
 
     private void requireNoFilterBefore() {

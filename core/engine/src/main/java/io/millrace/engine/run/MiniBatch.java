@@ -21,11 +21,7 @@ public record MiniBatch(long latencyMillis, int rows) {
 
     /** From the options {@code table.exec.mini-batch.*}. As on Flink, they only affect plans that have changes to combine. */
     public static MiniBatch of(Plan plan, ReadableConfig configuration) {
-        long latencyMillis = plan.nodes().stream()
-                .filter(MiniBatchAssigner.class::isInstance)
-                .mapToLong(node -> ((MiniBatchAssigner) node).intervalMillis())
-                .min()
-                .orElse(0);
+        long latencyMillis = MiniBatchAssigner.intervalMillis(plan, configuration);
         long rows = configuration.get(ExecutionConfigOptions.TABLE_EXEC_MINIBATCH_SIZE);
         return latencyMillis <= 0
                 ? WITHOUT_WAITING

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.FilterExpressions;
 import io.millrace.plan.expression.FunctionIdentifier.BuiltIn;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;

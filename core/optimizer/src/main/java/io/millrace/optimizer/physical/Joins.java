@@ -149,7 +149,7 @@ final class Joins {
                             given.type == JoinType.INNER || given.type == JoinType.RIGHT ? ofRight : Map.of());
                     return partitioned("stream-exec-window-join", sides)
                             .keeping(TableConfigOptions.LOCAL_TIME_ZONE)
-                            .describe("window", left.window())
+                            .describe("window", TimeWindows.describe(left.window()))
                             .build(
                                     StreamTraits.INSERTS
                                             .withKeys(given.upsertKeys())

@@ -71,10 +71,14 @@ final class Ranks {
     }
 
     private Drafts.Builder create(String type, TopNNode node, RowStream input) {
+        return create(type, node, node.partition(), input);
+    }
+
+    private Drafts.Builder create(String type, TopNNode node, List<Column> partition, RowStream input) {
         Column number = node.number();
         return lowering.drafts
                 .create(type, number == null ? input.columns() : append(input.columns(), number))
-                .describe("partitionBy", Drafts.names(node.partition()))
+                .describe("partitionBy", Drafts.names(partition))
                 .describe("orderBy", OrderedOperators.describe(node.order()))
                 .describe("rows", node.first() + " to " + node.last());
     }
@@ -87,7 +91,8 @@ final class Ranks {
         List<SortField> order = input.order(node.order());
         boolean isDeduplication = isDeduplication(node, input)
                 && input.timeKind(node.order().get(0).column()) == TimestampKind.ROWTIME;
-        return create(isDeduplication ? "stream-exec-window-deduplicate" : "stream-exec-window-rank", node, input)
+        return create(isDeduplication ? "stream-exec-window-deduplicate" : "stream-exec-window-rank", node, keys, input)
+                .describe("window", TimeWindows.describe(window.window()))
                 .readingByKey(input, keys)
                 .keeping(TableConfigOptions.LOCAL_TIME_ZONE)
                 .build(

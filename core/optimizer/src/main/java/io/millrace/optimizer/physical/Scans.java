@@ -23,6 +23,7 @@ import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.WatermarkAssigner;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.ExpressionText;
+import io.millrace.plan.expression.FilterExpressions;
 import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
@@ -38,6 +39,7 @@ import org.apache.flink.table.api.config.ExecutionConfigOptions;
 import org.apache.flink.table.api.config.OptimizerConfigOptions;
 import org.apache.flink.table.connector.source.abilities.SupportsFilterPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsLimitPushDown;
+import org.apache.flink.table.connector.source.abilities.SupportsPartitionPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsProjectionPushDown;
 import org.apache.flink.table.connector.source.abilities.SupportsSourceWatermark;
 import org.apache.flink.table.connector.source.abilities.SupportsWatermarkPushDown;
@@ -91,21 +93,35 @@ final class Scans {
         Projection projection = projection(scan);
         List<Ability> abilities = new ArrayList<>(projection.abilities);
         boolean isInsertOnly = source.changes().containsOnly(RowKind.INSERT);
-        Set<Integer> physical = Column.ids(projection.columns.subList(
-                0, projection.columns.size() - source.metadataKeys().size()));
-        List<Expression> offered = matching(conjuncts(condition), test -> readsOnly(test, physical) && isSimple(test));
-        if (isInsertOnly && !offered.isEmpty() && source.connector() instanceof SupportsFilterPushDown) {
-            abilities.add(
-                    0,
-                    new Ability.FilterPushDown(map(
-                            offered,
-                            test -> InputColumns.moved(
-                                    test, id -> scan.positions().get(RowStream.position(scan.columns(), id))))));
+        List<Expression> accepted = isInsertOnly ? acceptedFilters(scan, condition) : List.of();
+        if (!accepted.isEmpty()) {
+            abilities.add(0, new Ability.FilterPushDown(accepted));
         }
         if (isInsertOnly && limit < Long.MAX_VALUE && source.connector() instanceof SupportsLimitPushDown) {
             abilities.add(new Ability.LimitPushDown(limit));
         }
         return read(scan, projection.columns, abilities);
+    }
+
+    /** The conjuncts that the connector takes, over the columns of the table. The keys of partitions that it lists are not in its rows. */
+    private static List<Expression> acceptedFilters(ScanNode scan, Expression condition) {
+        ScanNode.Source source = scan.source();
+        List<String> names = source.rowType().getFieldNames();
+        List<String> listed = source.connector() instanceof SupportsPartitionPushDown
+                ? source.definition().partitionKeys()
+                : List.of();
+        Set<Integer> stored = Set.copyOf(
+                matching(range(names.size() - source.metadataKeys().size()), i -> !listed.contains(names.get(i))));
+        List<Expression> offered = conjuncts(condition).stream()
+                .filter(Scans::isSimple)
+                .map(test ->
+                        InputColumns.moved(test, id -> scan.positions().get(RowStream.position(scan.columns(), id))))
+                .filter(test -> readsOnly(test, stored))
+                .toList();
+        return offered.isEmpty() || !(source.connector() instanceof SupportsFilterPushDown)
+                ? List.of()
+                : new FilterExpressions(source.rowType()).offer(offered, (SupportsFilterPushDown)
+                        source.connector().copy());
     }
 
     /** Whether it only compares columns with constants. */

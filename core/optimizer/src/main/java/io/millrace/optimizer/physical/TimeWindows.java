@@ -22,6 +22,7 @@ import io.millrace.plan.WindowTableFunction;
 import io.millrace.plan.spec.WindowProperty;
 import io.millrace.plan.spec.WindowSpec;
 import io.millrace.plan.spec.WindowingStrategy;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +33,7 @@ import org.apache.flink.table.api.config.TableConfigOptions;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.TimestampKind;
+import org.apache.flink.util.TimeUtils;
 
 /** Assigns rows to time windows, and aggregates by them. Such an aggregate emits each group once, when its window has ended. */
 final class TimeWindows {
@@ -69,7 +71,28 @@ final class TimeWindows {
         return lowering.drafts
                 .create(type, columns)
                 .keeping(TableConfigOptions.LOCAL_TIME_ZONE)
-                .describe("window", windowing.window());
+                .describe("window", describe(windowing.window()));
+    }
+
+    static String describe(WindowSpec window) {
+        if (window instanceof WindowSpec.Tumbling it) {
+            return "TUMBLE(" + length("size", it.sizeMillis()) + offset(it.offsetMillis()) + ")";
+        } else if (window instanceof WindowSpec.Hopping it) {
+            return "HOP(" + length("size", it.sizeMillis()) + length(", slide", it.slideMillis())
+                    + offset(it.offsetMillis()) + ")";
+        } else if (window instanceof WindowSpec.Cumulative it) {
+            return "CUMULATE(" + length("max_size", it.maxSizeMillis()) + length(", step", it.stepMillis())
+                    + offset(it.offsetMillis()) + ")";
+        }
+        return "SESSION(" + length("gap", ((WindowSpec.Session) window).gapMillis()) + ")";
+    }
+
+    private static String offset(long millis) {
+        return millis == 0 ? "" : length(", offset", millis);
+    }
+
+    private static String length(String name, long millis) {
+        return name + "=[" + TimeUtils.formatWithHighestUnit(Duration.ofMillis(millis)) + "]";
     }
 
     private static WindowingStrategy.TimeAttribute windowing(TimeWindowNode node, RowStream input, Column time) {

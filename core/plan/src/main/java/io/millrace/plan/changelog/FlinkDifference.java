@@ -23,7 +23,8 @@ public enum FlinkDifference {
     LAG("LAG ignores IGNORE NULLS, and misses rows if its offset varies", 35, 45, 46),
     FAR_YEAR("a year after 9999 loses digits in a text", 48),
     REPEATED_CALL("a retraction repeats a lookup or an asynchronous call, whose result may have changed", 54),
-    FALLING_ROW("a top-N can miss a row after an update has moved another one down", 57);
+    FALLING_ROW("a top-N can miss a row after an update has moved another one down", 57),
+    BACKTRACKING("a quantifier of a pattern never gives a row back, which loses matches", 59);
 
     private final String effect;
 

@@ -29,6 +29,7 @@ import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.JoinType;
+import io.millrace.plan.spec.RankStrategy;
 import io.millrace.plan.spec.WindowSpec;
 import io.millrace.plan.spec.WindowingStrategy;
 import java.util.ArrayList;
@@ -76,15 +77,23 @@ public final class FlinkDifferences {
 
     /** What the native engine changes in the plan before it runs it. */
     private void addCorrections(Plan own) {
-        add(FlinkDifference.LATE_VERSION, !VersionedViews.leaveOut(own).equals(own));
-        add(FlinkDifference.IN_NOTHING, !InOverNothing.isFalse(own).equals(own));
-        add(FlinkDifference.NO_ROWS, SoundPlan.hasGrandTotal(own));
+        if (!own.isFinal()) {
+            add(FlinkDifference.LATE_VERSION, !VersionedViews.leaveOut(own).equals(own));
+            add(FlinkDifference.IN_NOTHING, !InOverNothing.isFalse(own).equals(own));
+            add(FlinkDifference.NO_ROWS, SoundPlan.hasGrandTotal(own));
+        }
         add(FlinkDifference.CHANGED_RANK, RankUpsertKeys.changingOtherKeys(own) != null);
         for (PlanNode planned : own.nodes()) {
             if (planned instanceof GroupAggregate aggregate) {
                 add(FlinkDifference.NO_ROWS, aggregate.grouping().isEmpty());
             } else if (planned instanceof GlobalGroupAggregate aggregate) {
                 add(FlinkDifference.NO_ROWS, aggregate.grouping().isEmpty());
+            } else if (planned instanceof Rank rank) {
+                add(FlinkDifference.MISSING_RETRACTION, rank.strategy() instanceof RankStrategy.AwaitTime);
+            } else if (planned instanceof Match match) {
+                add(
+                        FlinkDifference.BACKTRACKING,
+                        ClockConditions.calls(match.pattern()).anyMatch(call -> call.calls("PATTERN_QUANTIFIER")));
             }
         }
         List<PlanNode> corrected = sound.plan().nodes();
@@ -142,7 +151,7 @@ public final class FlinkDifferences {
                     FlinkDifference.LAG,
                     call.isBuiltIn("LAG")
                             && (call.ignoreNulls() || call.arguments().size() > 1));
-            add(FlinkDifference.SCALAR_SUBQUERY, call.isBuiltIn(ScalarSubqueries.SINGLE_VALUE));
+            add(FlinkDifference.SCALAR_SUBQUERY, call.isBuiltIn(ScalarSubqueries.SINGLE_VALUE, "FOUND_VALUES"));
         }
         add(
                 FlinkDifference.EVENT_TIME,

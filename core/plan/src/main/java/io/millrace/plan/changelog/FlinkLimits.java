@@ -13,6 +13,7 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.ProcessTableFunction;
 import io.millrace.plan.Rank;
+import io.millrace.plan.Recursion;
 import io.millrace.plan.Sink;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.TemporalJoin;
@@ -41,12 +42,11 @@ public final class FlinkLimits {
     /**
      * What Flink cannot compute correctly in a plan, one sentence each without a full stop; empty if the plan can run there.
      *
+     * @param plan after {@link FlinkOperators}
      * @param isServed the sinks that have to equal their query; others keep Flink's behavior
      */
     public static List<String> of(Plan plan, Predicate<Sink> isServed) {
-        if (plan.isFinal()) {
-            return List.of("Flink's operators cannot run a plan that was made with 'millrace.optimizer' = 'millrace'");
-        } else if (plan.nodes().stream().anyMatch(Recursions::isRecursion)) {
+        if (plan.nodes().stream().anyMatch(node -> node instanceof Recursion || Recursions.isRecursion(node))) {
             return List.of("Flink has no WITH RECURSIVE");
         }
         List<String> limits = new ArrayList<>();
@@ -126,13 +126,13 @@ public final class FlinkLimits {
                 && !join.isTemporalFunctionJoin();
     }
 
-    private static boolean isSourceWatermark(PlanNode node) {
+    static boolean isSourceWatermark(PlanNode node) {
         return node instanceof WatermarkAssigner assigner
                 && assigner.watermark() instanceof Call call
                 && call.calls("SOURCE_WATERMARK");
     }
 
-    private static boolean followsWatermarks(PlanNode node) {
+    static boolean followsWatermarks(PlanNode node) {
         return node.header().type().matches(".*(window|interval-join|temporal|match).*")
                 || node instanceof ProcessTableFunction
                 || (node instanceof OverAggregate over && over.followsTime())

@@ -17,15 +17,27 @@ import io.millrace.plan.expression.TableArgument;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.Base64;
+import java.util.Locale;
+import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.jspecify.annotations.Nullable;
 
 /** The inverse of {@link ExpressionReader} and {@link LiteralReader}. */
 public final class ExpressionWriter {
+    /** Calcite takes only this form: with seconds, and without trailing zeros. */
+    private static final DateTimeFormatter TIMESTAMP = new DateTimeFormatterBuilder()
+            .append(DateTimeFormatter.ISO_LOCAL_DATE)
+            .appendLiteral(' ')
+            .append(DateTimeFormatter.ISO_LOCAL_TIME)
+            .toFormatter(Locale.ROOT);
+
     private ExpressionWriter() {}
 
-    /** Whether a constant is the same after it has been written and read. NaN, negative zero and invalid UTF-8 are not. */
+    /** Whether a constant is the same after it has been written and read. NaN, negative zero and invalid UTF-8 are not, and Flink reads only the years 1 to 9999. */
     public static boolean canWrite(Literal literal) {
         Object value = literal.value();
         if (value == null) {
@@ -33,7 +45,9 @@ public final class ExpressionWriter {
         }
         String text = text(value, literal.type());
         try {
-            return text != null && LiteralReader.parse(text, literal.type()).equals(literal);
+            return text != null
+                    && !(literal.type().is(LogicalTypeFamily.DATETIME) && text.matches("([+-]|0000).*"))
+                    && LiteralReader.parse(text, literal.type()).equals(literal);
         } catch (PlanException e) {
             return false;
         }
@@ -78,7 +92,11 @@ public final class ExpressionWriter {
 
     static Members function(Members json, FunctionIdentifier function) {
         if (function instanceof FunctionIdentifier.BuiltIn it) {
-            return json.put("syntax", it.syntax()).put("internalName", "$" + it.name() + "$" + it.version());
+            json.put("syntax", it.syntax());
+            // In Calcite, this operator has no name.
+            return it.name().equals("PATTERN_CONCAT")
+                    ? json.put("sqlKind", it.name())
+                    : json.put("internalName", "$" + it.name() + "$" + it.version());
         } else if (function instanceof FunctionIdentifier.CatalogFunction it) {
             return json.put("catalogName", it.identifier()).put("class", it.className());
         }
@@ -116,13 +134,13 @@ public final class ExpressionWriter {
                     CHAR,
                     VARCHAR,
                     INTERVAL_YEAR_MONTH,
-                    INTERVAL_DAY_TIME,
-                    TIMESTAMP_WITHOUT_TIME_ZONE,
-                    TIMESTAMP_WITH_LOCAL_TIME_ZONE -> value.toString();
+                    INTERVAL_DAY_TIME -> value.toString();
+            case TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
+                TIMESTAMP.format(((TimestampData) value).toLocalDateTime());
             case BINARY, VARBINARY -> Base64.getEncoder().encodeToString((byte[]) value);
             case DATE -> LocalDate.ofEpochDay((Integer) value).toString();
             case TIME_WITHOUT_TIME_ZONE ->
-                LocalTime.MIDNIGHT.plus(Duration.ofMillis((Integer) value)).toString();
+                LocalTime.MIDNIGHT.plus(Duration.ofMillis((Integer) value)).format(DateTimeFormatter.ISO_LOCAL_TIME);
             default -> null;
         };
     }

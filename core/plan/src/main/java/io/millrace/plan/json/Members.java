@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.plan.expression.Expression;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class Members {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-    private final ObjectNode object = NODES.objectNode();
+    private final Map<String, Object> values = new LinkedHashMap<>();
 
     static Members ofType(String type) {
         return new Members().put("type", type);
@@ -29,23 +31,25 @@ final class Members {
     /** Leaves out a member that is null. */
     Members put(String name, @Nullable Object value) {
         if (value != null) {
-            object.set(name, json(value));
+            values.put(name, value);
         }
         return this;
     }
 
-    <T> Members put(String name, List<T> values, Function<T, Object> writer) {
-        return put(name, values.stream().map(writer).toList());
+    <T> Members put(String name, List<T> elements, Function<T, Object> writer) {
+        return put(name, elements.stream().map(writer).toList());
     }
 
     Members putNull(String name) {
-        object.putNull(name);
-        return this;
+        return put(name, NODES.nullNode());
     }
 
-    private static JsonNode json(Object value) {
-        if (value instanceof Members members) {
-            return members.object;
+    /** @param change gets each expression before its operands */
+    static JsonNode json(Object value, UnaryOperator<Expression> change) {
+        if (value instanceof JsonNode ready) {
+            return ready;
+        } else if (value instanceof Members members) {
+            return json(members.values, change);
         } else if (value instanceof String text) {
             return NODES.textNode(text);
         } else if (value instanceof Boolean truth) {
@@ -59,25 +63,21 @@ final class Members {
         } else if (value instanceof ObjectIdentifier identifier) {
             return NODES.textNode(identifier.asSerializableString());
         } else if (value instanceof LogicalType type) {
-            return json(TypeWriter.write(type));
+            return json(TypeWriter.write(type), change);
         } else if (value instanceof Expression expression) {
-            return json(ExpressionWriter.write(expression));
+            return json(ExpressionWriter.write(change.apply(expression)), change);
         } else if (value instanceof List<?> list) {
-            return NODES.arrayNode().addAll(list.stream().map(Members::json).toList());
+            return NODES.arrayNode()
+                    .addAll(list.stream().map(element -> json(element, change)).toList());
         } else if (value instanceof Map<?, ?> map) {
-            Members members = new Members();
-            map.forEach((name, member) -> members.put(name.toString(), member));
-            return members.object;
+            ObjectNode object = NODES.objectNode();
+            map.forEach((name, member) -> object.set(name.toString(), json(member, change)));
+            return object;
         }
         throw unwritable(value);
     }
 
     static IllegalArgumentException unwritable(Object part) {
         return new IllegalArgumentException("A plan cannot be written with " + part);
-    }
-
-    @Override
-    public String toString() {
-        return object.toPrettyString();
     }
 }

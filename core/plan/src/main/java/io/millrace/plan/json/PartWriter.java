@@ -26,7 +26,7 @@ final class PartWriter {
     private PartWriter() {}
 
     static Members aggregateCall(AggregateCall call) {
-        return ExpressionWriter.function(new Members().put("name", call.name()), call.function())
+        return ExpressionWriter.function(new Members().putNull("name").put("name", call.name()), call.function())
                 .put("argList", call.arguments())
                 .put("filterArg", call.filterArgument())
                 .put("distinct", call.distinct())
@@ -107,14 +107,21 @@ final class PartWriter {
         return window(window)
                 .put("kind", kind)
                 .put("isTimeWindow", true)
+                .put("alias", reference(windowing))
                 .put(
                         "timeField",
                         new Members()
-                                .put("fieldIndex", windowing.timeAttributeIndex())
+                                .put("fieldName", "time")
+                                .put("inputIndex", 0)
+                                .put("fieldIndex", Math.max(0, windowing.timeAttributeIndex()))
                                 .put("fieldType", windowing.timeAttributeType()));
     }
 
-    static Members property(WindowProperty property) {
+    private static Members reference(WindowingStrategy windowing) {
+        return new Members().put("name", "w$").put("type", windowing.timeAttributeType());
+    }
+
+    static Members property(WindowProperty property, WindowingStrategy windowing) {
         String kind =
                 switch (property.kind()) {
                     case WINDOW_START -> "WindowStart";
@@ -123,7 +130,9 @@ final class PartWriter {
                     case PROCTIME -> "Proctime";
                     case SLICE_END -> "SliceEnd";
                 };
-        return new Members().put("name", property.name()).put("property", Members.ofKind(kind));
+        return new Members()
+                .put("name", property.name())
+                .put("property", Members.ofKind(kind).put("reference", reference(windowing)));
     }
 
     static Members join(JoinSpec join) {
@@ -165,7 +174,7 @@ final class PartWriter {
     private static Members bound(WindowBound bound) {
         if (bound instanceof WindowBound.Bounded it) {
             return Members.ofKind("BOUNDED_WINDOW")
-                    .put("isPreceding", it.isPreceding())
+                    .put(it.isPreceding() ? "isPreceding" : "isFollowing", true)
                     .put("offset", it.offset());
         } else if (bound instanceof WindowBound.CurrentRow) {
             return Members.ofKind("CURRENT_ROW");
@@ -190,7 +199,7 @@ final class PartWriter {
         return it == null
                 ? null
                 : new Members()
-                        .put("capacity", it.capacity())
+                        .put("capacity ", it.capacity()) // Flink has the space too
                         .put("timeout", it.timeoutMillis())
                         .put("is-key-ordered", it.isKeyOrdered())
                         .put("output-mode", it.isOrdered() ? "ORDERED" : "UNORDERED");

@@ -1,5 +1,6 @@
 package io.millrace.plan.json;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.plan.AsyncCalc;
 import io.millrace.plan.AsyncCorrelate;
 import io.millrace.plan.Calc;
@@ -45,24 +46,38 @@ import io.millrace.plan.WindowRank;
 import io.millrace.plan.WindowTableFunction;
 import io.millrace.plan.WorkingTable;
 import io.millrace.plan.expression.Call;
+import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.TableArgument;
 import io.millrace.plan.spec.AggregateCall;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
-/** Writes a plan so that {@link PlanReader} reads an equal one. The text has only what that reader needs, so Flink cannot run it. */
+/** Writes a plan so that {@link PlanReader} reads an equal one. The text has the form of Flink's compiled plans. */
 public final class PlanWriter {
     private PlanWriter() {}
 
     /** @throws IllegalArgumentException for a kind of node that only Flink's optimizer makes */
     public static String write(Plan plan) {
-        return new Members()
+        return write(plan, UnaryOperator.identity());
+    }
+
+    /** @param change gets each expression before its operands, and returns the one to write */
+    public static String write(Plan plan, UnaryOperator<Expression> change) {
+        Members json = new Members()
                 .put("flinkVersion", plan.flinkVersion())
                 .put("nodes", plan.nodes(), PlanWriter::node)
                 .put("edges", plan.edges(), edge -> new Members()
                         .put("source", edge.source())
-                        .put("target", edge.target()))
-                .toString();
+                        .put("target", edge.target())
+                        .put("shuffle", Members.ofType("FORWARD"))
+                        .put("shuffleMode", "PIPELINED"));
+        return Members.json(json, change).toPrettyString();
+    }
+
+    /** For an edit of a {@link CompiledPlanJson}. */
+    public static JsonNode write(Expression expression) {
+        return Members.json(expression, UnaryOperator.identity());
     }
 
     private static Members node(PlanNode node) {
@@ -77,7 +92,9 @@ public final class PlanWriter {
                         .put("ttl", state.ttlMillis() + " ms")
                         .put("name", state.name()))
                 .put("inputProperties", header.inputs(), input -> new Members()
-                        .put("requiredDistribution", PartWriter.distribution(input.distribution())))
+                        .put("requiredDistribution", PartWriter.distribution(input.distribution()))
+                        .put("damBehavior", "PIPELINED")
+                        .put("priority", 0))
                 .put("outputType", header.outputType())
                 .put("description", header.description());
     }
@@ -143,18 +160,27 @@ public final class PlanWriter {
         } else if (node instanceof GroupWindowAggregate it) {
             return groups(json, it.grouping(), it.aggregateCalls(), it.needRetraction())
                     .put("window", PartWriter.groupWindow(it.windowing()))
-                    .put("namedWindowProperties", it.properties(), PartWriter::property);
+                    .put(
+                            "namedWindowProperties",
+                            it.properties(),
+                            property -> PartWriter.property(property, it.windowing()));
         } else if (node instanceof WindowAggregate it) {
             return groups(json, it.grouping(), it.aggregateCalls(), it.needRetraction())
                     .put("windowing", PartWriter.windowing(it.windowing()))
-                    .put("namedWindowProperties", it.properties(), PartWriter::property);
+                    .put(
+                            "namedWindowProperties",
+                            it.properties(),
+                            property -> PartWriter.property(property, it.windowing()));
         } else if (node instanceof LocalWindowAggregate it) {
             return groups(json, it.grouping(), it.aggregateCalls(), it.needRetraction())
                     .put("windowing", PartWriter.windowing(it.windowing()));
         } else if (node instanceof GlobalWindowAggregate it) {
             return groups(json, it.grouping(), it.aggregateCalls(), it.needRetraction())
                     .put("windowing", PartWriter.windowing(it.windowing()))
-                    .put("namedWindowProperties", it.properties(), PartWriter::property)
+                    .put(
+                            "namedWindowProperties",
+                            it.properties(),
+                            property -> PartWriter.property(property, it.windowing()))
                     .put("localAggInputRowType", it.localInputType());
         }
         return join(node, json);
@@ -201,7 +227,7 @@ public final class PlanWriter {
                                     .put("lookupTableSource", TableWriter.source(it.table()))
                                     .put("outputType", it.tableOutputType()))
                     .put("lookupKeys", PartWriter.lookupKeys(it.lookupKeys()))
-                    .put("projectionOnTemporalTable", it.projection())
+                    .put("projectionOnTemporalTable", it.projection().isEmpty() ? null : it.projection())
                     .put("filterOnTemporalTable", it.filter())
                     .put("lookupKeyContainsPrimaryKey", it.lookupKeyContainsPrimaryKey())
                     .put("requireUpsertMaterialize", it.requireUpsertMaterialize())

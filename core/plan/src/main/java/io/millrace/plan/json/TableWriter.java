@@ -25,7 +25,7 @@ final class TableWriter {
         return new Members()
                 .put("table", table(sink.table()))
                 .put("abilities", sink.abilities(), TableWriter::sinkAbility)
-                .put("targetColumns", sink.targetColumns());
+                .put("targetColumns", sink.targetColumns().isEmpty() ? null : sink.targetColumns());
     }
 
     static Members model(CatalogModel model) {
@@ -57,7 +57,11 @@ final class TableWriter {
                         .put("expression", expression(each.expression(), each.text())))
                 .put(
                         "primaryKey",
-                        table.primaryKey().isEmpty() ? null : new Members().put("columns", table.primaryKey()))
+                        table.primaryKey().isEmpty()
+                                ? null
+                                : Members.ofType("PRIMARY_KEY")
+                                        .put("name", "PK_" + String.join("_", table.primaryKey()))
+                                        .put("columns", table.primaryKey()))
                 .put("indexes", table.indexes(), index -> new Members()
                         .put("name", index.name())
                         .put("columns", index.columns()));

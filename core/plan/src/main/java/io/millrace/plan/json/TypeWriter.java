@@ -8,6 +8,7 @@ import org.apache.flink.table.types.logical.MapType;
 import org.apache.flink.table.types.logical.MultisetType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.StructuredType;
+import org.apache.flink.table.types.logical.SymbolType;
 import org.apache.flink.table.types.logical.TimestampType;
 import org.apache.flink.table.types.logical.UserDefinedType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
@@ -49,7 +50,7 @@ final class TypeWriter {
                     .put("comparison", it.getComparison())
                     .put("superType", it.getSuperType().orElse(null));
         }
-        return json; // a symbol, or a string of length 0
+        return type instanceof SymbolType ? json : json.put("length", 0);
     }
 
     private static Members named(Members json, UserDefinedType type) {

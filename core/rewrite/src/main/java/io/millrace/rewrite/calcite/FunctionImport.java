@@ -21,6 +21,7 @@ import io.millrace.plan.spec.AsyncOptions;
 import io.millrace.plan.spec.CatalogModel;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RecursionFunction;
+import io.millrace.rewrite.FlinkOnlyException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,6 +48,7 @@ import org.apache.flink.table.connector.source.VectorSearchTableSource;
 import org.apache.flink.table.functions.BuiltInFunctionDefinitions;
 import org.apache.flink.table.functions.FunctionDefinition;
 import org.apache.flink.table.functions.FunctionKind;
+import org.apache.flink.table.functions.TemporalTableFunction;
 import org.apache.flink.table.ml.AsyncPredictRuntimeProvider;
 import org.apache.flink.table.ml.PredictRuntimeProvider;
 import org.apache.flink.table.planner.calcite.RexModelCall;
@@ -116,6 +118,8 @@ final class FunctionImport {
             return trees.timeWindows.tableFunction(node, trees.visit(node.getInput(0), outer));
         } else if (BuiltInFunctionDefinitions.ML_PREDICT.equals(definition)) {
             return prediction(node, trees.visit(node.getInput(0), outer));
+        } else if (definition instanceof TemporalTableFunction) {
+            throw new FlinkOnlyException("this use of a temporal table function");
         } else if (definition != null && definition.getKind() == FunctionKind.PROCESS_TABLE) {
             return new ProcessFunctionImport(trees, node)
                     .over(map(node.getInputs(), input -> trees.visit(input, outer)));

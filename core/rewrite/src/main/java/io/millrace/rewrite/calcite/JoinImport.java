@@ -11,7 +11,9 @@ import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.LookupJoinNode;
 import io.millrace.optimizer.logical.PlanningException;
+import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.TemporalJoinNode;
+import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RetryOptions;
@@ -24,6 +26,7 @@ import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Correlate;
 import org.apache.calcite.rel.core.Filter;
 import org.apache.calcite.rel.core.Join;
+import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.core.TableFunctionScan;
 import org.apache.calcite.rel.core.TableScan;
@@ -31,17 +34,21 @@ import org.apache.calcite.rel.core.Uncollect;
 import org.apache.calcite.rel.hint.RelHint;
 import org.apache.calcite.rel.logical.LogicalSnapshot;
 import org.apache.calcite.rel.type.RelDataTypeField;
+import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexCorrelVariable;
 import org.apache.calcite.rex.RexFieldAccess;
 import org.apache.calcite.rex.RexNode;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.config.LookupJoinHintOptions;
 import org.apache.flink.table.connector.source.LookupTableSource;
+import org.apache.flink.table.expressions.FieldReferenceExpression;
+import org.apache.flink.table.functions.TemporalTableFunctionImpl;
 import org.apache.flink.table.planner.calcite.FlinkTypeFactory;
 import org.apache.flink.table.planner.hint.JoinStrategy;
 import org.apache.flink.table.planner.hint.StateTtlHint;
 import org.apache.flink.table.planner.plan.schema.TableSourceTable;
 import org.apache.flink.table.planner.plan.utils.LookupJoinUtil;
+import org.apache.flink.table.planner.utils.ShortcutUtils;
 import org.jspecify.annotations.Nullable;
 
 /** Converts joins, including lateral, temporal and lookup joins. */
@@ -182,6 +189,37 @@ final class JoinImport {
                         condition,
                         isProctime ? List.of() : List.of(trees.outerColumn(time, scope), versionTime(snapshot, right)));
         return new Imported(joined, JoinNode.joined(type, left.columns(), right.columns()));
+    }
+
+    /** A temporal table function stands for the latest row of each key of its table, and {@code WHERE} has the condition of the join. */
+    Optional<Imported> temporalFunction(Filter where) {
+        if (!(where.getInput() instanceof Correlate join
+                && join.getJoinType() == JoinRelType.INNER
+                && join.getRight() instanceof TableFunctionScan scan
+                && ShortcutUtils.unwrapFunctionDefinition(scan.getCall()) instanceof TemporalTableFunctionImpl function
+                && ((RexCall) scan.getCall()).getOperands().get(0) instanceof RexFieldAccess time
+                && !Expressions.hasSubquery(where.getCondition()))) {
+            return Optional.empty();
+        }
+        Imported left = trees.visit(join.getLeft(), outer);
+        Imported history = trees.visit(
+                trees.planner
+                        .createRelBuilder()
+                        .queryOperation(function.getUnderlyingHistoryTable())
+                        .build(),
+                null);
+        Column key = history.columns().get(((FieldReferenceExpression) function.getPrimaryKey()).getFieldIndex());
+        Column version =
+                history.columns().get(((FieldReferenceExpression) function.getTimeAttribute()).getFieldIndex());
+        Imported both = new Imported(left.node(), concat(left.columns(), history.columns()));
+        return Optional.of(both.with(new TemporalJoinNode(
+                JoinType.INNER,
+                left.node(),
+                new TopNNode(history.node(), List.of(key), List.of(new SortKey(version, false, true)), 1, 1, null),
+                new RowExpressions(trees, where, both, outer, true).convert(where.getCondition()),
+                FlinkTypeFactory.isProctimeIndicatorType(time.getType())
+                        ? List.of()
+                        : List.of(left.columns().get(time.getField().getIndex()), version))));
     }
 
     private static Column versionTime(LogicalSnapshot snapshot, Imported table) {

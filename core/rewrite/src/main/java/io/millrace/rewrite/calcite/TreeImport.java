@@ -190,10 +190,7 @@ final class TreeImport {
         } else if (node instanceof Project project) {
             return project(project, visit(project.getInput(), outer), outer, outer != null);
         } else if (node instanceof Filter filter) {
-            Imported input = visit(filter.getInput(), outer);
-            RowExpressions expressions = new RowExpressions(this, node, input, outer, true);
-            expressions.filter(filter.getCondition());
-            return input.with(expressions.rows());
+            return new JoinImport(this, outer).temporalFunction(filter).orElseGet(() -> filter(filter, outer));
         } else if (node instanceof Join join) {
             return new JoinImport(this, outer).join(join);
         } else if (node instanceof Correlate lateral) {
@@ -217,6 +214,13 @@ final class TreeImport {
             throw JoinImport.noTimeOfLeftRow();
         }
         throw unsupported(node);
+    }
+
+    private Imported filter(Filter node, @Nullable Scope outer) {
+        Imported input = visit(node.getInput(), outer);
+        RowExpressions expressions = new RowExpressions(this, node, input, outer, true);
+        expressions.filter(node.getCondition());
+        return input.with(expressions.rows());
     }
 
     Imported project(Project node, Imported given, @Nullable Scope outer, boolean declaresVariables) {

@@ -23,7 +23,7 @@ final class LookupMaker {
     static final String TABLE =
             "CREATE TABLE stamps (id INT, n INT, stamp INT, PRIMARY KEY (id) NOT ENFORCED) WITH ('connector'='values')";
 
-    private static final int KEYS = 4;
+    static final int KEYS = 4;
 
     private LookupMaker() {}
 

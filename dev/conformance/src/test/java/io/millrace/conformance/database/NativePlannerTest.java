@@ -112,10 +112,7 @@ class NativePlannerTest {
                         .statements())
                 .planJson());
         assertThat(Explain.text(plan)).containsOnlyOnce("Sink(").containsOnlyOnce("TableSourceScan(");
-        assertThat(FlinkLimits.of(plan, sink -> true))
-                .singleElement()
-                .asString()
-                .contains("'millrace.optimizer'");
+        assertThat(FlinkLimits.of(plan, sink -> true)).isEmpty();
     }
 
     @Test

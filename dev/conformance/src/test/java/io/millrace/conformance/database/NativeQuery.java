@@ -15,6 +15,7 @@ import io.millrace.engine.graph.GraphCompiler;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.engine.run.Dataflow;
 import io.millrace.expression.user.FunctionClasses;
+import io.millrace.plan.SinkMarker;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
@@ -87,6 +88,18 @@ final class NativeQuery {
             graph = compiler.link();
             version = new GraphVersion(compiler.plan(), graph, compiler.fingerprints(graph, "", List.of()));
         }
+    }
+
+    /** Also runs a plan of Flink's optimizer, as if an earlier release had stored it. */
+    static NativeQuery asStored(PlannedQuery query, Collection<InputTable> inputs) {
+        PlannedScript script = query.script();
+        CompiledPlanJson plan = CompiledPlanJson.parseExact(script.planJson());
+        plan.nodes().forEach(node -> node.withObjectProperty("configuration").remove(SinkMarker.FLINK_ONLY.key()));
+        return new NativeQuery(
+                script.withPlan(plan.toJson()),
+                query.collection(),
+                query.columns().size(),
+                inputs);
     }
 
     /** If a script asks for it, the tables that give all changes are topics of a CDC tool, whose events may be repeated. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code MATCH_RECOGNIZE} from SQL to rows, under both optimizers. */
+/** {@code MATCH_RECOGNIZE} from SQL to rows, in new plans and in those of Flink's optimizer that earlier releases stored. */
 @Tag("slow")
 class RowPatternsTest {
     /** The column {@code n} of the events with the ids 0, 1 and so on, which are ten seconds apart. */
@@ -130,7 +130,7 @@ class RowPatternsTest {
     }
 
     private static NativeQuery plan(SqlSession session, String sql) {
-        return new NativeQuery(session.planQuery(statement(sql), false), InputTables.ALL);
+        return NativeQuery.asStored(session.planQuery(statement(sql), false), InputTables.ALL);
     }
 
     private static SqlSession session(String optimizer) {

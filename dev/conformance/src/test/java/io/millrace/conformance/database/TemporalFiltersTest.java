@@ -12,7 +12,6 @@ import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.json.PlanReader;
-import io.millrace.planner.OptimizerChoice;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.SqlSession;
@@ -107,10 +106,8 @@ class TemporalFiltersTest {
                 "SELECT SUM(CASE WHEN NOT (d < NOW() - INTERVAL '1' DAY) THEN n ELSE 7 END) AS s, MAX(n) FILTER (WHERE CAST(d AS DATE) = CURRENT_DATE) AS m FROM accounts",
                 "SELECT d < LOCALTIMESTAMP AS due, COUNT(*) AS c FROM accounts GROUP BY d < LOCALTIMESTAMP"
             })
-    void ourOptimizerAlsoMaintainsTheArgumentsOfAggregates(String sql) throws Exception {
-        SqlSession ours = DatabaseJudge.newSession(InputTables.ALL, OptimizerChoice.MILLRACE);
-        ours.execute(statement("SET 'table.local-time-zone' = 'UTC'"));
-        assertFollowsTheClock(ours, sql);
+    void theArgumentsOfAggregatesFollowTheClock(String sql) throws Exception {
+        assertFollowsTheClock(session, sql);
     }
 
     private void assertFollowsTheClock(SqlSession session, String sql) throws Exception {

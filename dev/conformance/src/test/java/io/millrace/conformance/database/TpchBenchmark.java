@@ -27,7 +27,7 @@ class TpchBenchmark {
             SqlStatement sql = MaintainedTable.statement(Dialects.flink(Tpch.query(number)));
             Cost[] best = leastCosts(
                     sessions.stream()
-                            .map(session -> new NativeQuery(session.planQuery(sql, true), tables))
+                            .map(session -> NativeQuery.asStored(session.planQuery(sql, true), tables))
                             .toList(),
                     data);
             System.out.printf("q%d: Flink's %s, ours %s%n", number, best[0], best[1]);

@@ -1,22 +1,20 @@
 package io.millrace.conformance.oracle;
 
+import io.millrace.conformance.FlinkJobs;
 import io.millrace.conformance.FoldedTable;
 import io.millrace.plan.OnOverflow;
+import io.millrace.planner.NativePlanner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.ReadableConfig;
-import org.apache.flink.runtime.minicluster.MiniCluster;
-import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
-import org.apache.flink.streaming.util.TestStreamEnvironment;
 import org.apache.flink.table.api.CompiledPlan;
-import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TableDescriptor;
-import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
+import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.planner.factories.TestValuesTableFactory;
 import org.apache.flink.types.Row;
 
@@ -24,41 +22,33 @@ import org.apache.flink.types.Row;
 final class FlinkOracle implements AutoCloseable {
     static final String SINK = "result_of_query";
 
-    private final MiniCluster cluster;
+    private final FlinkJobs cluster;
 
     /**
      * A program planned.
      *
-     * @param plan to be run
+     * @param plan of Flink's optimizer, for Flink
+     * @param ours of Millrace's optimizer, for the engine
      * @param configuration it was planned with
      */
-    record Planned(CompiledPlan plan, ReadableConfig configuration) {
+    record Planned(CompiledPlan plan, String ours, ReadableConfig configuration) {
         String json() {
             return plan.asJsonString();
         }
     }
 
     FlinkOracle() throws Exception {
-        cluster = new MiniCluster(new MiniClusterConfiguration.Builder()
-                .setNumTaskManagers(1)
-                .setNumSlotsPerTaskManager(1)
-                .withRandomPorts()
-                .build());
-        cluster.start();
+        cluster = new FlinkJobs();
     }
 
     /** Plans a program; throws what Flink's planner throws. */
     Planned plan(OracleProgram program) {
-        TestStreamEnvironment stream = new TestStreamEnvironment(cluster, 1);
+
         Configuration configuration = new Configuration();
         configuration.set(OnOverflow.OPTION, OnOverflow.WRAP); // as Flink does
         configuration.setString("table.local-time-zone", "UTC");
         program.settings().forEach(configuration::setString);
-        StreamTableEnvironment environment = StreamTableEnvironment.create(
-                stream,
-                EnvironmentSettings.newInstance()
-                        .withConfiguration(configuration)
-                        .build());
+        TableEnvironment environment = cluster.environment(configuration);
         for (StreamTable table : program.tables()) {
             environment.executeSql(table.ddl(options(table)));
         }
@@ -72,7 +62,13 @@ final class FlinkOracle implements AutoCloseable {
                                 .build())
                         .build());
         return new Planned(
-                query.insertInto(SINK).compilePlan(), environment.getConfig().getConfiguration());
+                query.insertInto(SINK).compilePlan(),
+                NativePlanner.plan(
+                        environment,
+                        environment.createStatementSet().addInsert(SINK, query),
+                        table -> false,
+                        (name, stage) -> {}),
+                environment.getConfig().getConfiguration());
     }
 
     private static Map<String, String> options(StreamTable table) {
@@ -121,6 +117,6 @@ final class FlinkOracle implements AutoCloseable {
 
     @Override
     public void close() {
-        cluster.closeAsync().join();
+        cluster.close();
     }
 }

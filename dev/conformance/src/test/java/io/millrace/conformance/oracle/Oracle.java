@@ -106,7 +106,7 @@ final class Oracle implements AutoCloseable {
 
     private static Graph compile(FlinkOracle.Planned planned, EngineRun.Tables tables) {
         return GraphCompiler.compile(
-                PlanReader.read(planned.json()),
+                PlanReader.read(planned.ours()),
                 tables,
                 planned.configuration(),
                 FunctionClasses.of(Oracle.class.getClassLoader()));

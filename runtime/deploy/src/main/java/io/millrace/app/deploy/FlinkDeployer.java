@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -76,6 +77,13 @@ public final class FlinkDeployer {
     /** Where a pipeline runs already; null if it does not. */
     public @Nullable URI placeOf(String name) {
         return folder.find(name).map(Deployment::address).orElse(null);
+    }
+
+    /** The jar of a file that is deployed as Flink SQL. */
+    public Optional<Path> jarOf(String name) {
+        return folder.find(name)
+                .filter(found -> found.engine() == null && !found.awaitsFirstJob())
+                .map(found -> folder.jar(found.jar()));
     }
 
     /** What the native engine guarantees for a script, and a cluster does not; one clause each. */
@@ -227,7 +235,10 @@ public final class FlinkDeployer {
                             + " cannot be taken over by the new SQL; the current job keeps running. These parts are new:\n  "
                             + String.join("\n  ", outcome.lost()),
                     "They would lack what has been read so far. --begin-anew empties the served tables of " + name
-                            + " and fills them from the beginning of its input.",
+                            + " and fills them from the beginning of its input."
+                            + (EarlierJob.changesOptimizer(planBefore, planned)
+                                    ? " Flink's optimizer has planned the current job: with SET 'millrace.optimizer' = 'flink', its state may fit."
+                                    : ""),
                     null);
         }
         harms.accept(outcome.outdated().stream()

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.app.flink.FlinkPlan;
 import io.millrace.app.flink.KafkaDelivery;
 import io.millrace.app.flink.KafkaScan;
+import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -57,6 +58,15 @@ final class StateTransfer {
 
     static Outcome of(String planBefore, String planAfter) {
         return new StateTransfer(CompiledPlanJson.parse(planBefore), CompiledPlanJson.parse(planAfter)).transfer();
+    }
+
+    /** Whether two plans have the same nodes, whatever their numbers. */
+    static boolean areSame(String planBefore, String planAfter) {
+        StateTransfer both = new StateTransfer(CompiledPlanJson.parse(planBefore), CompiledPlanJson.parse(planAfter));
+        return both.meanings(both.before).values().stream()
+                .sorted()
+                .toList()
+                .equals(both.meanings(both.after).values().stream().sorted().toList());
     }
 
     private Outcome transfer() {
@@ -175,6 +185,9 @@ final class StateTransfer {
     private static String content(ObjectNode node) {
         ObjectNode content = node.deepCopy();
         content.remove(List.of("id", "description"));
+        if (content.path("configuration") instanceof ObjectNode configuration) {
+            configuration.remove(SinkMarker.FLINK_ONLY.key());
+        }
         // What a column is called does not matter to state.
         content.put("outputType", content.path("outputType").toString().replaceAll("`[^`]*` ", ""));
         content.path("aggCalls").forEach(call -> ((ObjectNode) call).remove("name"));

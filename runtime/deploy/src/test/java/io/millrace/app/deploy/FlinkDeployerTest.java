@@ -16,6 +16,7 @@ import io.millrace.app.pipeline.Terminal;
 import io.millrace.connect.kafka.TopicPosition;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.flink.cluster.FlinkCluster;
+import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Script;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -361,5 +363,33 @@ class FlinkDeployerTest {
 
     private PlannedScript plan(String brokers, String more) {
         return runtime.plan(Script.read(List.of(new SqlFile("shop.sql", SQL + more)), Map.of("BROKER", brokers)));
+    }
+
+    @Test
+    void aJobOfFlinksOptimizerKeepsItsPlanUntilItsSqlChanges() {
+        Function<PlannedScript, String> sent =
+                script -> FlinkPlan.ofCluster(FlinkDeployer.withCheckpoints(script), "shop", NO_BROKER, 1)
+                        .planJson();
+        CompiledPlanJson earlier =
+                CompiledPlanJson.parse(sent.apply(plan(NO_BROKER, "SET 'millrace.optimizer' = 'flink';")));
+        earlier.nodes().stream()
+                .filter(SinkMarker.FLINK_ONLY::isOn)
+                .forEach(sink -> sink.withObjectProperty("configuration").remove(SinkMarker.FLINK_ONLY.key()));
+        String deployed = KafkaScan.track(earlier.toJson(), "shop");
+        Function<String, StateTransfer.Outcome> redeploy = sql -> {
+            Script script = Script.read(List.of(new SqlFile("shop.sql", sql)), Map.of("BROKER", NO_BROKER));
+            return StateTransfer.of(
+                    deployed,
+                    sent.apply(new EarlierJob("shop", NO_BROKER, runtime)
+                            .planFor(deployed, script, runtime.plan(script))));
+        };
+
+        // Flink's optimizer cannot be asked about the second, so only fingerprints can tell.
+        for (String same : List.of(SQL, "SET 'millrace.optimizer' = 'millrace';" + SQL)) {
+            StateTransfer.Outcome outcome = redeploy.apply(same);
+            assertThat(outcome.lost()).as(same).isEmpty();
+            assertThat(outcome.outdated()).isEmpty();
+        }
+        assertThat(redeploy.apply(SQL.replace("SUM(", "MAX(")).lost()).isNotEmpty();
     }
 }

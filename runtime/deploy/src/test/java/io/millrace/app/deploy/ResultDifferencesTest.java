@@ -29,7 +29,7 @@ class ResultDifferencesTest {
                     "'connector' = 'kafka', 'topic' = 't', 'properties.bootstrap.servers' = 'kafka:9092', 'format' = 'json'",
                     "'connector' = 'upsert-kafka', 'topic' = 't', 'properties.bootstrap.servers' = 'kafka:9092', 'key.format' = 'json', 'value.format' = 'json'");
 
-    private static final List<Integer> REFUSED_ON_FLINK = List.of(6, 25, 28, 33, 36, 58, 59);
+    private static final List<Integer> REFUSED_ON_FLINK = List.of(6, 25, 28, 33, 36, 58);
 
     /** These are corrected while the plan is made, and both engines run that plan. */
     private static final List<Integer> IN_THE_PLAN =

@@ -17,6 +17,7 @@ import io.millrace.plan.PlanException;
 import io.millrace.plan.Sink;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.changelog.FlinkLimits;
+import io.millrace.plan.changelog.FlinkOperators;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.spec.CatalogTable;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.apache.flink.configuration.Configuration;
 
 /**
  * A script as Flink runs it. Its Kafka tables give events that cannot be decoded to {@link FlinkLetters}, and
@@ -73,7 +75,7 @@ public final class FlinkPlan {
 
     /** @throws MillraceException naming what Flink cannot compute correctly in the script */
     public static void check(PlannedScript script) {
-        refuse(limits(read(script)));
+        refuse(limits(read(adapted(script))));
     }
 
     /** The same, and also what Flink would refuse when it starts the job. This loads its planner. */
@@ -97,7 +99,8 @@ public final class FlinkPlan {
         }
     }
 
-    private static List<String> allLimits(PlannedScript script) {
+    private static List<String> allLimits(PlannedScript given) {
+        PlannedScript script = adapted(given);
         Optional<Plan> parsed = read(script);
         List<String> known = limits(parsed);
         return known.isEmpty()
@@ -125,8 +128,7 @@ public final class FlinkPlan {
     /** Empty for a plan that only Flink can read, such as one with a class from lib/. */
     public static Optional<Plan> read(PlannedScript script) {
         try {
-            return Optional.of(PlanReader.read(
-                    script.planJson(), script.classLoader(Thread.currentThread().getContextClassLoader())));
+            return Optional.of(PlanReader.read(script.planJson(), classLoader(script)));
         } catch (PlanException e) {
             if (CompiledPlanJson.parse(script.planJson()).nodes().stream()
                     .anyMatch(SinkMarker.TEMPORAL_FILTERS::isOn)) {
@@ -142,13 +144,15 @@ public final class FlinkPlan {
     }
 
     private static PlannedScript of(
-            PlannedScript script, String letters, KafkaDelivery delivery, int workers, UnaryOperator<String> last) {
+            PlannedScript given, String letters, KafkaDelivery delivery, int workers, UnaryOperator<String> last) {
+        PlannedScript script = adapted(given);
         Optional<Plan> parsed = read(script);
         refuse(limits(parsed));
         CompiledPlanJson plan = CompiledPlanJson.parse(script.planJson());
         parsed.ifPresent(read -> {
             FlinkLimits.correctTopN(read, plan, FlinkPlan::isServed);
             FlinkLimits.dropSourceWatermarks(read, plan);
+            PartitionPruning.apply(read, plan, Configuration.fromMap(script.configuration()), classLoader(script));
         });
         plan.resolvedTables().forEach(FlinkPlan::nameBroker);
         plan.options().forEach(FlinkPlan::logIn);
@@ -167,15 +171,18 @@ public final class FlinkPlan {
                 }
             }
         }
-        return new PlannedScript(
-                last.apply(plan.toJson()),
-                script.configuration(),
-                script.tables(),
-                script.inserts(),
-                script.jars(),
-                script.functions(),
-                script.files(),
-                script.sql());
+        return script.withPlan(last.apply(plan.toJson()));
+    }
+
+    private static ClassLoader classLoader(PlannedScript script) {
+        return script.classLoader(Thread.currentThread().getContextClassLoader());
+    }
+
+    /** A plan that cannot be {@linkplain #read read} here is adapted when it starts. */
+    private static PlannedScript adapted(PlannedScript script) {
+        return read(script).isEmpty()
+                ? script
+                : script.withPlan(FlinkOperators.adapt(script.planJson(), script.configuration(), classLoader(script)));
     }
 
     /** The name of a table in a plan, without catalog and database. */

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 final class NodeLabels {
     private static final Pattern WINDOW = Pattern.compile("window=\\[(TUMBLE|HOP|CUMULATE|SESSION)\\((.*?)\\)\\]");
     private static final Pattern SIZE = Pattern.compile("(?:max_size|size|gap)=\\[([^]]*)\\]");
-    private static final Pattern RANK_END = Pattern.compile("rankEnd=(\\w+)");
+    private static final Pattern RANK_END = Pattern.compile("(?:rankEnd=|rows=\\[\\d+ to )(\\w+)");
     private static final Pattern GROUPING = Pattern.compile("(?:groupBy|partitionBy|key)=\\[([^]]+)\\]");
     private static final Pattern JOIN_KEY = Pattern.compile("where=\\[\\(*([\\w$]+) = ");
 

@@ -1,15 +1,17 @@
-package io.millrace.engine.factory;
+package io.millrace.plan.expression;
 
-import io.millrace.plan.expression.Call;
-import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier.BuiltIn;
-import io.millrace.plan.expression.InputReference;
-import io.millrace.plan.expression.Literal;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.Period;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.flink.table.data.conversion.DataStructureConverter;
-import org.apache.flink.table.data.conversion.DataStructureConverters;
+import java.util.Optional;
+import org.apache.flink.table.connector.source.abilities.SupportsFilterPushDown;
+import org.apache.flink.table.data.DecimalData;
+import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.expressions.CallExpression;
 import org.apache.flink.table.expressions.FieldReferenceExpression;
 import org.apache.flink.table.expressions.ResolvedExpression;
@@ -45,7 +47,7 @@ public final class FilterExpressions {
     private final RowType type;
 
     /** @param type of the rows that predicates are about */
-    FilterExpressions(RowType type) {
+    public FilterExpressions(RowType type) {
         this.type = type;
     }
 
@@ -62,9 +64,19 @@ public final class FilterExpressions {
         return converted;
     }
 
+    /** Offers predicates to a source, and returns those that it accepts. */
+    public List<Expression> offer(List<Expression> predicates, SupportsFilterPushDown source) {
+        List<ResolvedExpression> accepted =
+                source.applyFilters(convertible(predicates, type)).getAcceptedFilters();
+        return predicates.stream()
+                .filter(predicate -> Optional.ofNullable(of(predicate))
+                        .filter(accepted::contains)
+                        .isPresent())
+                .toList();
+    }
+
     /** The predicate for a connector; null if it has a part without a counterpart. */
-    @Nullable
-    ResolvedExpression of(Expression expression) {
+    public @Nullable ResolvedExpression of(Expression expression) {
         DataType dataType = TypeConversions.fromLogicalToDataType(expression.type());
         if (expression instanceof InputReference reference) {
             return new FieldReferenceExpression(
@@ -79,12 +91,23 @@ public final class FilterExpressions {
     }
 
     private static ResolvedExpression literal(Literal literal, DataType dataType) {
-        if (literal.value() == null) {
+        Object value = literal.value();
+        if (value == null) {
             return new ValueLiteralExpression(null, dataType.nullable());
         }
-        DataStructureConverter<Object, Object> converter = DataStructureConverters.getConverter(dataType);
-        converter.open(FilterExpressions.class.getClassLoader());
-        return new ValueLiteralExpression(converter.toExternal(literal.value()), dataType.notNull());
+        Object external =
+                switch (literal.type().getTypeRoot()) {
+                    case CHAR, VARCHAR -> value.toString();
+                    case DECIMAL -> ((DecimalData) value).toBigDecimal();
+                    case DATE -> LocalDate.ofEpochDay((Integer) value);
+                    case TIME_WITHOUT_TIME_ZONE -> LocalTime.MIDNIGHT.plus(Duration.ofMillis((Integer) value));
+                    case TIMESTAMP_WITHOUT_TIME_ZONE -> ((TimestampData) value).toLocalDateTime();
+                    case TIMESTAMP_WITH_LOCAL_TIME_ZONE -> ((TimestampData) value).toInstant();
+                    case INTERVAL_YEAR_MONTH -> Period.ofMonths((Integer) value);
+                    case INTERVAL_DAY_TIME -> Duration.ofMillis((Long) value);
+                    default -> value;
+                };
+        return new ValueLiteralExpression(external, dataType.notNull());
     }
 
     private @Nullable ResolvedExpression call(Call call, BuiltInFunctionDefinition function, DataType dataType) {

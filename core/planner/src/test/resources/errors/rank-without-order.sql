@@ -1,2 +1,0 @@
-INSERT INTO printed
-SELECT ROW_NUMBER() OVER (), name FROM orders;

@@ -1,0 +1,114 @@
+package io.millrace.app.deploy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.app.flink.FlinkPlan;
+import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.data.MillraceException;
+import io.millrace.engine.change.StateMapping;
+import io.millrace.flink.job.JobJar;
+import io.millrace.plan.SinkMarker;
+import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.planner.OptimizerChoice;
+import io.millrace.planner.PlannedScript;
+import io.millrace.planner.Planner;
+import io.millrace.planner.PlannerOptions;
+import io.millrace.planner.Script;
+import io.millrace.planner.catalog.StandaloneScript;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A Flink SQL job that Flink's optimizer has planned, as in earlier releases. Its state fits only that plan, so it keeps the plan while its SQL is
+ * unchanged. Its jar does not have the SQL, so the proof is a plan of today's SQL that has the same nodes.
+ */
+public final class EarlierJob {
+    private final String name;
+    private final String broker;
+    private final PipelineRuntime runtime;
+
+    public EarlierJob(String name, String broker, PipelineRuntime runtime) {
+        this.name = name;
+        this.broker = broker;
+        this.runtime = runtime;
+    }
+
+    /**
+     * The plan to deploy.
+     *
+     * @param jar of the deployed job; it need not exist
+     * @param fresh today's plan of the script
+     */
+    public PlannedScript planFor(Path jar, Script script, PlannedScript fresh) throws IOException {
+        return Files.exists(jar) ? planFor(JobJar.planOf(jar), script, fresh) : fresh;
+    }
+
+    PlannedScript planFor(String deployed, Script script, PlannedScript fresh) {
+        if (!changesOptimizer(deployed, fresh)) {
+            return fresh;
+        }
+        return firstLike(deployed, () -> Planner.cachedPlans(fresh.sql(), runtime.plannerOptions()))
+                .or(() -> firstLike(deployed, () -> List.of(byFlink(script))))
+                .or(() -> firstLike(deployed, () -> withSameFingerprints(deployed, fresh)))
+                .orElse(fresh);
+    }
+
+    static boolean changesOptimizer(String deployed, PlannedScript fresh) {
+        return !isFinal(deployed) && isFinal(fresh.planJson());
+    }
+
+    private static boolean isFinal(String planJson) {
+        return CompiledPlanJson.parse(planJson).nodes().stream().anyMatch(SinkMarker.FINAL_PLAN::isOn);
+    }
+
+    private Optional<PlannedScript> firstLike(String deployed, Supplier<List<PlannedScript>> candidates) {
+        try {
+            return candidates.get().stream()
+                    .filter(each -> !isFinal(each.planJson())
+                            && StateTransfer.areSame(
+                                    deployed,
+                                    FlinkPlan.ofCluster(FlinkDeployer.withCheckpoints(each), name, broker, 1)
+                                            .planJson()))
+                    .findFirst();
+        } catch (MillraceException e) {
+            return Optional.empty(); // Flink refuses it, so that is not the plan that it runs
+        }
+    }
+
+    private PlannedScript byFlink(Script script) {
+        PlannerOptions options = runtime.plannerOptions()
+                .withConfiguration(Map.of(OptimizerChoice.OPTION.key(), OptimizerChoice.FLINK.toString()));
+        return StandaloneScript.plan(script, each -> Planner.plan(each, options));
+    }
+
+    /** The deployed plan with the options of today's tables, if the native engine finds that it writes the same rows. */
+    private List<PlannedScript> withSameFingerprints(String deployed, PlannedScript fresh) {
+        Map<JsonNode, JsonNode> options = new HashMap<>();
+        tables(CompiledPlanJson.parseExact(fresh.planJson()))
+                .forEach(table -> options.put(table.path("identifier"), CompiledPlanJson.optionsOf(table)));
+        CompiledPlanJson plan = CompiledPlanJson.parseExact(deployed);
+        tables(plan).forEach(table -> table.withObjectProperty("resolvedTable")
+                .set("options", options.getOrDefault(table.path("identifier"), CompiledPlanJson.optionsOf(table))));
+        PlannedScript stored = fresh.withPlan(plan.toJson());
+        StateMapping mapping = runtime.map(stored, fresh);
+        return mapping != null
+                        && Stream.of(mapping.from(), mapping.to())
+                                .flatMap(version -> version.graph().sinks().stream())
+                                .allMatch(sink -> mapping.isUnchanged(sink.table()))
+                ? List.of(stored)
+                : List.of();
+    }
+
+    private static List<JsonNode> tables(CompiledPlanJson plan) {
+        return plan.nodes().stream()
+                .flatMap(node -> node.findParents("resolvedTable").stream())
+                .map(JsonNode.class::cast)
+                .toList();
+    }
+}
