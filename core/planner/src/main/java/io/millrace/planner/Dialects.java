@@ -1,19 +1,20 @@
 package io.millrace.planner;
 
 import io.millrace.planner.postgres.catalog.InlineFunction;
-import org.apache.flink.table.api.internal.TableEnvironmentInternal;
+import io.millrace.rewrite.FlinkEnvironment;
+import java.util.Optional;
 
-/** Brings statements of either dialect into plain Flink SQL: it translates PostgreSQL's, and inlines the functions that are written in SQL. */
+/** Prepares statements of either dialect: it translates PostgreSQL's definitions, binds its queries, and inlines the functions that are written in SQL. */
 final class Dialects {
-    private final TableEnvironmentInternal flink;
+    private final FlinkEnvironment flink;
     private final InlineFunctions functions;
     private final PostgresStatements postgres;
     private final KernelModule kernels = new KernelModule();
 
-    Dialects(TableEnvironmentInternal flink) {
+    Dialects(FlinkEnvironment flink) {
         this.flink = flink;
         this.functions = new InlineFunctions(flink);
-        this.postgres = new PostgresStatements(new FlinkCatalog(flink, functions));
+        this.postgres = new PostgresStatements(this::session);
     }
 
     /** @param given any statement but the definition of a function in SQL */
@@ -23,6 +24,15 @@ final class Dialects {
         kernels.declare(statement.tokens(), flink);
         statement.members().forEach(member -> kernels.declare(member.tokens(), flink));
         return statement;
+    }
+
+    private FlinkCatalog.Session session() {
+        return FlinkCatalog.Session.of(flink, functions);
+    }
+
+    /** Empty unless the statement is the header of a query in PostgreSQL's dialect. */
+    Optional<PostgresQuery> query(SqlStatement statement) {
+        return statement.original().map(original -> new PostgresQuery(original, session()));
     }
 
     /** Runs a statement if it creates or drops a function in SQL; returns whether it did. */

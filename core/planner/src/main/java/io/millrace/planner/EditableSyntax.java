@@ -74,7 +74,10 @@ public final class EditableSyntax {
     /** An editable table's definition as that of a served table. Its tokens keep their places in the file. */
     static SqlStatement asServed(SqlStatement statement) {
         SqlStatement template = asTemplate(statement);
-        return template.withInserted(template.end(), OPTIONS);
+        return template.withInserted(template.end(), OPTIONS)
+                .declaring(statement
+                        .plainTable()
+                        .map(table -> table.withOptions(Map.of("connector", TableAsQuery.SERVED, "partitions", "1"))));
     }
 
     /** An editable table's definition with the {@code NOT ENFORCED} that Flink requires. */

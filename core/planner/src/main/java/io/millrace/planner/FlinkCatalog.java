@@ -1,150 +1,247 @@
 package io.millrace.planner;
 
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.optimizer.build.LookupTable;
+import io.millrace.optimizer.build.NamedQueries;
+import io.millrace.optimizer.build.Relation;
+import io.millrace.optimizer.logical.LogicalNode;
+import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.plan.PlanCorrection;
+import io.millrace.plan.expression.Call;
+import io.millrace.plan.expression.Expression;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.catalog.LostOrder;
-import io.millrace.rewrite.Rewrites;
+import io.millrace.rewrite.BoundOperation;
+import io.millrace.rewrite.FlinkEnvironment;
+import io.millrace.rewrite.JavaFunctions;
+import io.millrace.rewrite.PlainTables;
+import io.millrace.rewrite.PlanBuilder;
+import io.millrace.rewrite.Tables;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.apache.flink.table.api.Model;
 import org.apache.flink.table.api.ValidationException;
-import org.apache.flink.table.api.internal.TableEnvironmentInternal;
-import org.apache.flink.table.catalog.CatalogManager;
-import org.apache.flink.table.catalog.ContextResolvedModel;
+import org.apache.flink.table.catalog.ContextResolvedFunction;
 import org.apache.flink.table.catalog.ContextResolvedTable;
+import org.apache.flink.table.catalog.FunctionCatalog;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.catalog.QueryOperationCatalogView;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.catalog.UniqueConstraint;
 import org.apache.flink.table.catalog.UnresolvedIdentifier;
-import org.apache.flink.table.functions.FunctionDefinition;
 import org.apache.flink.table.functions.FunctionKind;
-import org.apache.flink.table.types.DataType;
+import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
+import org.apache.flink.types.ColumnList;
+import org.apache.iceberg.Table;
 
-/** What a table environment defines, for the translation of PostgreSQL's dialect. */
-final class FlinkCatalog implements Catalog {
-    private final Map<List<String>, LostOrder> lostOrders = new HashMap<>();
-    private final TableEnvironmentInternal flink;
-    private final InlineFunctions inlineFunctions;
+/** What a table environment defines, for the binder of PostgreSQL's dialect. */
+record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implements Catalog {
+    /** What was set where a statement stands. */
+    record Session(
+            FlinkEnvironment flink,
+            String catalog,
+            String database,
+            ZoneId zone,
+            Map<String, InlineFunction> functions) {
+        static Session of(FlinkEnvironment flink, InlineFunctions functions) {
+            return new Session(
+                    flink,
+                    String.valueOf(flink.getCurrentCatalog()),
+                    String.valueOf(flink.getCurrentDatabase()),
+                    flink.getConfig().getLocalTimeZone(),
+                    functions.all());
+        }
 
-    FlinkCatalog(TableEnvironmentInternal flink, InlineFunctions inlineFunctions) {
-        this.flink = flink;
-        this.inlineFunctions = inlineFunctions;
+        Optional<ObjectIdentifier> qualified(List<String> path) {
+            int size = path.size();
+            return size > 3 || path.stream().anyMatch(String::isBlank)
+                    ? Optional.empty()
+                    : Optional.of(ObjectIdentifier.of(
+                            size > 2 ? path.get(0) : catalog,
+                            size > 1 ? path.get(size - 2) : database,
+                            path.get(size - 1)));
+        }
+    }
+
+    /** What the names of a statement meant when it was first bound. It is bound again for each plan, and later statements may have changed them by then. */
+    static final class Resolved {
+        private final Map<ObjectIdentifier, Optional<ContextResolvedTable>> tables = new HashMap<>();
+        private final Map<ObjectIdentifier, QueryOperation> reads = new HashMap<>();
+        private final Map<Optional<ObjectIdentifier>, Optional<ContextResolvedFunction>> functions = new HashMap<>();
+        private final Map<ObjectIdentifier, org.apache.flink.table.api.Model> models = new HashMap<>();
+    }
+
+    /** For the first binding of a statement. */
+    static FlinkCatalog of(Session session) {
+        return new FlinkCatalog(session, new Resolved(), NativePlanner.newPlan(session.flink));
+    }
+
+    @Override
+    public PlanningContext context() {
+        return plan.context();
+    }
+
+    @Override
+    public NamedQueries namedQueries() {
+        return plan.namedQueries();
+    }
+
+    @Override
+    public ZoneId zone() {
+        return session.zone;
     }
 
     @Override
     public Optional<Table> table(List<String> path) {
-        if (path.size() > 3) {
-            return Optional.empty();
+        return session.qualified(path)
+                .flatMap(name -> resolved.tables.computeIfAbsent(name, session.flink.getCatalogManager()::getTable))
+                .map(table -> {
+                    ResolvedSchema schema = table.getResolvedSchema();
+                    PostgresView view = PostgresView.of(table).orElse(null);
+                    return new Table(
+                            Tables.rowType(schema),
+                            schema.getPrimaryKey()
+                                    .map(UniqueConstraint::getColumns)
+                                    .orElse(List.of()),
+                            LogicalTypeChecks.getFieldNames(
+                                    schema.toSinkRowDataType().getLogicalType()),
+                            view == null ? LostOrder.NONE : view.lostOrder(),
+                            () -> namedQueries()
+                                    .read(
+                                            table,
+                                            () -> view != null
+                                                    ? view.rows(resolved, plan)
+                                                    : plan.query(resolved.reads.computeIfAbsent(
+                                                            table.getIdentifier(), name -> read(table)))));
+                });
+    }
+
+    private QueryOperation read(ContextResolvedTable table) {
+        if (table.getTable() instanceof QueryOperationCatalogView view
+                && view.getQueryOperation() instanceof BoundOperation bound) {
+            return bound;
         }
-        CatalogManager catalogs = flink.getCatalogManager();
-        return catalogs.getTable(catalogs.qualifyIdentifier(UnresolvedIdentifier.of(path)))
-                .map(ContextResolvedTable::getResolvedSchema)
-                .map(schema -> new Table(
-                        columns(schema),
-                        schema.getPrimaryKey().map(UniqueConstraint::getColumns).orElse(List.of()),
-                        LogicalTypeChecks.getFieldNames(
-                                schema.toSinkRowDataType().getLogicalType())));
+        return PlainTables.read(session.flink, table)
+                .map(QueryOperation.class::cast)
+                .orElseGet(() -> session.flink
+                        .sqlQuery("SELECT "
+                                + MaintainedTables.quoted(
+                                        table.getResolvedSchema().getColumnNames()) + " FROM "
+                                + table.getIdentifier().asSerializableString())
+                        .getQueryOperation());
     }
 
     @Override
     public List<String> tableNames() {
-        return List.of(flink.listTables());
+        return List.of(session.flink.listTables());
+    }
+
+    @Override
+    public Optional<LookupTable> asLookups(LogicalNode rows) {
+        return plan.tables().asLookups(rows);
     }
 
     @Override
     public Optional<InlineFunction> inlineFunction(String name) {
-        return inlineFunctions.find(name);
+        return Optional.ofNullable(session.functions.get(name.toLowerCase(Locale.ROOT)));
     }
 
     @Override
-    public Optional<FunctionKind> javaFunction(String name) {
-        if (Stream.of(flink.listUserDefinedFunctions()).noneMatch(name::equalsIgnoreCase)) {
-            return Optional.empty();
+    public Expression body(InlineFunction function) {
+        if (function.bound() != null) {
+            return function.bound();
         }
+        RowType parameters = RowType.of(
+                function.parameters().stream().map(type -> type.copy(true)).toArray(LogicalType[]::new));
+        return plan.importer()
+                .expression(session.flink
+                        .getParser()
+                        .parseSqlExpression(function.expand(parameters.getFieldNames()), parameters, null));
+    }
+
+    @Override
+    public Optional<JavaFunction> javaFunction(String name) {
+        return resolved.functions
+                .computeIfAbsent(session.qualified(List.of(name)), path -> path.flatMap(this::userFunction))
+                .map(function -> new JavaFunction() {
+                    @Override
+                    public FunctionKind kind() {
+                        return function.getDefinition().getKind();
+                    }
+
+                    @Override
+                    public Optional<Call> call(List<Expression> arguments) {
+                        return JavaFunctions.call(
+                                function,
+                                arguments,
+                                session.flink.getCatalogManager().getDataTypeFactory(),
+                                context().effects());
+                    }
+                });
+    }
+
+    /** A system function takes precedence over one of the database. */
+    private Optional<ContextResolvedFunction> userFunction(ObjectIdentifier path) {
+        FunctionCatalog functions = session.flink.functions();
+        String name = path.getObjectName().toLowerCase(Locale.ROOT);
         try {
-            return Rewrites.of(flink).function(flink, name).map(FunctionDefinition::getKind);
+            return functions.lookupFunction(
+                    functions.hasTemporarySystemFunction(name)
+                            ? UnresolvedIdentifier.of(name)
+                            : UnresolvedIdentifier.of(path.toList()));
         } catch (ValidationException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 
     @Override
-    public LogicalType resultType(String javaFunction, List<LogicalType> arguments) {
-        String values = arguments.stream()
-                .map(type -> "CAST(NULL AS " + type.asSerializableString() + ")")
-                .collect(Collectors.joining(", "));
-        try {
-            return flink.sqlQuery("SELECT " + SqlToken.quoted(javaFunction) + "(" + values + ")")
-                    .getResolvedSchema()
-                    .getColumnDataTypes()
-                    .get(0)
-                    .getLogicalType();
-        } catch (ValidationException e) {
-            throw new IllegalArgumentException(
-                    "function '" + javaFunction + "' does not take arguments of the types " + arguments, e);
-        }
-    }
-
-    @Override
-    public Optional<RowType> resultColumns(String javaFunction, List<String> arguments) {
-        String call = SqlToken.quoted(javaFunction) + "(" + String.join(", ", arguments) + ")";
-        try {
-            return Optional.of(columns(
-                    flink.sqlQuery("SELECT * FROM LATERAL TABLE(" + call + ")").getResolvedSchema()));
-        } catch (ValidationException e) {
-            return Optional.empty();
-        }
-    }
-
-    @Override
     public Optional<Model> model(List<String> path) {
-        if (path.size() > 3) {
-            return Optional.empty();
+        return session.qualified(path)
+                .filter(name -> resolved.models.containsKey(name)
+                        || session.flink.getCatalogManager().getModel(name).isPresent())
+                .map(name -> new Predictions(
+                        session.flink,
+                        plan,
+                        resolved.models.computeIfAbsent(
+                                name, absent -> session.flink.fromModel(name.asSerializableString()))));
+    }
+
+    /** Flink checks the call, and asks the provider how it predicts. */
+    private record Predictions(FlinkEnvironment flink, PlanBuilder plan, org.apache.flink.table.api.Model model)
+            implements Model {
+        @Override
+        public List<String> inputNames() {
+            return model.getResolvedInputSchema().getColumnNames();
         }
-        CatalogManager catalogs = flink.getCatalogManager();
-        return catalogs.getModel(catalogs.qualifyIdentifier(UnresolvedIdentifier.of(path)))
-                .map(ContextResolvedModel::getResolvedModel)
-                .map(model ->
-                        new Model(columns(model.getResolvedInputSchema()), columns(model.getResolvedOutputSchema())));
+
+        @Override
+        public Relation predict(Relation table, List<Integer> features, Map<String, String> options) {
+            RowType type =
+                    new RowType(map(table.columns(), column -> new RowType.RowField(column.toString(), column.type())));
+            return plan.query(model.predict(
+                            flink.createTable(new BoundOperation(flink, type, same -> table)),
+                            ColumnList.of(map(features, type.getFieldNames()::get)),
+                            options)
+                    .getQueryOperation());
+        }
     }
 
     @Override
     public List<String> modelNames() {
-        return List.of(flink.listModels());
-    }
-
-    private static RowType columns(ResolvedSchema schema) {
-        return RowType.of(
-                schema.getColumnDataTypes().stream()
-                        .map(DataType::getLogicalType)
-                        .toArray(LogicalType[]::new),
-                schema.getColumnNames().toArray(String[]::new));
-    }
-
-    @Override
-    public ZoneId zone() {
-        return flink.getConfig().getLocalTimeZone();
-    }
-
-    @Override
-    public LostOrder lostOrder(List<String> path) {
-        return lostOrders.getOrDefault(path, LostOrder.NONE);
-    }
-
-    @Override
-    public void noteLostOrder(List<String> path, LostOrder order) {
-        lostOrders.put(path, order);
+        return List.of(session.flink.listModels());
     }
 
     @Override
     public void noteCorrection(PlanCorrection correction) {
-        AppliedCorrections.add(flink.getConfig(), correction);
+        AppliedCorrections.add(session.flink.getConfig(), correction);
     }
 }

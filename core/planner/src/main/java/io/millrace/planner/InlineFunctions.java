@@ -47,6 +47,11 @@ final class InlineFunctions {
                 .orElse(definition.tokens().size());
     }
 
+    /** By their names in lower case. */
+    Map<String, InlineFunction> all() {
+        return Map.copyOf(byName);
+    }
+
     Optional<InlineFunction> find(String name) {
         return Optional.ofNullable(byName.get(name.toLowerCase(Locale.ROOT)));
     }
@@ -108,7 +113,11 @@ final class InlineFunctions {
         LogicalType result = type(statement, tokens.subList(close + 2, keyword));
         validate(statement, keyword, names, types, result);
         return new InlineFunction(
-                statement.definedName().orElseThrow(), types, result, cast(withPlaceholders(body, names), result));
+                statement.definedName().orElseThrow(),
+                types,
+                result,
+                cast(withPlaceholders(body, names), result),
+                null);
     }
 
     private LogicalType type(SqlStatement statement, List<SqlToken> tokens) {

@@ -1,12 +1,20 @@
 package io.millrace.planner;
 
+import io.millrace.optimizer.logical.Scalars;
+import io.millrace.planner.postgres.catalog.PlainTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.apache.flink.table.api.ValidationException;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
+import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 
-/** How one script reads a served table that another one writes. Loads no class of Flink. */
+/** How one script reads a served table that another one writes.  Does not load Flink's planner. */
 public final class MaintainedTables {
     private MaintainedTables() {}
 
@@ -36,6 +44,40 @@ public final class MaintainedTables {
         return "CREATE TABLE " + path(table) + " (" + String.join(", ", elements) + ") WITH (" + options(table) + ")";
     }
 
+    /** The {@link #declaration} as a statement. */
+    public static SqlStatement statement(PlannedTable table) {
+        return Script.of("the declaration of " + table.name(), declaration(table))
+                .statements()
+                .get(0)
+                .declaring(plain(table));
+    }
+
+    /** Empty if a type is one that only Flink's parser reads. */
+    private static Optional<PlainTable> plain(PlannedTable table) {
+        RowType row;
+        try {
+            row = new RowType(table.columns().stream()
+                    .filter(column -> column.kind() == PlannedTable.Kind.PHYSICAL)
+                    .map(column -> new RowType.RowField(
+                            column.name(),
+                            LogicalTypeParser.parse(type(column), MaintainedTables.class.getClassLoader())))
+                    .toList());
+        } catch (ValidationException e) {
+            return Optional.empty();
+        }
+        String time = table.eventTime();
+        PlainTable.Watermark watermark = time == null
+                ? null
+                : new PlainTable.Watermark(
+                        time,
+                        Scalars.builtIn("SOURCE_WATERMARK", row.getTypeAt(row.getFieldIndex(time))),
+                        "`SOURCE_WATERMARK`()");
+        return LogicalTypeChecks.hasNested(
+                        row, type -> type.isAnyOf(LogicalTypeRoot.UNRESOLVED, LogicalTypeRoot.STRUCTURED_TYPE))
+                ? Optional.empty()
+                : Optional.of(new PlainTable(row, table.primaryKey(), watermark, optionsOfReaders(table)));
+    }
+
     /** Whether a key column only completes the key: it is stored in the topic, and readers do not see it. */
     public static boolean isHidden(String keyColumn) {
         return keyColumn.startsWith("$");
@@ -49,16 +91,24 @@ public final class MaintainedTables {
                         .collect(Collectors.joining("."));
     }
 
+    /** The type of the empty string literal cannot be written in SQL. */
+    private static String type(PlannedTable.Column column) {
+        return column.type().replaceAll("\\b(VAR)?CHAR\\(0\\)", "STRING");
+    }
+
     private static String definition(PlannedTable.Column column, boolean isKey) {
-        // The type of the empty string literal cannot be written in SQL.
-        String type = column.type().replaceAll("\\b(VAR)?CHAR\\(0\\)", "STRING");
+        String type = type(column);
         return SqlToken.quoted(column.name()) + " " + type + (isKey && !type.endsWith(" NOT NULL") ? " NULL" : "");
     }
 
-    private static String options(PlannedTable table) {
+    private static Map<String, String> optionsOfReaders(PlannedTable table) {
         Map<String, String> options = new TreeMap<>(table.options());
         options.keySet().removeIf(key -> !isForReaders(key));
-        return options.entrySet().stream()
+        return options;
+    }
+
+    private static String options(PlannedTable table) {
+        return optionsOfReaders(table).entrySet().stream()
                 .map(option -> SqlToken.literal(option.getKey()) + " = " + SqlToken.literal(option.getValue()))
                 .collect(Collectors.joining(", "));
     }

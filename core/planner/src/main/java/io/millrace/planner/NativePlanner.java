@@ -11,11 +11,13 @@ import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanWriter;
 import io.millrace.planner.collect.CollectTableFactory;
-import io.millrace.planner.faults.FormerFaults;
+import io.millrace.rewrite.BoundOperation;
+import io.millrace.rewrite.PlanBuilder;
 import io.millrace.rewrite.Rewrites;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.flink.table.api.StatementSet;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.internal.StatementSetImpl;
@@ -28,7 +30,7 @@ import org.apache.flink.table.operations.Operation;
 import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.operations.StatementSetOperation;
 
-/** Plans inserts that Flink has validated with Millrace's {@link Optimizer}. */
+/** Plans validated inserts with Millrace's {@link Optimizer}. */
 public final class NativePlanner {
     private static final ConstantEvaluator EVALUATOR = ConstantEvaluator.load();
 
@@ -46,11 +48,27 @@ public final class NativePlanner {
             StatementSet inserts,
             Predicate<ObjectIdentifier> isMaintained,
             BiConsumer<String, LogicalPlan> stages) {
-        List<ModifyOperation> operations = ((StatementSetImpl<?>) inserts).getOperations();
-        return OptimizerChoice.choose(
-                environment.getConfig(),
-                () -> PlanWriter.write(plan(environment, operations, isMaintained, stages)),
-                reason -> flinkOnly(Rewrites.of(environment).flinkPlan(environment, operations), reason));
+        return json(environment, ((StatementSetImpl<?>) inserts).getOperations(), isMaintained, stages);
+    }
+
+    static PlanBuilder newPlan(TableEnvironment environment) {
+        return new PlanBuilder(environment, new PlanningContext(environment.getConfig(), EVALUATOR));
+    }
+
+    /** Only Millrace's optimizer plans PostgreSQL's dialect. */
+    static String json(
+            TableEnvironment environment,
+            List<ModifyOperation> operations,
+            Predicate<ObjectIdentifier> isMaintained,
+            BiConsumer<String, LogicalPlan> stages) {
+        Supplier<String> ours = () -> PlanWriter.write(plan(environment, operations, isMaintained, stages));
+        boolean isBound = operations.stream().anyMatch(insert -> insert.getChild() instanceof BoundOperation);
+        return isBound && environment.getConfig().get(OptimizerChoice.OPTION) == OptimizerChoice.FLINK
+                ? ours.get()
+                : OptimizerChoice.choose(
+                        environment.getConfig(),
+                        ours,
+                        reason -> flinkOnly(Rewrites.of(environment).flinkPlan(environment, operations), reason));
     }
 
     private static String flinkOnly(String planJson, String reason) {
@@ -66,19 +84,22 @@ public final class NativePlanner {
             List<ModifyOperation> inserts,
             Predicate<ObjectIdentifier> isMaintained,
             BiConsumer<String, LogicalPlan> stages) {
-        PlanningContext context = new PlanningContext(environment.getConfig(), EVALUATOR);
-        LogicalPlan written = Rewrites.of(environment).logicalPlan(environment, inserts, isMaintained, context);
-        FormerFaults.in(written).forEach(fault -> AppliedCorrections.add(environment.getConfig(), fault));
-        return Optimizer.optimize(written, context, stages);
+        PlanBuilder plan = newPlan(environment);
+        return Optimizer.optimize(plan.build(inserts, isMaintained), plan.context(), stages);
     }
 
     /** The answer to {@code EXPLAIN}. */
     static String explain(TableEnvironmentImpl environment, ExplainOperation statement) {
-        return OptimizerChoice.choose(
-                environment.getConfig(),
-                () -> stagesAndOperators(environment, statement),
-                reason -> String.valueOf(
-                        environment.executeInternal(statement).collect().next().getField(0)));
+        return statement.getChild() instanceof BoundOperation
+                ? stagesAndOperators(environment, statement)
+                : OptimizerChoice.choose(
+                        environment.getConfig(),
+                        () -> stagesAndOperators(environment, statement),
+                        reason -> String.valueOf(environment
+                                .executeInternal(statement)
+                                .collect()
+                                .next()
+                                .getField(0)));
     }
 
     private static String stagesAndOperators(TableEnvironmentImpl environment, ExplainOperation statement) {

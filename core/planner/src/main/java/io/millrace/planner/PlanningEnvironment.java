@@ -7,7 +7,7 @@ import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.json.CompiledPlanJson;
-import io.millrace.rewrite.Rewrites;
+import io.millrace.rewrite.FlinkEnvironment;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -22,16 +22,11 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.table.api.EnvironmentSettings;
-import org.apache.flink.table.api.StatementSet;
-import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.TableResult;
-import org.apache.flink.table.api.internal.TableEnvironmentImpl;
-import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.catalog.GenericInMemoryCatalog;
 import org.apache.flink.table.catalog.ObjectIdentifier;
-import org.apache.flink.table.catalog.UnresolvedIdentifier;
 import org.apache.flink.table.operations.ExplainOperation;
+import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.operations.ddl.CreateTableOperation;
 import org.apache.flink.table.types.logical.RowType;
 
@@ -43,7 +38,7 @@ final class PlanningEnvironment {
     /** The first environment of a process unpacks the planner. */
     private static final AtomicBoolean IS_FIRST = new AtomicBoolean(true);
 
-    private final TableEnvironmentInternal environment;
+    private final FlinkEnvironment environment;
     private final Settings settings;
     /** The statement that declared each table or view, by {@code catalog.database.name}, in the script's order. */
     private final Map<String, SqlStatement> declarations = new LinkedHashMap<>();
@@ -71,11 +66,11 @@ final class PlanningEnvironment {
 
     private final PlanAnalysis analysis;
     /** All inserts that were validated so far; parsing them again for the plan would double its time. */
-    private StatementSet inserts;
+    private final List<ModifyOperation> inserts = new ArrayList<>();
 
     private BiConsumer<String, LogicalPlan> stages = (name, plan) -> {};
 
-    private PlanningEnvironment(TableEnvironmentInternal environment, PlannerOptions options, ClassLoader loader) {
+    private PlanningEnvironment(FlinkEnvironment environment, PlannerOptions options, ClassLoader loader) {
         this.environment = environment;
         this.settings = new Settings(environment, options.configuration());
         this.errors = new ErrorTranslation(new Names(environment), declarations, models);
@@ -88,32 +83,20 @@ final class PlanningEnvironment {
         this.analysis =
                 new PlanAnalysis(environment, served, () -> PlannedScript.classLoader(List.copyOf(jars), loader));
         this.tablesAsQueries = new TableAsQuery(environment, served, analysis);
-        this.inserts = environment.createStatementSet();
     }
 
     static PlanningEnvironment create(PlannerOptions options) {
         Configuration configuration = Configuration.fromMap(Settings.withFixed(options.configuration()));
         ClassLoader loader = new ServiceCache(options.classLoader());
-        EnvironmentSettings settings = EnvironmentSettings.newInstance()
-                .inStreamingMode()
-                .withConfiguration(configuration)
-                .withClassLoader(loader)
-                .build();
-        TableEnvironment environment = TableEnvironment.create(settings);
-        if (IS_FIRST.getAndSet(false)) {
-            WorkFolder.trackUnpackedLibraries();
-            // Flink's planner violates Calcite's assertions for valid queries, and users' tests run with -ea.
-            ((TableEnvironmentImpl) environment)
-                    .getPlanner()
-                    .getClass()
-                    .getClassLoader()
-                    .setPackageAssertionStatus("org.apache.calcite", false);
-        }
-        Rewrites.of(environment).prepareValidator(environment);
-        return new PlanningEnvironment((TableEnvironmentInternal) environment, options, loader);
+        FlinkEnvironment environment = FlinkEnvironment.of(configuration, loader, () -> {
+            if (IS_FIRST.getAndSet(false)) {
+                WorkFolder.trackUnpackedLibraries();
+            }
+        });
+        return new PlanningEnvironment(environment, options, loader);
     }
 
-    TableEnvironmentInternal flink() {
+    FlinkEnvironment flink() {
         return environment;
     }
 
@@ -134,9 +117,13 @@ final class PlanningEnvironment {
         if (InlineFunctions.isDefinition(given)) {
             return given;
         }
-        // The translation of a query needs the columns of its files; a table gets its columns in Flink's dialect.
-        boolean readsFiles = given.dialect() == SqlDialect.POSTGRES && given.kind() != StatementKind.CREATE_TABLE;
-        SqlStatement statement = dialects.inFlink(readsFiles ? files.declare(given) : given);
+        if (given.dialect() == SqlDialect.POSTGRES) {
+            // A table gets the columns of its file in Flink's dialect.
+            return given.kind() == StatementKind.CREATE_TABLE
+                    ? files.declare(dialects.inFlink(given))
+                    : dialects.inFlink(files.declare(given));
+        }
+        SqlStatement statement = dialects.inFlink(given);
 
         return RecursiveSyntax.rewrite(
                 recursions,
@@ -188,7 +175,9 @@ final class PlanningEnvironment {
         List<SqlStatement> templates = editableTemplates(statement);
         templates.forEach(template -> redefine(template, false));
         try {
-            if (ServedCatalog.covers(statement)) {
+            if (statement.original().isPresent()) {
+                createView(statement);
+            } else if (ServedCatalog.covers(statement)) {
                 declareServed(statement, textOfDefinition(statement));
             } else if (EditableSyntax.isEditable(statement)
                     && qualified(List.of("")).startsWith(ErrorTranslation.DEFAULT_PATH)
@@ -216,6 +205,24 @@ final class PlanningEnvironment {
         } else if (kind == StatementKind.CREATE_MODEL) {
             statement.pathAfter("MODEL").ifPresent(path -> models.put(qualified(path.names()), statement));
         }
+    }
+
+    private void createView(SqlStatement header) {
+        try {
+            PostgresView.create(
+                    identifier(header), header, dialects.query(header).orElseThrow());
+        } catch (RuntimeException | LinkageError e) {
+            throw errors.translate(e, header);
+        }
+    }
+
+    /** The answer to {@code SHOW CREATE VIEW} for a view in PostgreSQL's dialect; empty for any other statement. */
+    Optional<String> viewDefinition(SqlStatement show) {
+        return show.pathAfter("VIEW")
+                .filter(path -> show.hasLeading("CREATE") && path.names().size() <= 3)
+                .flatMap(path -> served.table(TableDeclarations.identifier(environment, path)))
+                .flatMap(PostgresView::of)
+                .map(PostgresView::definition);
     }
 
     /** Defines an editable table as the served table that queries read. */
@@ -303,7 +310,9 @@ final class PlanningEnvironment {
 
     private TableResult execute(SqlStatement statement, String text) {
         try {
-            if (TransactionPrefix.mayBeMissing(statement)
+            if (statement.plainTable().isPresent()) {
+                return environment.executeInternal(TableDeclarations.resolve(environment, statement, text));
+            } else if (TransactionPrefix.mayBeMissing(statement)
                     && environment.getParser().parse(text).get(0) instanceof CreateTableOperation create) {
                 return environment.executeInternal(TransactionPrefix.addTo(create));
             }
@@ -317,7 +326,7 @@ final class PlanningEnvironment {
     void beginInserts() {
         created.clear();
         maintained.clear();
-        inserts = environment.createStatementSet();
+        inserts.clear();
     }
 
     /** Whether a statement does nothing, because it is a {@code CREATE MATERIALIZED VIEW IF NOT EXISTS} of a name that exists. */
@@ -329,10 +338,8 @@ final class PlanningEnvironment {
     }
 
     private ObjectIdentifier identifier(SqlStatement definition) {
-        return environment
-                .getCatalogManager()
-                .qualifyIdentifier(UnresolvedIdentifier.of(
-                        definition.definedPath().orElseThrow().names()));
+        return TableDeclarations.identifier(
+                environment, definition.definedPath().orElseThrow());
     }
 
     /** Parses and validates an INSERT, or a CREATE TABLE ... AS, and keeps it for {@link #compile}. */
@@ -355,16 +362,26 @@ final class PlanningEnvironment {
                             "Keep one definition; to change the table, edit its query.");
                 }
                 TableAsQuery.Insert insert = createTable(statement);
-                inserts.add(insert.pipeline());
+                inserts.add(insert.operation());
                 if (insert.identity() != null) {
                     maintained.put(target(statement), insert.identity());
                 }
             } else {
-                inserts.addInsertSql(StatementText.of(environment, statement));
+                inserts.add(insert(statement));
             }
         } catch (Exception | LinkageError | AssertionError e) { // As above.
             throw errors.translate(e, statement);
         }
+    }
+
+    private ModifyOperation insert(SqlStatement statement) {
+        return dialects.query(statement)
+                .map(query -> query.insertInto(TableDeclarations.identifier(
+                        environment, statement.pathAfter("INTO").orElseThrow())))
+                .orElseGet(() -> (ModifyOperation) environment
+                        .getParser()
+                        .parse(StatementText.of(environment, statement))
+                        .get(0));
     }
 
     /** The table of a CREATE TABLE ... AS, which is not filled. */
@@ -378,7 +395,9 @@ final class PlanningEnvironment {
 
     private TableAsQuery.Insert createTable(SqlStatement statement) throws Exception {
         served.forgetDropped();
-        TableAsQuery.Insert insert = tablesAsQueries.create(statement);
+        Optional<PostgresQuery> query = dialects.query(statement);
+        TableAsQuery.Insert insert =
+                query.isPresent() ? tablesAsQueries.create(statement, query.get()) : tablesAsQueries.create(statement);
         declarations.put(target(statement), statement);
         return insert;
     }
@@ -417,17 +436,21 @@ final class PlanningEnvironment {
         stages = observer;
     }
 
-    String plan(StatementSet statements) {
-        return NativePlanner.plan(
+    String plan(List<ModifyOperation> statements) {
+        return NativePlanner.json(
                 environment, statements, table -> maintained.containsKey(String.join(".", table.toList())), stages);
     }
 
     String explain(SqlStatement statement) {
         try {
-            return NativePlanner.explain((TableEnvironmentImpl) environment, (ExplainOperation) environment
-                    .getParser()
-                    .parse(StatementText.of(environment, statement))
-                    .get(0));
+            return NativePlanner.explain(
+                    environment,
+                    dialects.query(statement)
+                            .map(query -> new ExplainOperation(query.rows()))
+                            .orElseGet(() -> (ExplainOperation) environment
+                                    .getParser()
+                                    .parse(StatementText.of(environment, statement))
+                                    .get(0)));
         } catch (Exception | LinkageError | AssertionError e) { // As above.
             throw errors.translate(e, statement);
         }
@@ -441,10 +464,12 @@ final class PlanningEnvironment {
         for (SqlStatement statement : statements) {
             QueryText text = new QueryText(statement, declarations.values());
             List<SqlWarning> found = new ArrayList<>();
-            text.statements().stream().filter(checked::add).forEach(part -> {
-                found.addAll(IntegerAverages.in(environment, part));
-                found.addAll(SyntaxTraps.in(part));
-            });
+            text.statements().stream()
+                    .filter(part -> part.dialect() == SqlDialect.FLINK && checked.add(part))
+                    .forEach(part -> {
+                        found.addAll(IntegerAverages.in(environment, part));
+                        found.addAll(SyntaxTraps.in(part));
+                    });
             String table = target(statement);
             if (maintained.containsKey(table)) {
                 TableAsQuery.ignoredWatermark(statement).ifPresent(found::add);
@@ -510,9 +535,7 @@ final class PlanningEnvironment {
                 continue;
             }
             try {
-                StatementSet alone = environment.createStatementSet();
-                alone.addInsertSql(StatementText.of(environment, statement));
-                plan(alone);
+                plan(List.of(insert(statement)));
             } catch (Exception | LinkageError | AssertionError e) { // As above.
                 return errors.translate(e, statement);
             }

@@ -1,7 +1,7 @@
 package io.millrace.planner;
 
+import io.millrace.planner.postgres.Binder;
 import io.millrace.planner.postgres.Translator;
-import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.syntax.Lexer;
 import io.millrace.planner.postgres.syntax.Refusal;
@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.flink.table.api.SqlParserException;
 
-/** Turns statements in PostgreSQL's dialect into Flink's, with a way back from each token to the user's text. */
+/** Turns statements in PostgreSQL's dialect into Flink's, up to their queries, with a way back from each token to the user's text. */
 final class PostgresStatements {
-    private final Catalog catalog;
+    private final Supplier<FlinkCatalog.Session> session;
 
-    PostgresStatements(Catalog catalog) {
-        this.catalog = catalog;
+    PostgresStatements(Supplier<FlinkCatalog.Session> session) {
+        this.session = session;
     }
 
     /** @throws SqlError at a syntax error */
@@ -40,14 +40,23 @@ final class PostgresStatements {
                     statement.members().stream().map(this::translate).toList());
         }
         Statement parsed = parse(statement);
-        return mapped(statement, placed(statement, () -> new Translator(catalog).translate(parsed)));
+        Translator translator = translator();
+        SqlStatement text = mapped(statement, placed(statement, () -> translator.translate(parsed)));
+        if (parsed instanceof Statement.CreateTable table) {
+            return text.declaring(translator.plainTable(table));
+        }
+        return parsed instanceof Statement.WithQuery ? text.asHeaderOf(statement) : text;
+    }
+
+    private Translator translator() {
+        return new Translator(FlinkCatalog.of(session.get()));
     }
 
     InlineFunction function(SqlStatement statement) {
-        return placed(statement, () -> new Translator(catalog).function((Statement.CreateFunction) parse(statement)));
+        return placed(statement, () -> translator().function((Statement.CreateFunction) parse(statement)));
     }
 
-    private static <T> T placed(SqlStatement statement, Supplier<T> step) {
+    static <T> T placed(SqlStatement statement, Supplier<T> step) {
         try {
             return step.get();
         } catch (Refusal e) {
@@ -116,8 +125,11 @@ final class PostgresStatements {
     private boolean isValidPostgres(SqlStatement statement) {
         try {
             Statement parsed = StatementParser.parse(Lexer.statement(statement.text(), 0));
+            if (parsed instanceof Statement.WithQuery query) {
+                var unused = new Binder(FlinkCatalog.of(session.get())).bind(query);
+            }
             return !(parsed instanceof Statement.Words || parsed instanceof Statement.CreateFunction)
-                    && !new Translator(catalog).translate(parsed).isEmpty();
+                    && !translator().translate(parsed).isEmpty();
         } catch (RuntimeException | StackOverflowError e) {
             return false;
         }

@@ -22,14 +22,14 @@ final class QueryText {
 
     /** @param definitions all tables and views of the script */
     QueryText(SqlStatement statement, Collection<SqlStatement> definitions) {
-        statements.add(statement);
+        statements.add(statement.whole());
         for (int i = 0; i < statements.size(); i++) {
             SqlStatement user = statements.get(i);
             for (SqlStatement definition : definitions) {
                 boolean isUsed = definition.kind() != StatementKind.CREATE_TABLE_AS
                         && definition.definedName().flatMap(user::identifier).isPresent();
-                if (isUsed && !statements.contains(definition)) {
-                    statements.add(definition);
+                if (isUsed && !statements.contains(definition.whole())) {
+                    statements.add(definition.whole());
                 }
             }
         }

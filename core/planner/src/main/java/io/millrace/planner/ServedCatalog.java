@@ -1,21 +1,28 @@
 package io.millrace.planner;
 
+import io.millrace.optimizer.build.Relation;
+import io.millrace.rewrite.BoundOperation;
+import io.millrace.rewrite.FlinkEnvironment;
+import io.millrace.rewrite.PlainTables;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.catalog.CatalogManager;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.catalog.QueryOperationCatalogView;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.catalog.UniqueConstraint;
 import org.apache.flink.table.catalog.exceptions.TableNotExistException;
+import org.apache.flink.table.operations.QueryOperation;
+import org.apache.flink.table.operations.QueryOperationVisitor;
 import org.apache.flink.table.operations.ddl.CreateTableOperation;
+import org.apache.flink.table.types.logical.RowType;
 
 /**
  * Registers served tables with the two things that Flink's DDL cannot express: key columns that may be NULL, and hidden key columns.
@@ -24,11 +31,11 @@ import org.apache.flink.table.operations.ddl.CreateTableOperation;
  * temporary view of the same name, which takes precedence over the table and was resolved against it.
  */
 final class ServedCatalog {
-    private final TableEnvironmentInternal flink;
+    private final FlinkEnvironment flink;
     private final CatalogManager catalogs;
     private final Set<ObjectIdentifier> hidingViews = new LinkedHashSet<>();
 
-    ServedCatalog(TableEnvironmentInternal flink) {
+    ServedCatalog(FlinkEnvironment flink) {
         this.flink = flink;
         this.catalogs = flink.getCatalogManager();
     }
@@ -44,8 +51,7 @@ final class ServedCatalog {
 
     /** Runs the {@code CREATE TABLE} of a served table. A key column that is declared {@code NULL} stays nullable. */
     void declare(SqlStatement statement, String text) {
-        CreateTableOperation create = TransactionPrefix.addTo(
-                (CreateTableOperation) flink.getParser().parse(text).get(0));
+        CreateTableOperation create = TableDeclarations.resolve(flink, statement, text);
         ObjectIdentifier identifier = create.getTableIdentifier();
         if (create.isTemporary() || catalogs.getTable(identifier).isPresent()) {
             flink.executeInternal(create);
@@ -110,11 +116,43 @@ final class ServedCatalog {
                 .filter(name -> !(key.contains(name) && MaintainedTables.isHidden(name)))
                 .toList();
         if (visible.size() < schema.getColumnCount() && !visible.isEmpty()) {
-            String path = identifier.asSerializableString();
-            flink.createTemporaryView(
-                    path, flink.sqlQuery("SELECT " + MaintainedTables.quoted(visible) + " FROM " + path));
+            catalogs.createTemporaryTable(
+                    new QueryOperationCatalogView(
+                            flink.hasLoadedPlanner()
+                                    ? selection(identifier, visible)
+                                    : plainSelection(identifier, visible)),
+                    identifier,
+                    false);
             hidingViews.add(identifier);
         }
+    }
+
+    private QueryOperation selection(ObjectIdentifier table, List<String> columns) {
+        return flink.sqlQuery("SELECT " + MaintainedTables.quoted(columns) + " FROM " + table.asSerializableString())
+                .getQueryOperation();
+    }
+
+    /** The same without Flink's planner, until a query in its dialect reads the view. */
+    private QueryOperation plainSelection(ObjectIdentifier table, List<String> columns) {
+        BoundOperation all =
+                PlainTables.read(flink, catalogs.getTableOrError(table)).orElse(null);
+        if (all == null) {
+            return selection(table, columns);
+        }
+        List<Integer> positions =
+                columns.stream().map(all.type()::getFieldIndex).toList();
+        return new BoundOperation(
+                flink,
+                new RowType(positions.stream().map(all.type().getFields()::get).toList()),
+                plan -> {
+                    Relation rows = all.rows(plan);
+                    return new Relation(rows.node(), rows.at(positions));
+                }) {
+            @Override
+            public <T> T accept(QueryOperationVisitor<T> visitor) {
+                return withAllColumns(() -> selection(table, columns)).accept(visitor);
+            }
+        };
     }
 
     /** The table or view of a name; of a table with hidden columns the table, with all its columns. */

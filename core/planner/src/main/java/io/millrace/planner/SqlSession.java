@@ -7,6 +7,7 @@ import io.millrace.data.Secrets;
 import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.collect.CollectTableFactory;
+import io.millrace.rewrite.FlinkEnvironment;
 import io.millrace.rewrite.OuterOrder;
 import io.millrace.rewrite.Rewrites;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TableResult;
-import org.apache.flink.table.api.internal.TableEnvironmentInternal;
+import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.types.Row;
 
@@ -90,7 +91,6 @@ public final class SqlSession {
     private final PlanningEnvironment environment;
     private final ScriptDefinitions definitions = new ScriptDefinitions();
 
-    /** Loads Flink's planner, which takes seconds in a fresh process. */
     public SqlSession(PlannerOptions options) {
         environment = PlanningEnvironment.create(options);
     }
@@ -124,7 +124,10 @@ public final class SqlSession {
                 return withoutSecrets(environment.explain(statement));
             }
             case SHOW, DESCRIBE -> {
-                SqlResult result = show(environment.execute(statement));
+                SqlResult result = environment
+                        .viewDefinition(statement)
+                        .map(SqlSession::withoutSecrets)
+                        .orElseGet(() -> show(environment.execute(statement)));
                 return files.size() == 1 && result instanceof SqlResult.Rows rows
                         ? new SqlResult.Rows(
                                 rows.columns(),
@@ -233,19 +236,29 @@ public final class SqlSession {
     public PlannedQuery planQuery(SqlStatement given, boolean isSorted) {
         definitions.prepare(given, environment);
         SqlStatement statement = environment.withFiles(given);
-        TableEnvironmentInternal flink = environment.flink();
+        FlinkEnvironment flink = environment.flink();
         String collection = UUID.randomUUID().toString();
-        String path = ErrorTranslation.DEFAULT_PATH + "query_" + collection.replace('-', '_');
+        ObjectIdentifier path =
+                ObjectIdentifier.of("default_catalog", "default_database", "query_" + collection.replace('-', '_'));
         try {
-            Table query = flink.sqlQuery(StatementText.of(flink, statement));
+            PostgresQuery bound = environment.dialects().query(statement).orElse(null);
+            Table query = bound != null
+                    ? flink.createTable(bound.sortedRows())
+                    : flink.sqlQuery(StatementText.of(flink, statement));
             List<PlannedTable.Column> columns = query.getResolvedSchema().getColumns().stream()
                     .map(PlannedTables::describe)
                     .toList();
-            OuterOrder outer = Rewrites.of(flink).outerOrder(flink, query);
+            OuterOrder outer =
+                    bound != null ? bound.outerOrder() : Rewrites.of(flink).outerOrder(flink, query);
             Table taken = isSorted ? outer.query() : query;
             // Not a temporary table: a plan holds only the name of one, so it could not be loaded elsewhere.
-            flink.createTable(path, CollectTableFactory.table(nullable(taken.getResolvedSchema()), collection));
-            String json = untilNow(environment.plan(flink.createStatementSet().addInsert(path, taken)));
+            flink.getCatalogManager()
+                    .createTable(
+                            CollectTableFactory.table(nullable(taken.getResolvedSchema()), collection)
+                                    .toCatalogTable(),
+                            path,
+                            false);
+            String json = untilNow(environment.plan(List.of(flink.insert(path, taken.getQueryOperation(), null))));
             return new PlannedQuery(
                     environment.planned(json, List.of(), List.of()),
                     collection,
@@ -258,7 +271,7 @@ public final class SqlSession {
                 | AssertionError e) { // Flink lets a checked exception of its JSON library through.
             throw environment.dialects().withSwitch(environment.translate(e, statement), given);
         } finally {
-            flink.dropTable(path, true);
+            flink.getCatalogManager().dropTable(path, true);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import io.millrace.planner.postgres.catalog.PlainTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -10,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One statement of a script, with its place.
@@ -25,6 +27,8 @@ public final class SqlStatement {
     private final SourceText source;
     private final List<SqlToken> tokens;
     private final List<SqlStatement> members;
+    private final @Nullable SqlStatement original;
+    private final @Nullable PlainTable plainTable;
 
     /**
      * @param tokens the statement's tokens, at least one, without the semicolon that ends it
@@ -45,6 +49,41 @@ public final class SqlStatement {
         this.source = source;
         this.tokens = List.copyOf(tokens);
         this.members = List.copyOf(members);
+        this.original = null;
+        this.plainTable = null;
+    }
+
+    private SqlStatement(SqlStatement text, @Nullable SqlStatement original, @Nullable PlainTable plainTable) {
+        this.kind = text.kind;
+        this.dialect = text.dialect;
+        this.source = text.source;
+        this.tokens = text.tokens;
+        this.members = text.members;
+        this.original = original;
+        this.plainTable = plainTable;
+    }
+
+    /** Present if this is only the header of a statement in PostgreSQL's dialect: that statement, which has the query. */
+    Optional<SqlStatement> original() {
+        return Optional.ofNullable(original);
+    }
+
+    SqlStatement asHeaderOf(SqlStatement postgres) {
+        return new SqlStatement(this, postgres, null);
+    }
+
+    /** The statement that has the text of the query. */
+    SqlStatement whole() {
+        return original().orElse(this);
+    }
+
+    /** What a {@code CREATE TABLE} declares, if that is known without Flink's parser. */
+    Optional<PlainTable> plainTable() {
+        return Optional.ofNullable(plainTable);
+    }
+
+    SqlStatement declaring(Optional<PlainTable> table) {
+        return new SqlStatement(this, null, table.orElse(null));
     }
 
     public StatementKind kind() {

@@ -1,11 +1,16 @@
 package io.millrace.planner;
 
+import io.millrace.optimizer.logical.Assignment;
+import io.millrace.optimizer.logical.OrdinalsNode;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Sort;
 import io.millrace.plan.changelog.ConstantColumns;
 import io.millrace.plan.changelog.UniqueKeys;
+import io.millrace.plan.expression.Literal;
 import io.millrace.planner.collect.CollectTableFactory;
+import io.millrace.rewrite.BoundOperation;
+import io.millrace.rewrite.FlinkEnvironment;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,18 +28,18 @@ import org.apache.flink.table.api.Expressions;
 import org.apache.flink.table.api.InsertConflictStrategy;
 import org.apache.flink.table.api.Schema;
 import org.apache.flink.table.api.Table;
-import org.apache.flink.table.api.TablePipeline;
-import org.apache.flink.table.api.internal.TableEnvironmentImpl;
-import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.catalog.CatalogTable;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.expressions.Expression;
 import org.apache.flink.table.operations.CreateTableASOperation;
+import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.operations.Operation;
 import org.apache.flink.table.operations.ddl.CreateTableOperation;
 import org.apache.flink.table.types.DataType;
+import org.apache.flink.table.types.logical.BigIntType;
+import org.apache.flink.table.types.logical.IntType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.table.types.utils.DataTypeUtils;
@@ -47,9 +52,10 @@ import org.jspecify.annotations.Nullable;
 final class TableAsQuery {
     private static final String CONNECTOR = "connector";
     static final String SERVED = "served";
-    private static final String TRIAL = ErrorTranslation.DEFAULT_PATH + "table_as_query";
+    private static final ObjectIdentifier TRIAL =
+            ObjectIdentifier.of("default_catalog", "default_database", "table_as_query");
 
-    private final TableEnvironmentInternal flink;
+    private final FlinkEnvironment flink;
     private final ServedCatalog served;
     private final PlanAnalysis analysis;
 
@@ -58,9 +64,9 @@ final class TableAsQuery {
      *
      * @param identity null unless it is a maintained table
      */
-    record Insert(TablePipeline pipeline, @Nullable RowIdentity identity) {}
+    record Insert(ModifyOperation operation, @Nullable RowIdentity identity) {}
 
-    TableAsQuery(TableEnvironmentInternal flink, ServedCatalog served, PlanAnalysis analysis) {
+    TableAsQuery(FlinkEnvironment flink, ServedCatalog served, PlanAnalysis analysis) {
         this.analysis = analysis;
         this.flink = flink;
         this.served = served;
@@ -68,13 +74,19 @@ final class TableAsQuery {
 
     /** Creates the table; what is given back fills it. */
     Insert create(SqlStatement given) throws Exception {
-        return create(given, null);
+        return create(given, (ViewOrder) null);
+    }
+
+    /** The same for a query in PostgreSQL's dialect. */
+    Insert create(SqlStatement header, PostgresQuery query) throws Exception {
+        SqlStatement statement = header.isMaterialized() ? new MaterializedSyntax(header).asCreateTable() : header;
+        return create(
+                header, TableDeclarations.of(flink, statement, query.table()), flink.createTable(query.rows()), null);
     }
 
     /** @param order the clause that was taken out of the statement; null if none was */
     private Insert create(SqlStatement given, @Nullable ViewOrder order) throws Exception {
-        MaterializedSyntax syntax = given.isMaterialized() ? new MaterializedSyntax(given) : null;
-        SqlStatement statement = syntax == null ? given : syntax.asCreateTable();
+        SqlStatement statement = given.isMaterialized() ? new MaterializedSyntax(given).asCreateTable() : given;
         Operation operation =
                 flink.getParser().parse(StatementText.of(flink, statement)).get(0);
         if (!(operation instanceof CreateTableASOperation both)) {
@@ -84,13 +96,21 @@ final class TableAsQuery {
                     "A stream cannot replace a table",
                     "Write CREATE TABLE ... AS, without OR REPLACE.");
         }
-        CreateTableOperation create = TransactionPrefix.addTo(both.getCreateTableOperation());
-        Table query = ((TableEnvironmentImpl) flink).createTable(both.getChild());
+        return create(
+                given,
+                TransactionPrefix.addTo(both.getCreateTableOperation()),
+                flink.createTable(both.getChild()),
+                order);
+    }
+
+    private Insert create(SqlStatement statement, CreateTableOperation create, Table query, @Nullable ViewOrder order)
+            throws Exception {
+        MaterializedSyntax syntax = statement.isMaterialized() ? new MaterializedSyntax(statement) : null;
         ObjectIdentifier identifier = create.getTableIdentifier();
         String connector = create.getCatalogTable().getOptions().get(CONNECTOR);
         if (syntax == null && connector != null) {
             flink.executeInternal(create);
-            return new Insert(query.insertInto(identifier.asSerializableString()), null);
+            return new Insert(flink.insert(identifier, query.getQueryOperation(), null), null);
         } else if (connector != null && !connector.equals(SERVED)) {
             throw SqlError.in(
                     statement,
@@ -100,13 +120,13 @@ final class TableAsQuery {
         }
         List<String> names = create.getCatalogTable().getResolvedSchema().getColumnNames();
         if (syntax != null) {
-            names = renamed(names, syntax.viewColumns(), given);
+            names = renamed(names, syntax.viewColumns(), statement);
             if (syntax.replaces()) {
                 flink.getCatalogManager().dropTable(identifier, true);
                 served.forgetDropped();
             }
         }
-        return maintained(create, query, names, given, order);
+        return maintained(create, query, names, statement, order);
     }
 
     /** A materialized table refuses this clause. {@code CREATE TABLE ... AS} has always accepted it. */
@@ -153,7 +173,7 @@ final class TableAsQuery {
         ObjectIdentifier identifier = create.getTableIdentifier();
         String path = identifier.asSerializableString();
         if (create.isIgnoreIfExists() && served.table(identifier).isPresent()) {
-            return new Insert(query.insertInto(path), null);
+            return new Insert(flink.insert(identifier, query.getQueryOperation(), null), null);
         }
         ResolvedCatalogTable table = create.getCatalogTable();
         List<Integer> declaredKey = Arrays.stream(table.getResolvedSchema().getPrimaryKeyIndexes())
@@ -167,7 +187,7 @@ final class TableAsQuery {
         if (unsorted.isPresent()) {
             return create(unsorted.get().withoutClause(), unsorted.get());
         }
-        RowIdentity identity = RowIdentity.of(plan, trial, declaredKey, statement, analysis);
+        RowIdentity identity = RowIdentity.of(plan, trial, declaredKey, statement.whole(), analysis);
 
         RowType derived = plan.roots().get(0).outputType();
 
@@ -182,22 +202,32 @@ final class TableAsQuery {
         Table rows = query;
         if (identity.kind() == RowIdentity.Kind.SINGLE_ROW) {
             addHidden(UniqueKeys.SINGLE_ROW, DataTypes.INT(), columns, key, statement);
-            rows = query.addColumns(Expressions.lit(0).as(UniqueKeys.SINGLE_ROW));
+            rows = query.getQueryOperation() instanceof BoundOperation bound
+                    ? flink.createTable(
+                            bound.plus(UniqueKeys.SINGLE_ROW, new IntType(false), (input, zero) -> input.node()
+                                    .extend(List.of(new Assignment(zero, new Literal(0, zero.type()))))))
+                    : query.addColumns(Expressions.lit(0).as(UniqueKeys.SINGLE_ROW));
         } else if (identity.kind() == RowIdentity.Kind.ORDINALS) {
             addHidden(RowOrdinalsFunction.COLUMN, DataTypes.BIGINT(), columns, key, statement);
-            rows = withOrdinals(query, path);
+            rows = query.getQueryOperation() instanceof BoundOperation bound
+                    ? flink.createTable(bound.plus(
+                            RowOrdinalsFunction.COLUMN,
+                            new BigIntType(false),
+                            (input, ordinal) -> new OrdinalsNode(input.node(), input.columns(), ordinal)))
+                    : withOrdinals(query, path);
         }
         String shownBy =
                 order == null ? "" : order.option(table.getResolvedSchema().getColumnNames(), names);
         ResolvedCatalogTable declared = withAlertKey(table, identity, plan, names);
         register(identifier, declared, columns, key, shownBy, statement.isMaterialized());
-        TablePipeline pipeline = identity.needsConflictClause()
-                ? rows.insertInto(path, InsertConflictStrategy.deduplicate())
-                : rows.insertInto(path);
+        ModifyOperation insert = flink.insert(
+                identifier,
+                rows.getQueryOperation(),
+                identity.needsConflictClause() ? InsertConflictStrategy.deduplicate() : null);
         if (rows != query) {
             served.hideColumns(identifier);
         }
-        return new Insert(pipeline, identity);
+        return new Insert(insert, identity);
     }
 
     /**
@@ -287,13 +317,21 @@ final class TableAsQuery {
     }
 
     /** The plan of a query into a sink that takes all changes. */
-    private String trialPlan(Table query) throws Exception {
-        flink.createTable(TRIAL, CollectTableFactory.table(query.getResolvedSchema(), TRIAL));
+    private String trialPlan(Table query) {
+        flink.getCatalogManager()
+                .createTable(
+                        CollectTableFactory.table(query.getResolvedSchema(), TRIAL.getObjectName())
+                                .toCatalogTable(),
+                        TRIAL,
+                        false);
         try {
-            return NativePlanner.plan(
-                    flink, flink.createStatementSet().addInsert(TRIAL, query), table -> true, (name, stage) -> {});
+            return NativePlanner.json(
+                    flink,
+                    List.of(flink.insert(TRIAL, query.getQueryOperation(), null)),
+                    table -> true,
+                    (name, stage) -> {});
         } finally {
-            flink.dropTable(TRIAL, true);
+            flink.getCatalogManager().dropTable(TRIAL, true);
         }
     }
 }

@@ -54,7 +54,7 @@ final class FunctionPlanner {
     FunctionPlanner(Configuration configuration) {
         environment = TableEnvironment.create(EnvironmentSettings.newInstance().build());
         environment.getConfig().addConfiguration(configuration);
-        Rewrites.of(environment).prepareValidator(environment);
+        Rewrites.of(environment).prepareValidator(((TableEnvironmentImpl) environment).getPlanner());
         environment.getConfig().set(OnOverflow.OPTION, OnOverflow.WRAP); // as Flink does
         RelOptPlanner planner = ((PlannerBase) ((TableEnvironmentImpl) environment).getPlanner())
                 .createRelBuilder()

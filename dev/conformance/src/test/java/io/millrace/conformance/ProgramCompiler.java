@@ -21,6 +21,7 @@ import org.apache.flink.table.api.StatementSet;
 import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TableDescriptor;
 import org.apache.flink.table.api.TableEnvironment;
+import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.expressions.DefaultSqlFactory;
 import org.apache.flink.table.functions.FunctionIdentifier;
@@ -144,7 +145,7 @@ final class ProgramCompiler {
     static TableEnvironment environment(TestProgram program, TableEnvironment environment) {
         environment.getConfig().addConfiguration(program.defaults());
         environment.getConfig().set(OnError.OPTION, OnError.FAIL); // as Flink does
-        Rewrites.of(environment).prepareValidator(environment);
+        Rewrites.of(environment).prepareValidator(((TableEnvironmentImpl) environment).getPlanner());
         environment.getConfig().set(OnOverflow.OPTION, OnOverflow.WRAP);
         for (TestStep step : program.setupSteps()) {
             setUp(environment, step);

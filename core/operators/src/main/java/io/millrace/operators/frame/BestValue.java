@@ -1,6 +1,7 @@
 package io.millrace.operators.frame;
 
 import io.millrace.operators.SlotArrays;
+import io.trino.tpcds.Results;
 
 /**
  * {@code MIN}, {@code MAX}, {@code FIRST_VALUE} and {@code LAST_VALUE}: the value of one row of the frame, among those that are not NULL.
@@ -43,9 +44,15 @@ final class BestValue extends WindowFunction {
         int searchedFrom = -1;
         int searchedTo = -1;
         for (int i = 0; i < rows.length; i++) {
+            if (frame instanceof ExcludingFrame excluding) {
+                search.best = RowTrees.NONE;
+                partition.visit(excluding.ranges(partition, rows[i], from + i), RowTrees.MIN_CACHED_ROWS, search);
+                found[i] = search.best;
+                continue;
+            }
             int start = frame.start(partition, rows[i], from + i);
             int end = frame.end(partition, rows[i], from + i);
-            if (start != searchedFrom) {
+            if (start != searchedFrom || end < searchedTo) {
                 search.best = RowTrees.NONE;
                 searchedFrom = start;
                 searchedTo = start;

@@ -2,8 +2,8 @@ package io.millrace.operators.frame;
 
 import org.jspecify.annotations.Nullable;
 
-/** The rows that a function sees from each row, as positions {@code [start, end)}. Neither bound decreases from one row to the next. */
-sealed interface Frame {
+/** The rows that a function sees from each row, as positions {@code [start, end)}.  */
+sealed interface Frame permits Frame.Rows, Frame.Range, GroupsFrame, ExcludingFrame {
     /** Whether every frame starts at the first row. */
     boolean isFromFirst();
 
@@ -75,6 +75,16 @@ sealed interface Frame {
         interface Bound {
             /** Negative if a row comes before this bound of the frame of {@code current}, zero if it is on the bound. */
             int compare(int row, int current);
+
+            /** Whether the bound never moves back from one row to the next. */
+            default boolean isMonotonic() {
+                return true;
+            }
+
+            /** As {@link #compare}, but zero for all rows that are within such a move of the bound. */
+            default int compareRoughly(int row, int current) {
+                return compare(row, current);
+            }
         }
 
         @Override
@@ -100,15 +110,18 @@ sealed interface Frame {
         }
 
         @Override
-        public void addAffected(Partition partition, int row, int position, Spans spans) {
+        public void addAffected(Partition partition, int row, int position, Spans all) {
             Bound first = lower;
             Bound last = upper;
-            int from = last == null ? 0 : partition.countWhile(current -> last.compare(row, current) > 0);
+            Spans spans = (first == null || first.isMonotonic()) && (last == null || last.isMonotonic())
+                    ? all
+                    : all.withWholeTails();
+            int from = last == null ? 0 : partition.countWhile(current -> last.compareRoughly(row, current) > 0);
             if (first == null) {
                 spans.addWithTail(from, from);
                 return;
             }
-            int to = partition.countWhile(current -> first.compare(row, current) >= 0);
+            int to = partition.countWhile(current -> first.compareRoughly(row, current) >= 0);
             if (last == null) {
                 spans.addWithTail(to, to);
             } else if (from < to) {

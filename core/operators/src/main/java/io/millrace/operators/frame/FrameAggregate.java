@@ -10,6 +10,7 @@ import io.millrace.operators.aggregate.AggregateCalls;
 import io.millrace.operators.aggregate.AggregateState;
 import io.millrace.operators.aggregate.Overflows;
 import io.millrace.operators.aggregate.RunningResults;
+import io.trino.tpcds.Results;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -96,7 +97,10 @@ final class FrameAggregate extends WindowFunction {
         for (int i = 0; i < count; i++) {
             int nextStart = frame.start(partition, rows[i], from + i);
             int nextEnd = Math.max(nextStart, frame.end(partition, rows[i], from + i));
-            if (nextStart == start && nextEnd == end) {
+            if (frame instanceof ExcludingFrame excluding) {
+                restart(partition, excluding.ranges(partition, rows[i], from + i));
+                distinct.addCurrent();
+            } else if (nextStart == start && nextEnd == end) {
                 if (i == 0) {
                     distinct.addCurrent();
                 }
@@ -126,14 +130,14 @@ final class FrameAggregate extends WindowFunction {
         return distance <= Math.max(RowTrees.MIN_CACHED_ROWS, restartCost);
     }
 
-    private void restart(Partition partition, int nextStart, int nextEnd) {
+    private void restart(Partition partition, int... ranges) {
         state.reset(CURRENT[0]);
         Sum sum = new Sum(partition.trees(), CURRENT[0]);
         int minRows = traits.isSummable() ? MIN_SUMMED_ROWS : Integer.MAX_VALUE;
-        partition.trees().visit(partition.root(), nextStart, nextEnd, minRows, sum);
+        partition.visit(ranges, minRows, sum);
         sum.flush();
-        start = nextStart;
-        end = nextEnd;
+        start = ranges[0];
+        end = ranges[ranges.length - 1];
     }
 
     /** Rows enter before others leave, so that none leaves that is not there. */

@@ -1,6 +1,7 @@
 package io.millrace.operators.frame;
 
 import io.millrace.data.Column;
+import io.trino.tpcds.Results;
 
 /** {@code NTH_VALUE}: the value of a row of the frame, counted from 1; NULL if the frame is shorter. */
 final class NthValue extends WindowFunction {
@@ -37,11 +38,25 @@ final class NthValue extends WindowFunction {
     Results evaluate(Partition partition, int from, int[] rows) {
         int[] found = new int[rows.length];
         for (int i = 0; i < rows.length; i++) {
-            long position = frame.start(partition, rows[i], from + i) + index;
-            found[i] = position < frame.end(partition, rows[i], from + i)
-                    ? partition.rowAt((int) position)
-                    : RowTrees.NONE;
+            found[i] = nth(
+                    partition,
+                    frame instanceof ExcludingFrame excluding
+                            ? excluding.ranges(partition, rows[i], from + i)
+                            : new int[] {
+                                frame.start(partition, rows[i], from + i), frame.end(partition, rows[i], from + i)
+                            });
         }
         return new Results(value.gather(found, found.length));
+    }
+
+    private int nth(Partition partition, int[] ranges) {
+        long left = index;
+        for (int i = 0; i < ranges.length; i += 2) {
+            if (ranges[i] + left < ranges[i + 1]) {
+                return partition.rowAt((int) (ranges[i] + left));
+            }
+            left -= ranges[i + 1] - ranges[i];
+        }
+        return RowTrees.NONE;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.operators.frame;
 
+import io.millrace.operators.SortOrder;
 import java.util.function.IntPredicate;
 
 /**
@@ -23,6 +24,21 @@ record Partition(RowTrees trees, int root, int changes, boolean isResized) {
 
     int countWhile(IntPredicate condition) {
         return trees.countWhile(root, condition);
+    }
+
+    int firstPeer(SortOrder order, int row) {
+        return countWhile(other -> order.compareSlots(other, row) < 0);
+    }
+
+    int afterPeers(SortOrder order, int row) {
+        return countWhile(other -> order.compareSlots(other, row) <= 0);
+    }
+
+    /** @param ranges the start and the end of each */
+    void visit(int[] ranges, int minRows, RowTrees.Visitor visitor) {
+        for (int i = 0; i < ranges.length; i += 2) {
+            trees.visit(root, ranges[i], ranges[i + 1], minRows, visitor);
+        }
     }
 
     /** The nearest position from 0 to {@link #size}. */

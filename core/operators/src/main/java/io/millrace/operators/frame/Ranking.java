@@ -6,6 +6,7 @@ import io.millrace.data.IntColumn;
 import io.millrace.data.LongColumn;
 import io.millrace.data.PhysicalType;
 import io.millrace.operators.SortOrder;
+import io.trino.tpcds.Results;
 import java.util.Arrays;
 import org.apache.flink.table.types.logical.LogicalType;
 
@@ -37,8 +38,8 @@ final class Ranking extends WindowFunction {
         int first =
                 switch (kind) {
                     case ROW_NUMBER -> position;
-                    case CUME_DIST -> firstPeer(partition, row);
-                    case RANK, DENSE_RANK, PERCENT_RANK -> afterPeers(partition, row);
+                    case CUME_DIST -> partition.firstPeer(order, row);
+                    case RANK, DENSE_RANK, PERCENT_RANK -> partition.afterPeers(order, row);
                 };
         spans.addWithTail(first, first);
     }
@@ -48,14 +49,6 @@ final class Ranking extends WindowFunction {
         if (partition.isResized() && (kind == Kind.PERCENT_RANK || kind == Kind.CUME_DIST)) {
             spans.add(0, partition.size());
         }
-    }
-
-    private int firstPeer(Partition partition, int row) {
-        return partition.countWhile(other -> order.compareSlots(other, row) < 0);
-    }
-
-    private int afterPeers(Partition partition, int row) {
-        return partition.countWhile(other -> order.compareSlots(other, row) <= 0);
     }
 
     @Override
@@ -69,9 +62,9 @@ final class Ranking extends WindowFunction {
             } else if (kind == Kind.DENSE_RANK) {
                 numbers[i] = i > 0 ? numbers[i - 1] + 1 : denseRank(partition, from, rows[0]);
             } else if (kind == Kind.CUME_DIST) {
-                numbers[i] = afterPeers(partition, rows[i]);
+                numbers[i] = partition.afterPeers(order, rows[i]);
             } else {
-                numbers[i] = 1L + (i > 0 ? from + i : firstPeer(partition, rows[0]));
+                numbers[i] = 1L + (i > 0 ? from + i : partition.firstPeer(order, rows[0]));
             }
         }
         int size = partition.size();

@@ -14,9 +14,16 @@ final class Spans {
 
     private final Partition partition;
     private final boolean isBackward;
-    private final List<Span> spans = new ArrayList<>();
+    private final List<Span> spans;
+    private final boolean hasWholeTails;
 
     Spans(Partition partition, boolean isBackward) {
+        this(partition, isBackward, new ArrayList<>(), false);
+    }
+
+    private Spans(Partition partition, boolean isBackward, List<Span> spans, boolean hasWholeTails) {
+        this.spans = spans;
+        this.hasWholeTails = hasWholeTails;
         this.partition = partition;
         this.isBackward = isBackward;
     }
@@ -26,7 +33,15 @@ final class Spans {
     }
 
     void addWithTail(long from, long to) {
-        add(from, to, true);
+        add(
+                hasWholeTails && isBackward ? 0 : from,
+                hasWholeTails && !isBackward ? partition.size() : to,
+                !hasWholeTails);
+    }
+
+    /** The same spans. A tail that is added through the result reaches the end of the partition. */
+    Spans withWholeTails() {
+        return new Spans(partition, isBackward, spans, true);
     }
 
     private void add(long from, long to, boolean hasTail) {

@@ -1,5 +1,6 @@
 package io.millrace.operators.frame;
 
+
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NotNativeException;
@@ -12,6 +13,7 @@ import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.spec.AggregateCall;
+import io.millrace.plan.spec.Exclusion;
 import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.plan.spec.OverGroup;
 import io.millrace.plan.spec.SortField;
@@ -242,12 +244,20 @@ final class WindowCalls {
     }
 
     private Frame frame(RowTable rows) {
+        SortOrder order = new SortOrder(group.orderBy(), rows);
+        Frame whole = bounds(rows, order);
+        return group.exclusion() == Exclusion.NO_OTHERS ? whole : new ExcludingFrame(whole, group.exclusion(), order);
+    }
+
+    private Frame bounds(RowTable rows, SortOrder order) {
         if (group.isRows()) {
             return new Frame.Rows(rowOffset(group.lowerBound()), rowOffset(group.upperBound()));
+        } else if (group.lowerBound() instanceof WindowBound.Groups
+                || group.upperBound() instanceof WindowBound.Groups) {
+            return new GroupsFrame(rowOffset(group.lowerBound()), rowOffset(group.upperBound()), order);
         } else if (group.orderBy().isEmpty()) {
             return Frame.Rows.WHOLE;
         }
-        SortOrder order = new SortOrder(group.orderBy(), rows);
         return new Frame.Range(
                 rangeBound(group.lowerBound(), order, rows), rangeBound(group.upperBound(), order, rows));
     }
@@ -258,6 +268,8 @@ final class WindowCalls {
                     .min(BigDecimal.valueOf(Integer.MAX_VALUE))
                     .longValue();
             return bounded.isPreceding() ? -rows : rows;
+        } else if (bound instanceof WindowBound.Groups groups) {
+            return groups.isPreceding() ? -groups.count() : groups.count();
         } else if (bound instanceof WindowBound.CurrentRow) {
             return 0;
         }
@@ -267,6 +279,8 @@ final class WindowCalls {
     private Frame.Range.@Nullable Bound rangeBound(WindowBound bound, SortOrder order, RowTable rows) {
         if (bound instanceof WindowBound.Bounded bounded) {
             return new RangeOffset(group.orderBy().get(0), rows, order, offset(bounded), bounded.isPreceding());
+        } else if (bound instanceof WindowBound.Calendar calendar) {
+            return new CalendarOffset(group.orderBy().get(0), rows, order, calendar);
         }
         return bound instanceof WindowBound.CurrentRow ? order::compareSlots : null;
     }

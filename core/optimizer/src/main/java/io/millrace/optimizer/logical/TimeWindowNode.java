@@ -5,6 +5,9 @@ import static io.millrace.optimizer.logical.Lists.concat;
 
 import io.millrace.plan.spec.WindowSpec;
 import java.util.List;
+import org.apache.flink.table.types.logical.LocalZonedTimestampType;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.TimestampType;
 
 /**
  * Copies each row into the time windows that contain it.
@@ -17,6 +20,17 @@ public record TimeWindowNode(
         implements LogicalNode {
     /** @param time the last millisecond of the window, which is a time attribute */
     public record Bounds(Column start, Column end, Column time) {
+        /** New columns, for windows over a time of this type. */
+        public static Bounds of(PlanningContext context, LogicalType time) {
+            LogicalType local = new TimestampType(false, 3);
+            return new Bounds(
+                    context.column("window_start", local),
+                    context.column("window_end", local),
+                    context.column(
+                            "window_time",
+                            time instanceof TimestampType ? local : new LocalZonedTimestampType(false, 3)));
+        }
+
         public List<Column> all() {
             return List.of(start, end, time);
         }

@@ -83,9 +83,11 @@ final class OrderedOperators {
                 node.frame().isRows(),
                 bind(node.frame().lower(), position),
                 bind(node.frame().upper(), position),
-                bound);
+                bound,
+                node.frame().exclusion());
         boolean changes = !input.traits().isInsertOnly();
-        boolean keepsAllRows = calls.stream().anyMatch(OrderedOperators::hasUnusualOffset)
+        boolean keepsAllRows = !node.frame().isPlain()
+                || calls.stream().anyMatch(OrderedOperators::hasUnusualOffset)
                 || (changes
                         && (node.order().isEmpty()
                                 || input.isTime(node.order().get(0).column())));

@@ -218,7 +218,13 @@ public final class WideAverages {
         return new OverAggregate(
                 header,
                 it.partition(),
-                List.of(new OverGroup(group.orderBy(), group.isRows(), group.lowerBound(), group.upperBound(), wide)),
+                List.of(new OverGroup(
+                        group.orderBy(),
+                        group.isRows(),
+                        group.lowerBound(),
+                        group.upperBound(),
+                        wide,
+                        group.exclusion())),
                 it.constants(),
                 it.originalInputFields(),
                 it.unboundedOverVersion());

@@ -4,6 +4,7 @@ import io.millrace.plan.PlanException;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.AsyncOptions;
 import io.millrace.plan.spec.Distribution;
+import io.millrace.plan.spec.Exclusion;
 import io.millrace.plan.spec.JoinSpec;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.LookupKey;
@@ -246,7 +247,8 @@ final class PartReader {
                 json.bool("isRows"),
                 windowBound(json.get("lowerBound")),
                 windowBound(json.get("upperBound")),
-                json.list("aggCalls", this::aggregateCall));
+                json.list("aggCalls", this::aggregateCall),
+                json.has("exclude") ? Exclusion.valueOf(json.get("exclude").text()) : Exclusion.NO_OTHERS);
     }
 
     private WindowBound windowBound(Json json) {
@@ -255,6 +257,14 @@ final class PartReader {
             case "CURRENT_ROW" -> new WindowBound.CurrentRow();
             case "UNBOUNDED_PRECEDING" -> new WindowBound.UnboundedPreceding();
             case "UNBOUNDED_FOLLOWING" -> new WindowBound.UnboundedFollowing();
+            case "GROUPS" ->
+                new WindowBound.Groups(
+                        json.bool("isPreceding"), json.get("count").integer());
+            case "CALENDAR" ->
+                new WindowBound.Calendar(
+                        json.bool("isPreceding"),
+                        json.get("interval").text(),
+                        json.get("zone").text());
             case "BOUNDED_WINDOW" ->
                 new WindowBound.Bounded(json.bool("isPreceding"), expressions.read(json.get("offset")));
             default -> throw json.failure("is a window bound of unknown kind '" + kind + "'");

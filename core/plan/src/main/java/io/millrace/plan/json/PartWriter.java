@@ -3,6 +3,7 @@ package io.millrace.plan.json;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.AsyncOptions;
 import io.millrace.plan.spec.Distribution;
+import io.millrace.plan.spec.Exclusion;
 import io.millrace.plan.spec.JoinSpec;
 import io.millrace.plan.spec.LookupKey;
 import io.millrace.plan.spec.OverGroup;
@@ -168,6 +169,11 @@ final class PartWriter {
                 .put("isRows", group.isRows())
                 .put("lowerBound", bound(group.lowerBound()))
                 .put("upperBound", bound(group.upperBound()))
+                .put(
+                        "exclude",
+                        group.exclusion() == Exclusion.NO_OTHERS
+                                ? null
+                                : group.exclusion().name())
                 .put("aggCalls", group.aggregateCalls(), PartWriter::aggregateCall);
     }
 
@@ -176,6 +182,13 @@ final class PartWriter {
             return Members.ofKind("BOUNDED_WINDOW")
                     .put(it.isPreceding() ? "isPreceding" : "isFollowing", true)
                     .put("offset", it.offset());
+        } else if (bound instanceof WindowBound.Groups it) {
+            return Members.ofKind("GROUPS").put("isPreceding", it.isPreceding()).put("count", it.count());
+        } else if (bound instanceof WindowBound.Calendar it) {
+            return Members.ofKind("CALENDAR")
+                    .put("isPreceding", it.isPreceding())
+                    .put("interval", it.interval())
+                    .put("zone", it.zone());
         } else if (bound instanceof WindowBound.CurrentRow) {
             return Members.ofKind("CURRENT_ROW");
         }

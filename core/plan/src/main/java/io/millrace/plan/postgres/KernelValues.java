@@ -47,7 +47,7 @@ public final class KernelValues {
         return decimal;
     }
 
-    static @Nullable Object fromInternal(@Nullable Object value, LogicalType type) {
+    public static @Nullable Object fromInternal(@Nullable Object value, LogicalType type) {
         if (value instanceof StringData) {
             return value.toString();
         } else if (value instanceof DecimalData decimal) {
@@ -68,7 +68,7 @@ public final class KernelValues {
         return value;
     }
 
-    static @Nullable Object toInternal(@Nullable Object value, LogicalType type) {
+    public static @Nullable Object toInternal(@Nullable Object value, LogicalType type) {
         if (value == null) {
             return null;
         }

@@ -16,12 +16,22 @@ public record OverGroup(
         boolean isRows,
         WindowBound lowerBound,
         WindowBound upperBound,
-        List<AggregateCall> aggregateCalls) {
+        List<AggregateCall> aggregateCalls,
+        Exclusion exclusion) {
     private static final String[] NEED_ALL_ROWS = {"LEAD", "NTILE", "PERCENT_RANK", "CUME_DIST", "$NTH_VALUE"};
 
     public OverGroup {
         orderBy = List.copyOf(orderBy);
         aggregateCalls = List.copyOf(aggregateCalls);
+    }
+
+    public OverGroup(
+            List<SortField> orderBy,
+            boolean isRows,
+            WindowBound lowerBound,
+            WindowBound upperBound,
+            List<AggregateCall> aggregateCalls) {
+        this(orderBy, isRows, lowerBound, upperBound, aggregateCalls, Exclusion.NO_OTHERS);
     }
 
     /**

@@ -20,4 +20,15 @@ public sealed interface WindowBound {
      * @param offset a reference past the input's columns is one of the node's constants
      */
     record Bounded(boolean isPreceding, Expression offset) implements WindowBound {}
+
+    /** A number of groups of peers before or after that of the current row. */
+    record Groups(boolean isPreceding, int count) implements WindowBound {}
+
+    /**
+     * An interval that is not a fixed number of milliseconds.
+     *
+     * @param interval as PostgreSQL prints it
+     * @param zone whose calendar applies; empty for a timestamp without one
+     */
+    record Calendar(boolean isPreceding, String interval, String zone) implements WindowBound {}
 }

@@ -7,6 +7,7 @@ import io.millrace.planner.MaintainedTables;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.planner.Script;
+import io.millrace.planner.SqlDialect;
 import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlFile;
 import io.millrace.planner.SqlStatement;
@@ -197,10 +198,11 @@ public final class ProjectPlanner {
         ScriptBuilder outline = new ScriptBuilder(catalog.definitions(), List.of());
         outline.add(table.create());
         List<SqlStatement> statements = new ArrayList<>(outline.statements());
-        Script reader = Script.of(
-                "a reader of " + name,
-                "CREATE TABLE `$reader` (n INT) WITH ('connector' = 'blackhole'); INSERT INTO `$reader` SELECT 1 FROM "
-                        + SqlToken.quoted(name));
+        String text =
+                "CREATE TABLE \"$reader\" (n int) WITH (connector = 'blackhole'); INSERT INTO \"$reader\" SELECT 1 FROM \""
+                        + name.replace("\"", "\"\"") + '"';
+        Script reader =
+                Script.read(List.of(new SqlFile("a reader of " + name, text)), SqlDialect.POSTGRES.asVariables());
         statements.addAll(reader.statements());
         List<SqlFile> files =
                 statements.stream().map(SqlStatement::file).distinct().toList();
@@ -227,10 +229,11 @@ public final class ProjectPlanner {
                         written.options(),
                         true,
                         false);
-        String text = table.isServed() ? MaintainedTables.declaration(table) : externalDeclaration(table);
-        return Script.of("the declaration of " + table.name(), text)
-                .statements()
-                .get(0);
+        return table.isServed()
+                ? MaintainedTables.statement(table)
+                : Script.of("the declaration of " + table.name(), externalDeclaration(table))
+                        .statements()
+                        .get(0);
     }
 
     private PlannedTable planned(Definition definition) {

@@ -1,7 +1,18 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.concat;
+import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.range;
+import static io.millrace.optimizer.logical.Lists.zip;
+import static io.millrace.optimizer.logical.Scalars.TRUE;
 import static io.millrace.planner.postgres.Value.kernel;
 
+import io.millrace.optimizer.logical.Aggregation;
+import io.millrace.optimizer.logical.Column;
+import io.millrace.plan.expression.Call;
+import io.millrace.plan.expression.Expression;
+import io.millrace.plan.spec.ExtraAggregate;
+import io.millrace.plan.spec.SortField;
 import io.millrace.planner.postgres.syntax.Expr;
 import java.math.BigDecimal;
 import java.util.List;
@@ -9,12 +20,11 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One call of an aggregate function, of a group or over a window. Most become one or more of Flink's, and a kernel that combines them. */
+/** One call of an aggregate function, of a group or over a window. Most become one or more of the engine's, and a kernel that combines them. */
 final class Aggregates {
     private static final Set<String> OF_ONE = Set.of(
             "count",
@@ -51,28 +61,40 @@ final class Aggregates {
             "regr_sxx",
             "regr_sxy",
             "regr_syy");
+    private static final Set<String> NEVER_NULL = Set.of(
+            "COUNT", "$REGR_COUNT", "$SUM0", "ROW_NUMBER", "RANK", "DENSE_RANK", "PERCENT_RANK", "CUME_DIST", "NTILE");
     private static final Set<String> WITHIN_GROUP = Set.of("percentile_cont", "percentile_disc", "mode");
 
-    private final Translation translation;
+    private final Binding binding;
     private final Casts casts;
     private final Expr.Modifiers modifiers;
     private final List<Block.Order> order;
     private final @Nullable Value filter;
-    private final UnaryOperator<Value> place;
+    private final Placement placement;
 
-    /** @param place makes a call of Flink's a value of the query: it adds the window, or selects the call in the grouping */
+    /** Where aggregates are computed: for groups, over a window, or for a match. */
+    interface Placement {
+        /** Makes a call a value of the query. */
+        Value place(Aggregation call);
+
+        /** Otherwise averages and variances are made of sums and counts. */
+        default boolean hasAverages() {
+            return false;
+        }
+    }
+
     Aggregates(
-            Translation translation,
+            Binding binding,
             Expr.Modifiers modifiers,
             List<Block.Order> order,
             @Nullable Value filter,
-            UnaryOperator<Value> place) {
-        this.translation = translation;
-        this.casts = translation.casts;
+            Placement placement) {
+        this.binding = binding;
+        this.casts = binding.casts;
         this.modifiers = modifiers;
         this.order = order;
         this.filter = filter;
-        this.place = place;
+        this.placement = placement;
     }
 
     static Set<String> names() {
@@ -101,21 +123,22 @@ final class Aggregates {
             return withinGroup(name, arguments);
         } else if (name.equals("count") && arguments.isEmpty()) {
             return filter != null && modifiers.over() != null
-                    ? flink("COUNT", Type.INT8, Literals.integer(1))
-                    : flink("COUNT", Type.INT8, Value.of("*", Type.INT4));
+                    ? skipping("COUNT", Type.INT8, Literals.integer(1))
+                    : skipping("COUNT", Type.INT8);
         } else if (arguments.size() != (OF_ONE.contains(name) ? 1 : 2)) {
             throw Functions.noSuchForm(name, arguments, List.of());
         }
         Value value = modifiers.isDistinct() ? casts.groupable(arguments.get(0)) : casts.resolved(arguments.get(0));
         Value result =
                 switch (name) {
-                    case "count" -> flink("COUNT", Type.INT8, value);
-                    case "approx_count_distinct" -> flink("APPROX_COUNT_DISTINCT", Type.INT8, casts.groupable(value));
+                    case "count" -> skipping("COUNT", Type.INT8, value);
+                    case "approx_count_distinct" ->
+                        placed(unplaced("COUNT", Type.INT8, passing(casts.groupable(value))), true);
                     case "sum" -> sum(value);
                     case "avg" -> average(value);
                     case "min", "max" -> extreme(name.toUpperCase(Locale.ROOT), value);
                     case "bool_and", "every", "bool_or" ->
-                        flink(
+                        skipping(
                                 name.equals("bool_or") ? "MAX" : "MIN",
                                 Type.BOOL,
                                 casts.implicit(arguments.get(0), Kind.BOOL));
@@ -130,35 +153,77 @@ final class Aggregates {
     }
 
     /** A function that the user has written in Java. */
-    Value java(String function, Type type, List<Value> arguments) {
+    Value java(Call call) {
         if (!order.isEmpty() || (filter != null && modifiers.over() != null)) {
             throw Invalid.unsupported("ORDER BY, or FILTER over a window, for a function in Java", null);
         }
-        return flink(function, type, arguments.stream().map(casts::resolved).toArray(Value[]::new));
+        return placed(unplaced(call), modifiers.isDistinct());
     }
 
-    /** A function that skips NULL. A window has no FILTER in Flink, so the rows that fail it give NULL. */
-    private Value flink(String function, Type type, Value... arguments) {
-        boolean isFiltered = filter != null && modifiers.over() != null;
-        Stream<String> texts = Stream.of(arguments)
-                .map(each -> isFiltered
-                        ? "CASE WHEN " + Objects.requireNonNull(filter).sql() + " THEN " + each.sql() + " END"
-                        : each.sql());
-        boolean isDistinct = modifiers.isDistinct() && !function.equals("MIN") && !function.equals("MAX");
-        return placed(function + "(" + (isDistinct ? "DISTINCT " : "") + FlinkText.list(texts) + ")", type);
+    /** A call whose result has no column yet, so that equal calls are equal. */
+    static Aggregation unplaced(String function, Type type, Value... arguments) {
+        return unplaced(BuiltIns.call(
+                function,
+                type.flink().copy(!NEVER_NULL.contains(function)),
+                map(List.of(arguments), Value::expression)));
     }
 
-    private Value placed(String call, Type type) {
-        return place.apply(Value.of(
-                call + (filter == null || modifiers.over() != null ? "" : " FILTER (WHERE " + filter.sql() + ")"),
-                type));
+    private static Aggregation unplaced(Call call) {
+        return new Aggregation(
+                new Column(-1, call.function().displayName().toLowerCase(Locale.ROOT), call.type()),
+                call.function(),
+                call.operands(),
+                TRUE,
+                false,
+                false);
+    }
+
+    /** A function that skips NULL. */
+    private Value skipping(String function, Type type, Value... arguments) {
+        return placed(
+                unplaced(function, type, passing(arguments)),
+                modifiers.isDistinct() && !function.equals("MIN") && !function.equals("MAX"));
+    }
+
+    /** A window has no FILTER, so the rows that fail it give NULL. */
+    private Value[] passing(Value... arguments) {
+        Value condition = modifiers.over() == null ? null : filter;
+        return condition == null
+                ? arguments
+                : Stream.of(arguments)
+                        .map(each -> BuiltIns.onlyIf(condition, each))
+                        .toArray(Value[]::new);
+    }
+
+    /** The sort keys follow the arguments. */
+    private Value ordered(String function, Type type, List<Value> arguments, List<Block.Order> keys) {
+        List<SortField> fields =
+                zip(range(keys.size()), keys, (i, key) -> new SortField(i, !key.isDescending(), !key.isNullFirst()));
+        return placed(
+                unplaced(
+                        extra(function, fields),
+                        type,
+                        concat(arguments, map(keys, Block.Order::value)).toArray(Value[]::new)),
+                modifiers.isDistinct());
+    }
+
+    static String extra(String function, List<SortField> order) {
+        return new ExtraAggregate(ExtraAggregate.Kind.named(function).orElseThrow(), order).plannedName();
+    }
+
+    private Value placed(Aggregation call, boolean isDistinct) {
+        Expression condition = filter == null || modifiers.over() != null
+                ? TRUE
+                : (filter.isNullable() ? BuiltIns.test("IS TRUE", filter) : filter).expression();
+        return placement.place(
+                new Aggregation(call.result(), call.function(), call.arguments(), condition, isDistinct, false));
     }
 
     private @Nullable Value sum(Value value) {
         return switch (value.kind()) {
-            case INT2, INT4 -> flink("SUM", Type.INT8, casts.to(value, Kind.INT8));
-            case INT8, NUMERIC -> flink("SUM", translation.sumOf(value.type()), casts.to(value, Kind.NUMERIC));
-            case FLOAT4, FLOAT8 -> flink("SUM", value.type(), value);
+            case INT2, INT4 -> skipping("SUM", Type.INT8, casts.to(value, Kind.INT8));
+            case INT8, NUMERIC -> skipping("SUM", binding.sumOf(value.type()), casts.to(value, Kind.NUMERIC));
+            case FLOAT4, FLOAT8 -> skipping("SUM", value.type(), value);
             case INTERVAL ->
                 modifiers.isDistinct()
                         ? null
@@ -173,21 +238,24 @@ final class Aggregates {
     }
 
     private Value sumOfPart(Value interval, int part) {
-        return flink("SUM", Type.INT8, kernel("intervalPart", Type.INT8, interval, Literals.integer(part)));
+        return skipping("SUM", Type.INT8, kernel("intervalPart", Type.INT8, interval, Literals.integer(part)));
     }
 
     private @Nullable Value average(Value value) {
         if (value.kind().isFloat()) {
-            return flink("AVG", Type.FLOAT8, casts.to(value, Kind.FLOAT8));
+            Value number = casts.to(value, Kind.FLOAT8);
+            return placement.hasAverages()
+                    ? skipping("AVG", Type.FLOAT8, number)
+                    : floating("/", skipping("SUM", Type.FLOAT8, number), skipping("COUNT", Type.INT8, number));
         }
         Value sum = sum(value);
         return sum == null
                 ? null
-                : translation.operators.apply(
+                : binding.operators.apply(
                         "/",
                         List.of(
                                 sum.kind() == Kind.INT8 ? casts.to(sum, Kind.NUMERIC) : sum,
-                                flink("COUNT", Type.INT8, value)));
+                                skipping("COUNT", Type.INT8, value)));
     }
 
     private @Nullable Value extreme(String function, Value value) {
@@ -195,13 +263,13 @@ final class Aggregates {
             return kernel(
                     "sortedInterval",
                     Type.INTERVAL,
-                    flink(function, Type.TEXT, kernel("sortableInterval", Type.TEXT, value)));
+                    skipping(function, Type.TEXT, kernel("sortableInterval", Type.TEXT, value)));
         }
         boolean isOrdered = value.kind().isNumber()
                 || value.kind().isDateOrTimestamp()
                 || value.kind() == Kind.TEXT
                 || value.kind() == Kind.TIME;
-        return isOrdered ? flink(function, value.type(), value) : null;
+        return isOrdered ? skipping(function, value.type(), value) : null;
     }
 
     private @Nullable Value spread(String name, Value value) {
@@ -210,10 +278,7 @@ final class Aggregates {
         if (modifiers.isDistinct() || !value.kind().isNumber()) {
             return null;
         } else if (value.kind().isFloat()) {
-            return flink(
-                    (isRoot ? "STDDEV" : "VAR") + (isSample ? "_SAMP" : "_POP"),
-                    Type.FLOAT8,
-                    casts.to(value, Kind.FLOAT8));
+            return floatingSpread(casts.to(value, Kind.FLOAT8), isSample, isRoot);
         }
         Value number = casts.to(value, Kind.NUMERIC);
         Value sum = Objects.requireNonNull(sum(number));
@@ -221,16 +286,38 @@ final class Aggregates {
         return kernel(
                 "numericVariance",
                 Type.NUMERIC,
-                flink("COUNT", Type.INT8, value),
+                skipping("COUNT", Type.INT8, value),
                 sum,
                 squares,
                 Literals.bool(isSample),
                 Literals.bool(isRoot));
     }
 
+    private Value floatingSpread(Value number, boolean isSample, boolean isRoot) {
+        if (placement.hasAverages()) {
+            return skipping((isRoot ? "STDDEV" : "VAR") + (isSample ? "_SAMP" : "_POP"), Type.FLOAT8, number);
+        }
+        Value squares = skipping("SUM", Type.FLOAT8, floating("*", number, number));
+        Value sum = skipping("SUM", Type.FLOAT8, number);
+        Value count = skipping("COUNT", Type.INT8, number);
+        Value divisor = isSample ? BuiltIns.strict("-", Type.INT8, count, Literals.integer(1)) : count;
+        // Rounding can leave a difference below zero.
+        Value deviations = floating(
+                "GREATEST",
+                floating("-", squares, floating("/", floating("*", sum, sum), count)),
+                Literals.of(0.0, Type.FLOAT8));
+        Value variance =
+                BuiltIns.onlyIf(BuiltIns.test(">", divisor, Literals.integer(0)), floating("/", deviations, divisor));
+        return isRoot ? kernel("floatSqrt", Type.FLOAT8, variance) : variance;
+    }
+
+    private static Value floating(String operator, Value left, Value right) {
+        return BuiltIns.strict(operator, Type.FLOAT8, left, right);
+    }
+
     private Value ofPairs(String name, List<Value> arguments) {
-        return flink(
-                name.toUpperCase(Locale.ROOT),
+        return skipping(
+                extra(name, List.of()),
                 name.equals("regr_count") ? Type.INT8 : Type.FLOAT8,
                 casts.implicit(arguments.get(0), Kind.FLOAT8),
                 casts.implicit(arguments.get(1), Kind.FLOAT8));
@@ -242,7 +329,7 @@ final class Aggregates {
         }
         Type json = Type.of(name.startsWith("jsonb") ? Kind.JSONB : Kind.JSON);
         if (name.endsWith("_object_agg")) {
-            Value pairs = array(translation.generic.pair(value, arguments.get(1)));
+            Value pairs = array(binding.generic.pair(value, arguments.get(1)));
             return GenericFunctions.typed(kernel("jsonObject", Type.TEXT, pairs, Literals.text(" ")), json);
         } else if (name.startsWith("json")) {
             return GenericFunctions.typed(
@@ -275,10 +362,15 @@ final class Aggregates {
         List<Block.Order> keys = order.isEmpty() && modifiers.isDistinct() && Operators.isPlain(value.kind())
                 ? List.of(new Block.Order(value, 0, false, false))
                 : order;
-        return placed(
-                "ARRAY_AGG(" + (modifiers.isDistinct() ? "DISTINCT " : "") + value.sql() + Block.Order.clause(keys)
-                        + ")",
-                value.type().array());
+        if (modifiers.isDistinct()
+                && !keys.stream().allMatch(key -> key.value().expression().equals(value.expression()))) {
+            throw new Invalid(
+                    "An aggregate with DISTINCT can only be ordered by its argument",
+                    "Order by the argument, or remove DISTINCT.");
+        }
+        return keys.isEmpty()
+                ? placed(unplaced("ARRAY_AGG", value.type().array(), value), modifiers.isDistinct())
+                : ordered("array_agg", value.type().array(), List.of(value), keys);
     }
 
     private Value withinGroup(String name, List<Value> arguments) {
@@ -291,17 +383,18 @@ final class Aggregates {
         Block.Order key = order.get(0);
         boolean isContinuous = name.equals("percentile_cont");
         Value value = isContinuous ? casts.implicit(key.value(), Kind.FLOAT8) : key.value();
-        String fraction = "";
+        List<Value> fraction = List.of();
         if (!arguments.isEmpty()) {
             Value given = arguments.get(0);
             if (!(given.kind().convertsTo(Kind.FLOAT8)
                     && casts.to(given, Kind.NUMERIC).value() instanceof BigDecimal number)) {
                 throw Invalid.unsupported("A fraction that is not one constant", null);
             }
-            fraction = number.toPlainString();
+            if (number.signum() < 0 || number.compareTo(BigDecimal.ONE) > 0) {
+                throw new Invalid("The fraction must be from 0 to 1", null);
+            }
+            fraction = List.of(Literals.numeric(number));
         }
-        String clause = Block.Order.clause(List.of(new Block.Order(value, 0, key.isDescending(), key.isNullFirst())))
-                .strip();
-        return placed(name.toUpperCase(Locale.ROOT) + "(" + fraction + ") WITHIN GROUP (" + clause + ")", value.type());
+        return ordered(name, value.type(), fraction, List.of(key.by(value)));
     }
 }

@@ -5,7 +5,7 @@ import static io.millrace.planner.postgres.Value.kernel;
 import java.util.List;
 import java.util.Map;
 
-/** {@code + - * / %} on numbers. Flink's own operators are used wherever they are exact. */
+/** {@code + - * / %} on numbers. The engine's own operators are used wherever they are exact. */
 final class Arithmetic {
     private static final Map<String, String> NAMES =
             Map.of("+", "Add", "-", "Subtract", "*", "Multiply", "/", "Divide", "%", "Modulo");
@@ -27,13 +27,10 @@ final class Arithmetic {
             return kernel("floatDivide", type, first, second);
         } else if (type.kind().isInteger()
                 && ((first.isConstant() && second.isConstant()) || first.isNull() || second.isNull())) {
-            return kernel("integer" + name, type, first, second); // Flink's planner would let it wrap around
+            return kernel("integer" + name, type, first, second);
         }
-        return Value.of(
-                symbol.equals("%") ? "MOD($0, $1)" : "($0 " + symbol + " $1)",
-                type,
-                casts.exactly(first, type),
-                casts.exactly(second, type));
+        return BuiltIns.strict(
+                symbol.equals("%") ? "MOD" : symbol, type, casts.exactly(first, type), casts.exactly(second, type));
     }
 
     /** Two numbers of one kind. With a real, any other number gives a double precision. */
@@ -63,7 +60,7 @@ final class Arithmetic {
         boolean fits = whole + scale <= Type.MAX_DIGITS;
         Type type = Type.withDigits(whole, fits ? scale : Math.min(scale, Math.max(Type.FREE_SCALE, widest)));
         return fits && !(left.isConstant() && right.isConstant())
-                ? Value.of("($0 " + symbol + " $1)", type, left, right).cast(type)
+                ? BuiltIns.strict(symbol, type, left, right)
                 : kernel("numeric" + NAMES.get(symbol), type, left, right);
     }
 
@@ -72,7 +69,7 @@ final class Arithmetic {
         if (number.isConstant() && number.kind().isExact()) {
             return casts.exactly(binary(casts, "-", Literals.integer(0), number), type);
         }
-        return Value.of("(-$0)", type, casts.exactly(number, type));
+        return BuiltIns.strict("-", type, casts.exactly(number, type));
     }
 
     /** {@code round} or {@code trunc} of a numeric; the result has as many places as a constant asks for. */

@@ -1,44 +1,47 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.zip;
+
+import io.millrace.optimizer.build.Relation;
+import io.millrace.optimizer.logical.Assignment;
+import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.LogicalNode;
+import io.millrace.optimizer.logical.PlanningContext;
+import io.millrace.optimizer.logical.ProjectNode;
+import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.InputReference;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.syntax.Expr;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /**
- * A translated query whose select list can still be changed.
+ * A bound query whose select list can still be changed.
  *
- * @param with its WITH clause and a space; empty if it has none
- * @param rest the clauses after the select list, each after a space
- * @param order an ORDER BY without a limit, which Flink is not told: a stream cannot be sorted
+ * @param columns values over the rows, without subqueries
+ * @param order an ORDER BY, which takes effect only with a limit: a changing table has no order
  * @param inherited the order that its rows have from its input
  */
-record Block(String with, List<Column> columns, String rest, List<Order> order, LostOrder inherited) {
+record Block(LogicalNode rows, List<Field> columns, List<Order> order, LostOrder inherited) {
     /** @param column the position of the value among the columns; -1 if it is not selected */
     record Order(Value value, int column, boolean isDescending, boolean isNullFirst) {
-        String sql() {
-            return value.sql() + (isDescending ? " DESC" : " ASC") + (isNullFirst ? " NULLS FIRST" : " NULLS LAST");
+        static Order ascending(Value value) {
+            return new Order(value, -1, false, false);
         }
 
-        /** With a leading space; empty without keys. */
-        static String clause(List<Order> keys) {
-            return keys.isEmpty()
-                    ? ""
-                    : " ORDER BY " + FlinkText.list(keys.stream().map(Order::sql));
+        Order by(Value other) {
+            return new Order(other, column, isDescending, isNullFirst);
         }
     }
 
-    Block(List<Column> columns, String rest) {
-        this("", columns, rest, List.of());
-    }
-
-    Block(String with, List<Column> columns, String rest, List<Order> order) {
-        this(with, columns, rest, order, LostOrder.NONE);
+    Block(LogicalNode rows, List<Field> columns) {
+        this(rows, columns, List.of(), LostOrder.NONE);
     }
 
     Block inheriting(LostOrder lost) {
-        return new Block(with, columns, rest, order, lost);
+        return new Block(rows, columns, order, lost);
     }
 
     /** What a query that reads this one cannot rely on. */
@@ -46,83 +49,66 @@ record Block(String with, List<Column> columns, String rest, List<Order> order, 
         return order.isEmpty() ? inherited : LostOrder.SORTED;
     }
 
-    Block withColumns(List<Column> others) {
-        return new Block(with, others, rest, order, inherited);
+    Block withRows(LogicalNode others) {
+        return new Block(others, columns, order, inherited);
+    }
+
+    Block withColumns(List<Field> others) {
+        return new Block(rows, others, order, inherited);
     }
 
     Block withValues(List<Value> values) {
-        return withColumns(IntStream.range(0, values.size())
-                .mapToObj(i -> new Column(columns.get(i).name(), values.get(i)))
-                .toList());
+        return withColumns(zip(columns, values, (column, value) -> new Field(column.name(), value)));
     }
 
     List<Value> values() {
-        return columns.stream().map(Column::value).toList();
+        return map(columns, Field::value);
     }
 
-    /** The names of its columns in Flink, where they must differ. */
-    List<String> flinkNames() {
-        return FlinkText.unique(columns.stream().map(Column::name).toList());
-    }
-
-    String sql() {
-        return sql("SELECT ");
-    }
-
-    String sql(String select) {
-        List<String> names = flinkNames();
-        Stream<String> items = IntStream.range(0, names.size())
-                .mapToObj(i -> columns.get(i).value().sql() + " AS " + FlinkText.quoted(names.get(i)));
-        return with + select + (columns.isEmpty() ? "1 AS `none`" : FlinkText.list(items)) + rest;
-    }
-
-    /** Its columns as those of a table of that alias. */
-    List<Column> columnsOf(String alias) {
-        List<String> names = flinkNames();
-        return IntStream.range(0, names.size())
-                .mapToObj(i -> new Column(
-                        columns.get(i).name(),
-                        columns.get(i).value().asColumn(alias + "." + FlinkText.quoted(names.get(i)))))
-                .toList();
-    }
-
-    /** A column under its name alone, as a table function refers to the columns of its table. */
-    Value unqualified(Expr.Name name) {
-        List<String> names = flinkNames();
-        List<Value> values = IntStream.range(0, names.size())
-                .mapToObj(i -> {
-                    Value value = columns.get(i).value();
-                    String quoted = FlinkText.quoted(names.get(i));
-                    return value.origin() == Value.Origin.TIME_ATTRIBUTE
-                            ? value.asColumn(quoted)
-                            : Value.of(quoted, value.type());
-                })
-                .toList();
-        return withValues(values).column(name);
+    List<String> names() {
+        return map(columns, Field::name);
     }
 
     /** The value of a column; a qualifier is ignored. */
     Value column(Expr.Name name) {
-        return Scope.EMPTY.inner(List.of(), columns).resolve(new Expr.Name(name.at(), List.of(Column.nameOf(name))));
+        return Field.named(columns, name);
     }
 
-    /** With one more column, after the others. */
-    Block plus(String name, Value value) {
-        return withColumns(Stream.concat(columns.stream(), Stream.of(new Column(name, value)))
-                .toList());
-    }
-
-    Value last() {
-        return columns.get(columns.size() - 1).value();
+    /** Computes the select list. Each of its columns has an id of its own. */
+    Relation project(PlanningContext context) {
+        Set<Integer> unselected = rows.ids();
+        List<Assignment> selected = map(columns, column -> {
+            Expression value = column.value().expression();
+            return value instanceof InputReference reference && unselected.remove(reference.index())
+                    ? new Assignment(new Column(reference.index(), column.name(), value.type()), value)
+                    : context.assign(column.name(), value);
+        });
+        return new Relation(new ProjectNode(rows, selected));
     }
 
     /** A query that selects all columns of this one. */
-    Block nested(String alias) {
-        return nested(sql(), alias).inheriting(lostOrder());
+    Block nested(PlanningContext context) {
+        return reading(project(context));
     }
 
-    /** The same for another query with these columns. */
-    Block nested(String query, String alias) {
-        return new Block(columnsOf(alias), " FROM (" + query + ") AS " + alias);
+    /** The same for other rows with such columns. */
+    Block reading(Relation other) {
+        return new Block(other.node(), columns, List.of(), lostOrder())
+                .withValues(zip(values(), other.columns(), Value::in));
+    }
+
+    /** As {@link #nested}, but it keeps the order. */
+    Block nestedInOrder(PlanningContext context) {
+        List<Field> all = new ArrayList<>(columns);
+        List<Integer> positions = map(order, key -> Field.position(all, key.value()));
+        Block nested = withColumns(all).nested(context);
+        return new Block(
+                nested.rows,
+                nested.columns.subList(0, columns.size()),
+                zip(
+                        order,
+                        positions,
+                        (key, position) -> key.by(nested.columns.get(position).value())),
+                inherited);
     }
 }

@@ -85,7 +85,7 @@ final class Casts {
                             Type.TEXT,
                             to(value, to),
                             Literals.integer(LogicalTypeChecks.getLength(type.flink())))
-                    .cast(type);
+                    .castTo(type);
         }
         return exactly(value, type);
     }
@@ -132,7 +132,9 @@ final class Casts {
     }
 
     private static Value asText(Value literal) {
-        return literal.isConstant() ? Literals.of(literal.value(), Type.TEXT) : Value.of(literal.sql(), Type.TEXT);
+        return literal.isConstant()
+                ? Literals.of(literal.value(), Type.TEXT)
+                : Value.of(literal.expression(), Type.TEXT);
     }
 
     /** To a type with its precision. */
@@ -161,15 +163,15 @@ final class Casts {
         if (type.kind() == Kind.NUMERIC) {
             boolean widens = type.scale() >= value.type().scale()
                     && type.whole() >= value.type().whole();
-            return widens && !value.isConstant() ? value.cast(type) : kernel("numericValue", type, value);
+            return widens && !value.isConstant() ? value.castTo(type) : kernel("numericValue", type, value);
         } else if (type.kind().isTimestamp()
                 && (value.isConstant() || type.precision() < value.type().precision())) {
             return kernel("timestampRound", type, value, Literals.integer(type.precision()));
         } else if (type.kind() == Kind.TEXT && !type.equals(Type.TEXT)) {
             Value cut = kernel("left", Type.TEXT, value, Literals.integer(LogicalTypeChecks.getLength(type.flink())));
-            return cut.isConstant() ? Literals.of(cut.value(), type) : cut.cast(type);
+            return cut.isConstant() ? Literals.of(cut.value(), type) : cut.castTo(type);
         }
-        return value.isConstant() ? Literals.of(value.value(), type) : value.cast(type);
+        return value.isConstant() ? Literals.of(value.value(), type) : value.castTo(type);
     }
 
     private Value converted(Value array, Type type) {
@@ -203,8 +205,7 @@ final class Casts {
         Value array = elements.stream().allMatch(Value::isConstant)
                         && type.element().kind().isScalar()
                 ? Literals.of(elements.stream().map(Value::value).toList(), type)
-                : Value.of("ARRAY[" + FlinkText.list(elements.stream().map(Value::sql)) + "]", type)
-                        .cast(type);
+                : BuiltIns.of("ARRAY", type, false, elements);
         return array.from(Value.Origin.ELEMENTS, elements);
     }
 
@@ -241,7 +242,7 @@ final class Casts {
                 || Set.of(Kind.TEXT, Kind.JSON, Kind.XML, Kind.UUID, Kind.INTERVAL)
                         .contains(value.kind());
         if (isSameInFlink && !value.isConstant()) {
-            return value.type().equals(Type.TEXT) ? value : value.cast(Type.TEXT);
+            return value.type().equals(Type.TEXT) ? value : value.castTo(Type.TEXT);
         }
         return kernel("printValue", Type.TEXT, value, Literals.text(value.type().code()), zoneFor(value.type()));
     }
@@ -252,7 +253,7 @@ final class Casts {
         if (to.isInteger()) {
             boolean widens = from.convertsTo(to) && !value.isConstant();
             return widens
-                    ? value.cast(type)
+                    ? value.castTo(type)
                     : kernel(
                             from.isInteger() ? "integerValue" : from.isFloat() ? "floatToInteger" : "numericToInteger",
                             Type.of(to),
@@ -260,19 +261,19 @@ final class Casts {
         } else if (to == Kind.NUMERIC && from.isInteger()) {
             return value.value() instanceof Number number
                     ? Literals.numeric(BigDecimal.valueOf(number.longValue()))
-                    : value.cast(Type.numeric(Type.of(from).precision(), 0));
+                    : value.castTo(Type.numeric(Type.of(from).precision(), 0));
         } else if (to == Kind.NUMERIC) {
             return kernel("floatToNumeric", Type.NUMERIC, value, digitsOf(value));
         } else if (from == Kind.NUMERIC) {
             boolean isExact = to == Kind.FLOAT8 && value.type().precision() <= DOUBLE_DIGITS && !value.isConstant();
             return isExact
-                    ? value.cast(type)
+                    ? value.castTo(type)
                     : kernel(to == Kind.FLOAT8 ? "numericToFloat" : "numericToReal", type, value);
         } else if (from == Kind.FLOAT8) {
             return kernel("floatToReal", type, value);
         }
-        // Flink's planner would widen a real constant from its decimal digits.
-        return value.isConstant() || from == Kind.FLOAT4 ? kernel("floatValue", type, value) : value.cast(type);
+
+        return value.isConstant() || from == Kind.FLOAT4 ? kernel("floatValue", type, value) : value.castTo(type);
     }
 
     private static Value digitsOf(Value floating) {
@@ -291,9 +292,9 @@ final class Casts {
         } else if (from == Kind.DATE && to.isTimestamp()) {
             return to(kernel("dateAndTime", Type.timestamp(Kind.TIMESTAMP, 3), value, Literals.integer(0)), to);
         } else if (from == Kind.INT4 && to == Kind.BOOL) {
-            return Value.of("($0 <> 0)", type, value);
+            return BuiltIns.strict("<>", type, value, Literals.integer(0));
         } else if (from == Kind.BOOL && to == Kind.INT4) {
-            return value.cast(type);
+            return value.castTo(type);
         } else if (from.isJson() && to.isJson()) {
             return kernel("canonicalJson", type, value);
         } else if (from == Kind.JSONB && (to.isNumber() || to == Kind.BOOL)) {

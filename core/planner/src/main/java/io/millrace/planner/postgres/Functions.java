@@ -1,5 +1,6 @@
 package io.millrace.planner.postgres;
 
+
 import static io.millrace.planner.postgres.Value.kernel;
 
 import java.math.BigDecimal;
@@ -238,7 +239,7 @@ final class Functions {
     }
 
     private static void addText() {
-        add("length(text)", (casts, a) -> Value.of("CHAR_LENGTH($0)", Type.INT4, a.get(0)));
+        add("length(text)", (casts, a) -> BuiltIns.strict("CHAR_LENGTH", Type.INT4, a.get(0)));
         add("char_length(text)", (casts, a) -> call(casts, "length", a));
         add("octet_length(text)", (casts, a) -> kernel("byteCount", Type.INT4, utf8(a.get(0))));
         add("md5(text)", (casts, a) -> kernel("md5", Type.TEXT, utf8(a.get(0))));
@@ -246,8 +247,8 @@ final class Functions {
                 "overlay(text, text, int4)",
                 (casts, a) -> kernel(
                         "overlay", Type.TEXT, a.get(0), a.get(1), a.get(2), call(casts, "length", a.subList(1, 2))));
-        add("!~(text, text)", (casts, a) -> Value.of("(NOT $0)", Type.BOOL, call(casts, "~", a)));
-        add("!~*(text, text)", (casts, a) -> Value.of("(NOT $0)", Type.BOOL, call(casts, "~*", a)));
+        add("!~(text, text)", (casts, a) -> BuiltIns.strict("NOT", Type.BOOL, call(casts, "~", a)));
+        add("!~*(text, text)", (casts, a) -> BuiltIns.strict("NOT", Type.BOOL, call(casts, "~*", a)));
     }
 
     private static Value utf8(Value text) {
@@ -256,10 +257,11 @@ final class Functions {
 
     private static void addTime() {
         Type instant = Type.timestamp(Kind.TIMESTAMPTZ, 3);
-        add("current_timestamp()", (casts, a) -> Value.of("NOW()", instant));
-        add("localtimestamp()", (casts, a) -> Value.of("LOCALTIMESTAMP", Type.timestamp(Kind.TIMESTAMP, 3)));
-        add("current_date()", (casts, a) -> Value.of("CURRENT_DATE", Type.DATE));
-        add("proctime()", (casts, a) -> Value.of("PROCTIME()", instant).from(Value.Origin.TIME_ATTRIBUTE, List.of()));
+        add("current_timestamp()", (casts, a) -> BuiltIns.strict("NOW", instant));
+        add("localtimestamp()", (casts, a) -> BuiltIns.strict("LOCALTIMESTAMP", Type.timestamp(Kind.TIMESTAMP, 3)));
+        add("current_date()", (casts, a) -> BuiltIns.strict("CURRENT_DATE", Type.DATE));
+        add("proctime()", (casts, a) -> BuiltIns.strict("PROCTIME", instant)
+                .from(Value.Origin.PROCESSING_TIME, List.of()));
         add(
                 "age(timestamptz, timestamptz)",
                 (casts, a) -> kernel(

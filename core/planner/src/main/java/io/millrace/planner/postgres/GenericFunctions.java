@@ -1,5 +1,7 @@
 package io.millrace.planner.postgres;
 
+
+import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.planner.postgres.Value.kernel;
 
 import java.util.List;
@@ -7,9 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The scalar functions that take any number of arguments, or arguments of any type. */
 final class GenericFunctions {
@@ -169,21 +169,14 @@ final class GenericFunctions {
         return kernel(type.kind() == Kind.JSONB ? "canonicalJson" : "textValue", type, json);
     }
 
-    /** Flink's planner can fail on its own function when it finds that an argument is a constant. */
     private static Value coalesce(List<Value> values) {
         Value first = values.get(0);
         if (values.size() == 1 || first.value() != null) {
             return first;
         } else if (first.isNull()) {
             return coalesce(values.subList(1, values.size()));
-        } else if (values.subList(0, values.size() - 1).stream().anyMatch(SortKeys::readsNoRow)) {
-            return Value.of(
-                    "(CASE WHEN $0 IS NOT NULL THEN $0 ELSE $1 END)",
-                    first.type(),
-                    first,
-                    coalesce(values.subList(1, values.size())));
         }
-        return Value.of("COALESCE(" + FlinkText.list(values.stream().map(Value::sql)) + ")", first.type());
+        return BuiltIns.of("COALESCE", first.type(), values.stream().allMatch(Value::isNullable), values);
     }
 
     /** The result has the type of the first argument as the comparison takes it. */
@@ -196,12 +189,7 @@ final class GenericFunctions {
         Value first = isKept
                 ? given
                 : Arithmetic.operands(casts, given, arguments.get(1)).get(0);
-        return Value.of(
-                "(CASE WHEN $0 THEN $1 ELSE $2 END)",
-                first.type(),
-                operators.compare("=", given, arguments.get(1)),
-                Literals.of(null, first.type()),
-                first);
+        return BuiltIns.choice(operators.compare("=", given, arguments.get(1)), Literals.of(null, first.type()), first);
     }
 
     /** Flink's function is NULL if any argument is, so each NULL is replaced by another argument. */
@@ -214,32 +202,18 @@ final class GenericFunctions {
         Value any = coalesce(values);
         return values.size() == 1
                 ? any
-                : Value.of(
-                                function + "("
-                                        + FlinkText.list(values.stream().map(value -> coalesce(List.of(value, any))
-                                                .sql()))
-                                        + ")",
-                                type)
-                        .cast(type);
+                : BuiltIns.strict(function, type, map(values, value -> coalesce(List.of(value, any))));
     }
 
     private Value count(String test, List<Value> arguments) {
-        return Value.of(
-                arguments.stream()
-                        .map(each -> operators
-                                .apply(test, List.of(each))
-                                .cast(Type.INT4)
-                                .sql())
-                        .collect(Collectors.joining(" + ", "(", ")")),
-                Type.INT4);
+        return arguments.stream()
+                .map(each -> operators.apply(test, List.of(each)).castTo(Type.INT4))
+                .reduce((sum, next) -> BuiltIns.strict("+", Type.INT4, sum, next))
+                .orElseThrow();
     }
 
     private Value concat(List<Value> arguments) {
-        Stream<String> parts = arguments.stream()
-                .map(casts::printed)
-                .map(text -> text.value() != null
-                        ? text.sql()
-                        : coalesce(List.of(text, Literals.text(""))).sql());
-        return Value.of("CONCAT(" + FlinkText.list(parts) + ")", Type.TEXT);
+        return BuiltIns.strict(
+                "CONCAT", Type.TEXT, map(arguments, each -> coalesce(List.of(casts.printed(each), Literals.text("")))));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.planner.postgres;
 
+import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.planner.postgres.syntax.Span;
 import java.time.DateTimeException;
 import java.util.Locale;
@@ -27,6 +28,8 @@ final class Invalid extends RuntimeException {
             return step.get();
         } catch (Invalid e) {
             throw place.error(String.valueOf(e.getMessage()), e.hint);
+        } catch (PlanningException e) {
+            throw place.error(String.valueOf(e.getMessage()), e.hint());
         } catch (ArithmeticException | IllegalArgumentException | DateTimeException e) {
             String message = String.valueOf(e.getMessage());
             throw place.error(message.substring(0, 1).toUpperCase(Locale.ROOT) + message.substring(1), null);

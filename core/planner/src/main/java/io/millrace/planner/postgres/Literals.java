@@ -1,15 +1,19 @@
 package io.millrace.planner.postgres;
 
-import io.millrace.plan.postgres.ConversionKernels;
+import static io.millrace.optimizer.logical.Scalars.nullOf;
+
+import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.Literal;
 import io.millrace.plan.postgres.Kernel;
+import io.millrace.plan.postgres.KernelValues;
 import io.millrace.planner.postgres.syntax.Expr;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.time.LocalDate;
-import java.time.LocalTime;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
+import org.apache.flink.table.data.StringData;
+import org.apache.flink.table.types.logical.CharType;
+import org.apache.flink.table.types.logical.DayTimeIntervalType;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.jspecify.annotations.Nullable;
 
 /** Constants. */
@@ -22,7 +26,7 @@ final class Literals {
         String text = literal.text();
         if (literal.isString() || text.equals("null")) {
             return new Value(
-                    literal.isString() ? FlinkText.literal(text) : "NULL",
+                    of(literal.isString() ? text : null, Type.TEXT).expression(),
                     Type.UNKNOWN,
                     literal.isString() ? text : Value.NULL,
                     Value.Origin.OTHER,
@@ -76,91 +80,55 @@ final class Literals {
     /** @param value in the form that kernels take */
     static Value of(@Nullable Object value, Type type) {
         return new Value(
-                value == null ? "CAST(NULL AS " + type.sql() + ")" : sql(value, type),
+                value == null ? nullOf(type.flink()) : expression(value, type),
                 type,
                 value == null ? Value.NULL : value,
                 Value.Origin.OTHER,
                 List.of());
     }
 
-    private static String sql(Object value, Type type) {
-        return switch (type.kind()) {
-            case BOOL -> value.toString().toUpperCase(Locale.ROOT);
-            case INT4 -> (Integer) value < 0 ? cast(value.toString(), type) : value.toString();
-            case INT2, INT8 -> cast(value.toString(), type);
-            case NUMERIC -> decimal((BigDecimal) value, type);
-            case FLOAT4, FLOAT8 -> floating(((Number) value).doubleValue(), type);
-            case DATE -> "DATE '" + LocalDate.ofEpochDay((Integer) value) + "'";
-            case TIME -> cast("TIME '" + timeOfDay((Integer) value * 1000L, 3) + "'", type);
-            case TIMESTAMP, TIMESTAMPTZ -> timestamp((Long) value, type);
-            case BYTEA -> cast("X'" + HexFormat.of().formatHex((byte[]) value) + "'", type);
-            case ARRAY -> array((List<?>) value, type);
-            default -> cast(FlinkText.literal((String) value), type);
-        };
-    }
-
-    private static String cast(String sql, Type type) {
-        return "CAST(" + sql + " AS " + type.sql() + ")";
-    }
-
-    /** Flink's parser takes no more digits than a bigint has. */
-    private static String decimal(BigDecimal value, Type type) {
-        BigDecimal shortest = new BigDecimal(value.stripTrailingZeros().toPlainString());
-        return shortest.unscaledValue().abs().bitLength() < Long.SIZE
-                ? cast(shortest.toPlainString(), type)
-                : Value.call(Kernel.of("textToNumeric", type.flink()), type, text(value.toPlainString()))
-                        .sql();
-    }
-
-    /** The planner holds a number as a decimal, which has no NaN, infinity or negative zero. */
-    private static String floating(double value, Type type) {
-        if (!Double.isFinite(value) || Double.compare(value, -0.0) == 0) {
-            return Value.call(Kernel.of("textToFloat", type.flink()), type, text(String.valueOf(value)), bool(false))
-                    .sql();
+    /** A plan has no literals for arrays, NaN, infinity and negative zero. */
+    private static Expression expression(Object value, Type type) {
+        if (value instanceof List<?> elements) {
+            return elements.isEmpty()
+                    ? Value.call(
+                            Kernel.of("arraySlice", type.flink()),
+                            BuiltIns.of("ARRAY", type, false, List.of(of(null, type.element()))),
+                            integer(1),
+                            integer(0))
+                    : BuiltIns.of(
+                                    "ARRAY",
+                                    type,
+                                    false,
+                                    elements.stream()
+                                            .map(element -> of(element, type.element()))
+                                            .toList())
+                            .expression();
+        } else if (type.kind().isFloat()
+                && value instanceof Number number
+                && (!Double.isFinite(number.doubleValue()) || Double.compare(number.doubleValue(), -0.0) == 0)) {
+            return Value.call(Kernel.of("textToFloat", type.flink()), text(String.valueOf(value)), bool(false));
+        } else if (type.flink().isAnyOf(LogicalTypeRoot.TINYINT, LogicalTypeRoot.CHAR, LogicalTypeRoot.BINARY)
+                || (type.kind() == Kind.TIME && type.precision() < 3)) {
+            return of(value, Type.of(type.kind())).castTo(type).expression();
         }
-        String digits = ConversionKernels.printValue(value, "float8", "").toUpperCase(Locale.ROOT);
-        return cast(digits.contains("E") ? digits : digits + "E0", type);
+        return new Literal(
+                KernelValues.toInternal(value, type.flink()), type.flink().copy(false));
     }
 
-    private static String timestamp(long micros, Type type) {
-        if (type.kind() == Kind.TIMESTAMPTZ) {
-            return Value.call(Kernel.of("timestampValue", type.flink()), type, of(micros, Type.INT8))
-                    .sql();
-        }
-        long day = MILLIS_PER_DAY * 1000;
-        String text = LocalDate.ofEpochDay(Math.floorDiv(micros, day)) + " "
-                + timeOfDay(Math.floorMod(micros, day), type.precision());
-        return "TIMESTAMP '" + text + "'";
+    /** Text that an operator reads while it is set up, such as a pattern. It is not empty. */
+    static Value word(String text) {
+        return Value.of(new Literal(StringData.fromString(text), new CharType(false, text.length())));
     }
 
-    private static String timeOfDay(long micros, int precision) {
-        LocalTime time = LocalTime.ofNanoOfDay(micros * 1000);
-        String text = String.format(
-                Locale.ROOT, "%02d:%02d:%02d.%09d", time.getHour(), time.getMinute(), time.getSecond(), time.getNano());
-        return text.substring(0, "00:00:00".length() + (precision == 0 ? 0 : precision + 1));
-    }
-
-    /** Flink has no literal for an empty array. */
-    private static String array(List<?> elements, Type type) {
-        if (elements.isEmpty()) {
-            Value one = Value.of("ARRAY[$0]", type, of(null, type.element()));
-            return Value.call(Kernel.of("arraySlice", type.flink()), type, one, integer(1), integer(0))
-                    .sql();
-        }
-        return cast(
-                "ARRAY["
-                        + FlinkText.list(elements.stream()
-                                .map(element -> of(element, type.element()).sql())) + "]",
-                type);
-    }
-
-    /** Flink's literal for a length of time; null if it has none. */
-    static @Nullable String dayTime(long micros) {
+    /** The engine's literal for a length of time; null if it has none. */
+    static @Nullable Value dayTime(long micros) {
         long millis = micros / 1000;
         long days = millis / MILLIS_PER_DAY;
         if (micros < 0 || micros % 1000 != 0 || days > 999) {
             return null;
         }
-        return "INTERVAL '" + days + " " + timeOfDay(millis % MILLIS_PER_DAY * 1000, 3) + "' DAY(3) TO SECOND(3)";
+        return Value.of(new Literal(
+                millis, new DayTimeIntervalType(false, DayTimeIntervalType.DayTimeResolution.DAY_TO_SECOND, 3, 3)));
     }
 }

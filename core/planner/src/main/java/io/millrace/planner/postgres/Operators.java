@@ -1,11 +1,18 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.concat;
+import static io.millrace.optimizer.logical.Lists.distinct;
+import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Scalars.and;
+import static io.millrace.optimizer.logical.Scalars.operand;
+import static io.millrace.optimizer.logical.Scalars.operator;
+import static io.millrace.optimizer.logical.Scalars.or;
 import static io.millrace.planner.postgres.Value.kernel;
 
+import io.millrace.plan.expression.Expression;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +36,9 @@ final class Operators {
         return switch (symbol) {
             case "and", "or" -> connected(symbol, operands);
             case "not" -> not(left);
-            case "is null", "is not null" ->
-                Value.of("($0 " + symbol.toUpperCase(Locale.ROOT) + ")", Type.BOOL, casts.resolved(left));
+            case "is null", "is not null" -> BuiltIns.test(symbol.toUpperCase(Locale.ROOT), casts.resolved(left));
             case "is true", "is false" ->
-                Value.of("($0 " + symbol.toUpperCase(Locale.ROOT) + ")", Type.BOOL, casts.implicit(left, Kind.BOOL));
+                BuiltIns.test(symbol.toUpperCase(Locale.ROOT), casts.implicit(left, Kind.BOOL));
             case "is distinct from" -> distinct(left, right);
             case "in" -> in(left, operands.subList(1, operands.size()));
             case "array" -> casts.array(operands);
@@ -45,15 +51,16 @@ final class Operators {
     }
 
     Value connected(String symbol, List<Value> conditions) {
-        return Value.of(
-                conditions.stream()
-                        .map(each -> casts.implicit(each, Kind.BOOL).sql())
-                        .collect(Collectors.joining(" " + symbol.toUpperCase(Locale.ROOT) + " ", "(", ")")),
-                Type.BOOL);
+        List<Expression> operands =
+                map(conditions, each -> casts.implicit(each, Kind.BOOL).expression());
+        return Value.of(symbol.equals("and") ? and(operands) : or(operands), Type.BOOL);
     }
 
     Value not(Value condition) {
-        return Value.of("(NOT $0)", Type.BOOL, casts.implicit(condition, Kind.BOOL));
+        Value given = casts.implicit(condition, Kind.BOOL);
+        return operator(given.expression()).equals("NOT")
+                ? Value.of(operand(given.expression(), 0))
+                : BuiltIns.strict("NOT", Type.BOOL, given);
     }
 
     private Value unary(String symbol, Value value) {
@@ -98,10 +105,11 @@ final class Operators {
             return TimeOperators.compare(casts, symbol, first, second);
         } else if (first.kind() == Kind.ARRAY) {
             List<Value> arrays = comparableArrays(operands);
-            return Value.of(
-                    "($0 " + symbol + " 0)",
+            return BuiltIns.strict(
+                    symbol,
                     Type.BOOL,
-                    kernel("arrayCompare", Type.INT4, arrays.get(0), arrays.get(1)));
+                    kernel("arrayCompare", Type.INT4, arrays.get(0), arrays.get(1)),
+                    Literals.integer(0));
         } else if (first.kind() == Kind.JSONB && (symbol.equals("=") || symbol.equals("<>"))) {
             Value equal = kernel("jsonEquals", Type.BOOL, first, second);
             return symbol.equals("=") ? equal : not(equal);
@@ -110,7 +118,27 @@ final class Operators {
                     "The operator " + symbol + " for " + first.type(),
                     first.kind().isJson() ? "Extract text with ->>, and cast that." : null);
         }
-        return Value.of("($0 " + symbol + " $1)", Type.BOOL, first, second);
+        return BuiltIns.strict(
+                symbol, Type.BOOL, symbol.equals("=") && first.kind().isInteger() ? casts.unified(operands) : operands);
+    }
+
+    /** The first pair that is not equal decides. */
+    Value compareRows(String symbol, List<Value> left, List<Value> right) {
+        if (left.size() != right.size()) {
+            throw new Invalid("The rows have different numbers of values", null);
+        } else if (left.size() == 1) {
+            return compare(symbol, left.get(0), right.get(0));
+        } else if (symbol.equals("<>")) {
+            return not(compareRows("=", left, right));
+        }
+        Value byRest = connected(
+                "and",
+                List.of(
+                        compare("=", left.get(0), right.get(0)),
+                        compareRows(symbol, left.subList(1, left.size()), right.subList(1, right.size()))));
+        return symbol.equals("=")
+                ? byRest
+                : connected("or", List.of(compare(symbol.substring(0, 1), left.get(0), right.get(0)), byRest));
     }
 
     /** Whether Flink compares such values as PostgreSQL does. */
@@ -141,15 +169,12 @@ final class Operators {
     }
 
     private Value distinct(Value left, Value right) {
-        List<Value> operands = comparable(left, right);
-        return isPlain(operands.get(0).kind())
-                ? Value.of("(NOT ($0 IS NOT DISTINCT FROM $1))", Type.BOOL, operands.get(0), operands.get(1))
-                : Value.of(
-                        "(NOT ($2 IS TRUE OR ($0 IS NULL AND $1 IS NULL)))",
-                        Type.BOOL,
-                        operands.get(0),
-                        operands.get(1),
-                        compare("=", left, right));
+        List<Value> operands = casts.unified(comparable(left, right));
+        if (isPlain(operands.get(0).kind())) {
+            return not(BuiltIns.test("IS NOT DISTINCT FROM", operands.get(0), operands.get(1)));
+        }
+        Value areNull = connected("and", map(operands, each -> BuiltIns.test("IS NULL", each)));
+        return not(connected("or", List.of(BuiltIns.test("IS TRUE", compare("=", left, right)), areNull)));
     }
 
     /** The planner makes one search of a disjunction of constants. */
@@ -159,30 +184,13 @@ final class Operators {
                 && list.stream().allMatch(Value::isConstant)
                 && !all.stream().allMatch(each -> each.kind().isInteger());
         List<Value> operands = hasOneType ? casts.unified(all) : all;
-        if (hasOneType && isPlain(operands.get(0).kind()) && operands.stream().noneMatch(Value::isNull)) {
-            return Value.of(
-                    "(" + operands.get(0).sql() + " IN ("
-                            + FlinkText.list(operands.stream().skip(1).map(Value::sql)) + "))",
-                    Type.BOOL);
-        }
-        return balanced(
+
+        return connected(
                 "or",
                 operands.stream()
                         .skip(1)
                         .map(each -> compare("=", operands.get(0), each))
                         .toList());
-    }
-
-    /** Flink's parser would nest a long list too deeply. */
-    private Value balanced(String symbol, List<Value> conditions) {
-        int half = conditions.size() / 2;
-        return half == 0
-                ? conditions.get(0)
-                : connected(
-                        symbol,
-                        List.of(
-                                balanced(symbol, conditions.subList(0, half)),
-                                balanced(symbol, conditions.subList(half, conditions.size()))));
     }
 
     /** {@code value symbol ANY (array)}, or {@code ALL}. */
@@ -197,7 +205,7 @@ final class Operators {
                         .toList()
                 : array.origin() == Value.Origin.ELEMENTS ? array.parts() : List.of();
         if (!elements.isEmpty()) {
-            return balanced(
+            return connected(
                     isAll ? "and" : "or",
                     elements.stream()
                             .map(each -> apply(symbol, List.of(value, each)))
@@ -236,14 +244,18 @@ final class Operators {
             return jsonAccess("#>", container, casts.array(List.of(casts.to(index, Kind.TEXT))));
         } else if (container.kind() == Kind.MAP) {
             List<LogicalType> parts = container.type().flink().getChildren();
-            return Value.of("$0[$1]", Type.of(parts.get(1)), container, casts.assigned(index, Type.of(parts.get(0))));
+            return BuiltIns.of(
+                    "ITEM",
+                    Type.of(parts.get(1)),
+                    true,
+                    List.of(container, casts.assigned(index, Type.of(parts.get(0)))));
         }
         Type type = array(container).type().element();
         Value position = index(index);
         // Flink refuses a constant below 1.
         return position.isNull() || (position.value() instanceof Integer constant && constant < 1)
                 ? Literals.of(null, type)
-                : Value.of("($0)[$1]", type, container, position);
+                : BuiltIns.of("ITEM", type, true, List.of(container, position));
     }
 
     private Value like(String symbol, Value value, Value givenPattern, Value escape) {
@@ -258,7 +270,7 @@ final class Operators {
                         && constant.matches("%?[^%_\\\\]+%?")
                         && "\\".equals(escape.value())
                         && !text.isConstant()
-                ? Value.of("(" + text.sql() + " LIKE " + FlinkText.literal(constant) + ")", Type.BOOL)
+                ? BuiltIns.strict("LIKE", Type.BOOL, text, Literals.word(constant))
                 : kernel("like", Type.BOOL, text, pattern, casts.implicit(escape, Kind.TEXT));
         return symbol.startsWith("!") ? not(matches) : matches;
     }
@@ -276,7 +288,7 @@ final class Operators {
         Value second = casts.exactly(right, Type.TEXT);
         return first.value() instanceof String start && second.value() instanceof String end
                 ? Literals.text(start + end)
-                : Value.of("($0 || $1)", Type.TEXT, first, second);
+                : BuiltIns.strict("||", Type.TEXT, first, second);
     }
 
     Value arrayConcat(Value left, Value right) {

@@ -1,7 +1,14 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.optimizer.build.NamedQueries;
+import io.millrace.optimizer.build.Relation;
+import io.millrace.optimizer.logical.PlanningContext;
+import io.millrace.optimizer.logical.ValuesNode;
+import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.planner.postgres.catalog.Catalog;
-import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Lexer;
 import io.millrace.planner.postgres.syntax.Query;
@@ -15,10 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import org.apache.flink.table.functions.FunctionKind;
-import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
+import org.apache.iceberg.Table;
 
 /**
  * The names and types that a query would have as a view, for the SQL port. Types are written as in Flink SQL. It does not load Flink's planner.
@@ -36,19 +43,21 @@ public record QueryDescription(List<Map.Entry<String, String>> columns, List<Cal
      */
     public static Optional<QueryDescription> of(
             String query, Function<String, List<Map.Entry<String, String>>> tables) {
-        Translation translation = new Translation(new Tables(tables), ZoneOffset.UTC);
-        Collection<Call> calls = translation.describeOnly();
+        PlanningContext context = new PlanningContext(
+                new Configuration(), (one, other, settings) -> ConstantEvaluator.Comparison.UNKNOWN);
+        Binding binding = new Binding(new Tables(tables, context, new NamedQueries(context)), ZoneOffset.UTC);
+        Collection<Call> calls = binding.describeOnly();
         try {
             if (!(StatementParser.parse(Lexer.statement(query, 0)) instanceof Statement.Select select)) {
                 return Optional.empty();
             }
-            List<Map.Entry<String, String>> columns = new QueryTranslator(translation, Scope.EMPTY)
+            List<Map.Entry<String, String>> columns = new QueryBinder(binding, Scope.EMPTY)
                     .resolved(select.query()).columns().stream()
                             .map(column -> Map.entry(
                                     column.name(), column.value().type().sql()))
                             .toList();
             // DuckDB leaves the columns of USING in their places, so the names of a star would go to other columns.
-            boolean hasOtherOrder = translation.movesColumns() && selectsStar(select.query());
+            boolean hasOtherOrder = binding.movesColumns() && selectsStar(select.query());
             return Optional.of(new QueryDescription(
                     select.prefix().isEmpty() && !hasOtherOrder ? columns : List.of(), List.copyOf(calls)));
         } catch (Refusal | Invalid | StackOverflowError e) {
@@ -68,7 +77,11 @@ public record QueryDescription(List<Map.Entry<String, String>> columns, List<Cal
                 && select.items().stream().anyMatch(item -> item.value() instanceof Expr.Star);
     }
 
-    private record Tables(Function<String, List<Map.Entry<String, String>>> columnsOf) implements Catalog {
+    private record Tables(
+            Function<String, List<Map.Entry<String, String>>> columnsOf,
+            PlanningContext context,
+            NamedQueries namedQueries)
+            implements Catalog {
         @Override
         public Optional<Table> table(List<String> path) {
             List<RowType.RowField> fields = columnsOf.apply(String.join(".", path)).stream()
@@ -77,27 +90,14 @@ public record QueryDescription(List<Map.Entry<String, String>> columns, List<Cal
                     .toList();
             return fields.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new Table(new RowType(fields), List.of(), List.of()));
-        }
-
-        @Override
-        public List<String> tableNames() {
-            return List.of();
-        }
-
-        @Override
-        public Optional<InlineFunction> inlineFunction(String name) {
-            return Optional.empty();
-        }
-
-        @Override
-        public Optional<FunctionKind> javaFunction(String name) {
-            return Optional.empty();
-        }
-
-        @Override
-        public LogicalType resultType(String javaFunction, List<LogicalType> arguments) {
-            throw new IllegalArgumentException("function '" + javaFunction + "' does not exist");
+                    : Optional.of(new Table(
+                            new RowType(fields),
+                            List.of(),
+                            List.of(),
+                            LostOrder.NONE,
+                            () -> new Relation(new ValuesNode(
+                                    map(fields, field -> context.column(field.getName(), field.getType())),
+                                    List.of()))));
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.planner.postgres.Value.kernel;
 
 import io.millrace.planner.postgres.syntax.Expr;
@@ -18,23 +19,21 @@ final class RowValues {
     private static final Set<String> TO_JSON =
             Set.of("row_to_json", "to_json", "json_agg", "json_object_agg", "json_build_object", "json_build_array");
 
-    private final Translation translation;
+    private final Binding binding;
     private final Casts casts;
     private final Scope scope;
-    private final ExpressionTranslator expressions;
+    private final ExpressionBinder expressions;
 
     /** @param marker is NULL where the row is; null if the row never is */
-    private record Row(List<Column> fields, @Nullable Value marker) {
+    private record Row(List<Field> fields, @Nullable Value marker) {
         Value unlessNull(Value value) {
-            return marker == null
-                    ? value
-                    : Value.of("(CASE WHEN $0 IS NOT NULL THEN $1 END)", value.type(), marker, value);
+            return marker == null ? value : BuiltIns.onlyIf(BuiltIns.test("IS NOT NULL", marker), value);
         }
     }
 
-    RowValues(Translation translation, Scope scope, ExpressionTranslator expressions) {
-        this.translation = translation;
-        this.casts = translation.casts;
+    RowValues(Binding binding, Scope scope, ExpressionBinder expressions) {
+        this.binding = binding;
+        this.casts = binding.casts;
         this.scope = scope;
         this.expressions = expressions;
     }
@@ -58,10 +57,10 @@ final class RowValues {
 
     private Value argument(String function, Expr expr) {
         boolean makesJson = TO_JSON.contains(function.replace("jsonb", "json"));
-        if (!(makesJson || function.equals("count")) || translation.isUserFunction(function)) {
-            return expressions.translate(expr);
+        if (!(makesJson || function.equals("count")) || binding.isUserFunction(function)) {
+            return expressions.bind(expr);
         } else if (!isRow(expr)) {
-            Value value = expressions.translate(expr);
+            Value value = expressions.bind(expr);
             if (function.equals("row_to_json")) {
                 throw expr.at().error("row_to_json takes a table or ROW(…), but this is of type " + value.type(), null);
             }
@@ -74,10 +73,10 @@ final class RowValues {
 
     private Value json(Expr expr) {
         Row row = new Row(fields(expr, inner -> GenericFunctions.typed(json(inner), Type.of(Kind.JSON))), marker(expr));
-        Value names = translation.generic.texts(
+        Value names = binding.generic.texts(
                 row.fields.stream().map(field -> Literals.text(field.name())).toList());
-        Value values = translation.generic.texts(row.fields.stream()
-                .map(field -> translation.generic.json(field.value()))
+        Value values = binding.generic.texts(row.fields.stream()
+                .map(field -> binding.generic.json(field.value()))
                 .toList());
         return row.unlessNull(kernel("jsonRow", Type.TEXT, names, values));
     }
@@ -87,23 +86,23 @@ final class RowValues {
         return row.unlessNull(kernel(
                 "rowText",
                 Type.TEXT,
-                translation.generic.texts(row.fields.stream().map(Column::value).toList())));
+                binding.generic.texts(row.fields.stream().map(Field::value).toList())));
     }
 
     /** {@code IS NULL} or {@code IS NOT NULL}, which must hold for all fields. */
     Value test(String symbol, Expr expr) {
         List<Value> tests = fields(expr, this::presence).stream()
-                .map(field -> translation.operators.apply(symbol, List.of(field.value())))
+                .map(field -> binding.operators.apply(symbol, List.of(field.value())))
                 .toList();
-        return tests.isEmpty() ? Literals.bool(true) : translation.operators.connected("and", tests);
+        return tests.isEmpty() ? Literals.bool(true) : binding.operators.connected("and", tests);
     }
 
     Value field(Expr.Field field) {
         Scope.Located found = scope.wholeRow(field.value());
         return found != null
                 ? scope.resolve(new Expr.Name(field.at(), List.of(found.table().name(), field.name())))
-                : new Block(fields(field.value(), expressions::translate), "")
-                        .column(new Expr.Name(field.at(), List.of(field.name())));
+                : Field.named(
+                        fields(field.value(), expressions::bind), new Expr.Name(field.at(), List.of(field.name())));
     }
 
     /** A value that is NULL only where the row is. */
@@ -112,37 +111,52 @@ final class RowValues {
         return Objects.requireNonNullElse(marker(expr), Literals.integer(1));
     }
 
-    /** @param nested translates a field that is a row itself */
-    private List<Column> fields(Expr expr, Function<Expr, Value> nested) {
+    /** @param nested binds a field that is a row itself */
+    private List<Field> fields(Expr expr, Function<Expr, Value> nested) {
         Scope.Located found = scope.wholeRow(expr);
         if (found != null) {
             return found.scope().visible(found.table(), expr.at());
         }
         List<Value> values = expr.children().stream()
                 .flatMap(child -> child instanceof Expr.Star
-                        ? fields(child, nested).stream().map(Column::value)
-                        : Stream.of(isRow(child) ? nested.apply(child) : casts.resolved(expressions.translate(child))))
+                        ? fields(child, nested).stream().map(Field::value)
+                        : Stream.of(isRow(child) ? nested.apply(child) : casts.resolved(expressions.bind(child))))
                 .toList();
         return IntStream.range(0, values.size())
-                .mapToObj(i -> new Column("f" + (i + 1), values.get(i)))
+                .mapToObj(i -> new Field("f" + (i + 1), values.get(i)))
                 .toList();
     }
 
     private @Nullable Value marker(Expr expr) {
         Scope.Located found = scope.wholeRow(expr);
-        if (found == null || !found.table().presence().isPadded()) {
+        Value marker = found == null ? null : found.table().marker();
+        if (found == null || marker == null) {
             return null;
         }
-        Scope.Presence presence = found.table().presence();
-        if (presence.marker() != null) {
-            return found.scope().visible(new Column(found.table().name() + ".*", presence.marker()), expr.at());
-        } else if (presence.source() == null) {
-            throw expr.at()
-                    .unsupported(
-                            "The whole row of this side of an outer join",
-                            "Name its columns, or put that side into a subquery.");
+        binding.readMarkers.add(marker);
+        return found.scope().visible(new Field(found.table().name() + ".*", marker), expr.at());
+    }
+
+    /** The fields of {@code ROW(…)}. Literals keep their lack of a type. */
+    List<Value> values(Expr row) {
+        if (!(row instanceof Expr.Operator) || row.children().isEmpty()) {
+            throw misplaced(row.at());
         }
-        translation.requestMarker(presence.source());
-        return null;
+        return row.children().stream()
+                .flatMap(child -> child instanceof Expr.Star
+                        ? fields(child, expressions::bind).stream().map(Field::value)
+                        : Stream.of(expressions.bind(child)))
+                .toList();
+    }
+
+    /** A comparison, or {@code is distinct from}, of two {@code ROW(…)}. */
+    Value compare(String symbol, Expr left, Expr right) {
+        Operators operators = binding.operators;
+        List<Value> first = values(left);
+        List<Value> second = values(right);
+        return Operators.COMPARISONS.contains(symbol) || first.size() != second.size()
+                ? operators.compareRows(symbol, first, second)
+                : operators.connected(
+                        "or", zip(first, second, (one, other) -> operators.apply(symbol, List.of(one, other))));
     }
 }

@@ -1,12 +1,14 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.concat;
+import static io.millrace.optimizer.logical.Lists.map;
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,88 +22,73 @@ record Scope(
         @Nullable Scope outer,
         Map<String, CommonTable> commonTables,
         List<Table> tables,
-        List<Column> columns,
-        @Nullable Grouping grouping) {
+        List<Field> columns,
+        @Nullable Groups grouping) {
     static final Scope EMPTY = new Scope(null, Map.of(), List.of(), List.of(), null);
 
     /**
      * @param key the values of its primary key; empty if it has none
      * @param isValue whether it is a function of one column, for which its name also stands
+     * @param marker is NULL only where an outer join has put NULLs in place of a row; null if none can
      */
-    record Table(String name, List<Column> columns, List<Value> key, boolean isValue, Presence presence) {
-        Table(String name, List<Column> columns, List<Value> key, boolean isValue) {
-            this(name, columns, key, isValue, new Presence(false, key.isEmpty() ? null : key.get(0), null));
+    record Table(
+            String name,
+            List<Field> columns,
+            List<Value> key,
+            boolean isValue,
+            @Nullable Value marker) {
+        Table(String name, List<Field> columns) {
+            this(name, columns, List.of(), false, null);
         }
 
-        Table with(Presence other) {
-            return new Table(name, columns, key, isValue, other);
-        }
-
-        Table padded() {
-            return with(new Presence(true, presence.marker, presence.source));
-        }
-
-        Table mapped(UnaryOperator<Value> change) {
-            Value marker = presence.marker == null ? null : change.apply(presence.marker);
+        /** @param present the marker for a table all of whose columns can be NULL */
+        Table padded(Value present) {
+            Value own = concat(key, map(columns, Field::value)).stream()
+                    .filter(value -> !value.isNullable())
+                    .findFirst()
+                    .map(Value::padded)
+                    .orElse(present);
             return new Table(
                     name,
-                    Column.mapped(columns, change),
-                    key.stream().map(change).toList(),
+                    Field.mapped(columns, Value::padded),
+                    map(key, Value::padded),
                     isValue,
-                    new Presence(presence.isPadded, marker, presence.source));
-        }
-
-        /** With the marker, which no name refers to. */
-        Stream<Column> allColumns() {
-            return Stream.concat(
-                    columns.stream(),
-                    Stream.ofNullable(presence.marker)
-                            .filter(marker -> !key.contains(marker))
-                            .map(marker -> new Column("present", marker)));
+                    marker == null ? own : marker);
         }
     }
-
-    /**
-     * How to tell a table's rows from the NULLs that an outer join puts in their place.
-     *
-     * @param marker a value that is not NULL in any row of the table
-     * @param source the place of the table, if it can be {@linkplain Translation#requestMarker given a marker}
-     */
-    record Presence(
-            boolean isPadded,
-            @Nullable Value marker,
-            @Nullable Span source) {}
 
     /** A table with the scope of the query that reads it. */
     record Located(Scope scope, Table table) {}
 
-    /** A query of a WITH clause, under its name in Flink. */
-    static final class CommonTable {
-        final String flinkName;
-        final Block block;
-        boolean isUsed;
-
-        CommonTable(String flinkName, Block block) {
-            this.flinkName = flinkName;
-            this.block = block;
-        }
-    }
-
-    Scope inner(List<Table> innerTables, List<Column> innerColumns) {
+    Scope inner(List<Table> innerTables, List<Field> innerColumns) {
         return new Scope(this, Map.of(), innerTables, innerColumns, null);
     }
 
-    Scope with(String name, CommonTable table) {
-        return new Scope(this, Map.of(name, table), List.of(), List.of(), null);
+    Scope with(Map<String, CommonTable> named) {
+        return new Scope(this, named, List.of(), List.of(), null);
     }
 
-    Scope grouped(@Nullable Grouping groups) {
+    Scope grouped(@Nullable Groups groups) {
         return new Scope(outer, commonTables, tables, columns, groups);
     }
 
     @Nullable
-    CommonTable commonTable(String name) {
-        return commonTables.containsKey(name) || outer == null ? commonTables.get(name) : outer.commonTable(name);
+    CommonTable commonTable(List<String> path) {
+        CommonTable own = path.size() == 1 ? commonTables.get(path.get(0)) : null;
+        return own != null && own.isVisible() ? own : outer == null ? null : outer.commonTable(path);
+    }
+
+    /** An aggregate belongs to the innermost query whose columns it reads. */
+    Scope ownerOf(Expr.Call aggregate) {
+        return owns(aggregate) ? this : requireNonNull(outer).ownerOf(aggregate);
+    }
+
+    boolean owns(Expr.Call aggregate) {
+        return ExpressionBinder.contains(aggregate, this::isLocal) || outer == null || !outer.isReadBy(aggregate);
+    }
+
+    private boolean isReadBy(Expr.Call call) {
+        return ExpressionBinder.contains(call, this::isLocal) || (outer != null && outer.isReadBy(call));
     }
 
     boolean hasColumn(String name) {
@@ -120,11 +107,7 @@ record Scope(
             return table(row.table.name) != null;
         }
         return expr instanceof Expr.Name name
-                ? find(
-                                Translation.flinkPath(
-                                        name.parts().subList(0, name.parts().size() - 1)),
-                                name)
-                        != null
+                ? find(Binding.flinkPath(name.parts().subList(0, name.parts().size() - 1)), name) != null
                 : expr instanceof Expr.Star;
     }
 
@@ -132,7 +115,7 @@ record Scope(
     @Nullable
     Located wholeRow(Expr expr) {
         if (expr instanceof Expr.Star star && !star.qualifier().isEmpty()) {
-            String name = String.join(".", Translation.flinkPath(star.qualifier()));
+            String name = String.join(".", Binding.flinkPath(star.qualifier()));
             Located found = locate(name);
             if (found == null) {
                 throw noTable(name, star.at());
@@ -155,9 +138,9 @@ record Scope(
 
     Value resolve(Expr.Name name) {
         List<String> parts = name.parts();
-        List<String> qualifier = Translation.flinkPath(parts.subList(0, parts.size() - 1));
+        List<String> qualifier = Binding.flinkPath(parts.subList(0, parts.size() - 1));
         for (Scope scope = this; scope != null; scope = scope.outer) {
-            Column column = scope.find(qualifier, name);
+            Field column = scope.find(qualifier, name);
             if (column != null) {
                 return scope.visible(column, name.at());
             }
@@ -176,13 +159,13 @@ record Scope(
         throw noColumn(first, columns, name.at());
     }
 
-    private @Nullable Column find(List<String> qualifier, Expr.Name name) {
+    private @Nullable Field find(List<String> qualifier, Expr.Name name) {
         String wanted = name.parts().get(name.parts().size() - 1);
         Table table = qualifier.size() == 1 ? table(qualifier.get(0)) : null;
         if (!qualifier.isEmpty() && table == null) {
             return null;
         }
-        List<Column> found = (table == null ? columns : table.columns)
+        List<Field> found = (table == null ? columns : table.columns)
                 .stream().filter(column -> column.name().equals(wanted)).toList();
         if (found.size() > 1) {
             throw name.at()
@@ -204,7 +187,7 @@ record Scope(
     }
 
     /** The columns of a star, before any grouping of this query. */
-    List<Column> expand(Expr.Star star) {
+    List<Field> expand(Expr.Star star) {
         Located row = wholeRow(star);
         if (row == null) {
             if (columns.isEmpty()) {
@@ -215,26 +198,25 @@ record Scope(
         return isLocal(star) ? row.table.columns : row.scope.visible(row.table, star.at());
     }
 
-    List<Column> visible(Table table, Span at) {
+    List<Field> visible(Table table, Span at) {
         return table.columns.stream()
-                .map(column -> new Column(column.name(), visible(column, at)))
+                .map(column -> new Field(column.name(), visible(column, at)))
                 .toList();
     }
 
-    Value visible(Column column, Span at) {
+    Value visible(Field column, Span at) {
         return grouping == null ? column.value() : grouping.column(column, tables, at);
     }
 
     private Refusal noTable(String name, Span at) {
         return at.error(
                 "There is no table '" + name + "' in the FROM clause",
-                Translation.hintFor(name, tables.stream().map(Table::name).toList()));
+                Binding.hintFor(name, tables.stream().map(Table::name).toList()));
     }
 
-    private static Refusal noColumn(String name, List<Column> known, Span at) {
+    private static Refusal noColumn(String name, List<Field> known, Span at) {
         return at.error(
                 "Column '" + name + "' does not exist",
-                Translation.hintFor(
-                        name, known.stream().map(Column::name).distinct().toList()));
+                Binding.hintFor(name, known.stream().map(Field::name).distinct().toList()));
     }
 }

@@ -1,31 +1,36 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Scalars.readsAny;
+
+import io.millrace.optimizer.logical.Assignment;
+import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.LogicalNode;
+import io.millrace.plan.expression.Expression;
 import io.millrace.planner.postgres.syntax.Expr;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The functions of a select list that return rows. Those that stand side by side advance in step, and the shorter ones are padded with NULL. One
  * within another is a cross join.
  */
 final class SelectedSets {
-    private final Translation translation;
+    private final Binding binding;
     private final boolean areInStep;
 
-    /** By the text of their arrays. */
-    private final Map<String, Unnest> unnests = new LinkedHashMap<>();
+    /** By their arrays. */
+    private final Map<Expression, Unnest> unnests = new LinkedHashMap<>();
+    /** For functions in step: a column with each array. */
+    private final Map<Expression, Column> arrays = new LinkedHashMap<>();
+    /** The position that they share. */
+    private final Column position;
 
-    private final Map<String, Value> lengths = new LinkedHashMap<>();
-
-    /** The alias of the positions that functions in step share. */
-    private @Nullable String positions;
-
-    SelectedSets(Translation translation, List<Expr> items) {
-        this.translation = translation;
+    SelectedSets(Binding binding, List<Expr> items) {
+        this.binding = binding;
+        this.position = binding.context.column("position", Type.INT4.flink());
         List<Expr> calls = items.stream().flatMap(SelectedSets::outermost).toList();
         this.areInStep = calls.size() > 1
                 && calls.stream()
@@ -42,7 +47,7 @@ final class SelectedSets {
     }
 
     boolean isEmpty() {
-        return unnests.isEmpty() && lengths.isEmpty();
+        return unnests.isEmpty() && arrays.isEmpty();
     }
 
     /** The element of the array in each row. */
@@ -50,21 +55,19 @@ final class SelectedSets {
         if (array.type().element().kind() == Kind.STRUCT) {
             throw refusal();
         } else if (areInStep) {
-            positions = positions == null ? translation.alias("positions") : positions;
-            lengths.put(array.sql(), translation.generic.call("cardinality", List.of(array)));
-            return translation.operators.apply("[]", List.of(array, Value.of(positions + ".`position`", Type.INT4)));
-        } else if (!unnests.containsKey(array.sql())) {
+            Column column =
+                    arrays.computeIfAbsent(array.expression(), value -> binding.context.column("array", value.type()));
+            return binding.operators.apply("[]", List.of(array.in(column), Value.of(position.reference())));
+        } else if (!unnests.containsKey(array.expression())) {
             Unnest last =
                     unnests.values().stream().reduce((earlier, later) -> later).orElse(null);
             if (last != null
-                    && !array.sql().contains(last.columns().get(0).value().sql())) {
+                    && !readsAny(array.expression(), last.relation().node().ids())) {
                 throw refusal();
             }
         }
-        return unnests.computeIfAbsent(array.sql(), sql -> Unnest.of(translation, array, false))
-                .columns()
-                .get(0)
-                .value();
+        return unnests.computeIfAbsent(array.expression(), absent -> Unnest.of(binding, array, false))
+                .element();
     }
 
     private static Invalid refusal() {
@@ -73,19 +76,29 @@ final class SelectedSets {
                 "There, functions that return rows have one column, and stand either side by side or one within another. Call it in the FROM clause.");
     }
 
-    /** What follows the FROM clause. */
-    String joins() {
-        if (positions == null) {
-            return unnests.values().stream()
-                    .map(unnest -> " CROSS JOIN " + unnest.sql())
-                    .collect(Collectors.joining());
+    /** The rows with the elements. */
+    LogicalNode over(LogicalNode input) {
+        if (arrays.isEmpty()) {
+            LogicalNode rows = input;
+            for (Unnest unnest : unnests.values()) {
+                rows = unnest.after(rows);
+            }
+            return rows;
         }
-        Value longest = Value.of(
-                "GREATEST(0, "
-                        + FlinkText.list(lengths.values().stream().map(length -> "COALESCE(" + length.sql() + ", 0)"))
-                        + ")",
-                Type.INT4);
-        Value all = SetFunctions.array(translation.casts, "generate_series", List.of(Literals.integer(1), longest));
-        return " CROSS JOIN UNNEST(" + all.sql() + ") AS " + positions + " (`position`)";
+        Rows rows = new Rows(binding, input);
+        List<Assignment> computed =
+                map(arrays.entrySet(), array -> new Assignment(array.getValue(), rows.resolve(array.getKey())));
+        Value longest = binding.generic.call(
+                "greatest",
+                map(
+                        arrays.values(),
+                        array -> binding.generic.call("cardinality", List.of(Value.of(array.reference())))));
+        Unnest positions = Unnest.of(
+                binding,
+                SetFunctions.array(binding.casts, "generate_series", List.of(Literals.integer(1), longest)),
+                false);
+        return positions
+                .after(rows.node().extend(computed))
+                .extend(List.of(new Assignment(position, positions.element().expression())));
     }
 }

@@ -88,13 +88,13 @@ final class SetFunctions {
      *
      * @param alias the name of the column of a function that does not name it
      */
-    static List<Column> columns(String name, String alias, Value element) {
+    static List<Field> columns(String name, String alias, Value element) {
         if (!name.contains("_each")) {
-            return List.of(new Column(name.contains("_array_elements") ? "value" : alias, element));
+            return List.of(new Field(name.contains("_array_elements") ? "value" : alias, element));
         }
         Type type = name.endsWith("_text") ? Type.TEXT : Type.of(name.startsWith("jsonb") ? Kind.JSONB : Kind.JSON);
         return List.of(
-                new Column("key", kernel("arrayElement", Type.TEXT, element, Literals.integer(1))),
-                new Column("value", kernel("arrayElement", type, element, Literals.integer(2))));
+                new Field("key", kernel("arrayElement", Type.TEXT, element, Literals.integer(1))),
+                new Field("value", kernel("arrayElement", type, element, Literals.integer(2))));
     }
 }

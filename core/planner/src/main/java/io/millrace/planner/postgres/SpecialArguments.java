@@ -39,7 +39,7 @@ final class SpecialArguments {
         for (int i = 0; i < arguments.size(); i++) {
             Expr argument = arguments.get(i);
             int named = argument instanceof Expr.Operator pair && pair.symbol().equals("=>")
-                    ? INTERVAL_PARTS.indexOf(Column.nameOf(pair.children().get(0)))
+                    ? INTERVAL_PARTS.indexOf(Field.nameOf(pair.children().get(0)))
                     : -1;
             parts.set(
                     named < 0 ? i : named,

@@ -61,7 +61,7 @@ final class TimeOperators {
         return kernel("elapsed", Type.INTERVAL, micros).from(Value.Origin.DIFFERENCE, operands);
     }
 
-    /** Flink's own sum where it is the same, since only that makes a watermark or an interval join. */
+    /** The engine's own sum where it is the same, since only that makes a watermark or an interval join. */
     static Value sum(Casts casts, Value timestamp, Value value) {
         Type type = timestamp.type();
         Interval interval = constant(value);
@@ -70,12 +70,10 @@ final class TimeOperators {
         }
         Type result = Type.timestamp(type.kind(), Math.max(type.precision(), interval.micros() % 1000 == 0 ? 3 : 6));
         boolean isFixed = interval.months() == 0 && (interval.days() == 0 || casts.hasEqualDays(type));
-        String literal = isFixed ? Literals.dayTime(Math.abs(interval.length())) : null;
+        Value literal = isFixed ? Literals.dayTime(Math.abs(interval.length())) : null;
         if (literal != null && !timestamp.isConstant()) {
-            return Value.of(
-                    "($0 " + (interval.length() < 0 ? "- " : "+ ") + literal + ")",
-                    result,
-                    casts.exactly(timestamp, result));
+            return BuiltIns.strict(
+                    interval.length() < 0 ? "-" : "+", result, casts.exactly(timestamp, result), literal);
         }
         return kernel(
                 "timestampAdd",
@@ -125,20 +123,20 @@ final class TimeOperators {
                 : kernel("intervalLength", Type.INT8, interval);
     }
 
-    /** {@code a - b < interval} becomes {@code a < b + interval}, which Flink takes for the bound of an interval join. */
+    /** {@code a - b < interval} becomes {@code a < b + interval}, which the optimizer takes for the bound of an interval join. */
     static Value compare(Casts casts, String symbol, Value left, Value right) {
         Interval bound = constant(right);
         if (left.origin() == Value.Origin.DIFFERENCE
                 && bound != null
                 && Literals.dayTime(Math.abs(bound.length())) != null) {
             Value hours = Literals.of(new Interval(0, 0, bound.length()).toString(), Type.INTERVAL);
-            return Value.of(
-                    "($0 " + symbol + " $1)",
+            return BuiltIns.strict(
+                    symbol,
                     Type.BOOL,
                     left.parts().get(0),
                     sum(casts, left.parts().get(1), hours));
         }
-        return Value.of("($0 " + symbol + " $1)", Type.BOOL, length(left), length(right));
+        return BuiltIns.strict(symbol, Type.BOOL, length(left), length(right));
     }
 
     static Value extract(Casts casts, Value name, Value source) {

@@ -1,99 +1,66 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.distinct;
+import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.matching;
+import static io.millrace.optimizer.logical.Lists.range;
+import static io.millrace.optimizer.logical.Lists.zip;
+
+import io.millrace.optimizer.logical.Effects;
+import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.InputReference;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
-import io.millrace.planner.postgres.catalog.LostOrder;
+import io.millrace.planner.postgres.catalog.PlainTable;
 import io.millrace.planner.postgres.syntax.Expr;
-import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.Token;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.TreeSet;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 
-/** Translates statements. */
+/** Translates definitions into Flink SQL, because both dialects share Flink's catalog. Queries go to the {@link Binder} instead. */
 public final class Translator {
     private static final int EVENT_TIME_PRECISION = 3;
 
-    private final Translation translation;
+    private final Binding binding;
     private final Casts casts;
 
     public Translator(Catalog catalog) {
-        this.translation = new Translation(catalog, catalog.zone());
-        this.casts = translation.casts;
-    }
-
-    /** The names of all built-in functions, sorted. */
-    public static Set<String> functionNames() {
-        Casts casts = new Casts(ZoneOffset.UTC);
-        Set<String> generic = new GenericFunctions(casts, new Operators(casts)).names();
-        return Stream.of(
-                        Functions.names(),
-                        generic,
-                        SetFunctions.names(),
-                        Aggregates.names(),
-                        Windows.FUNCTIONS,
-                        Set.of("grouping"))
-                .flatMap(Set::stream)
-                .collect(Collectors.toCollection(TreeSet::new));
+        this.binding = new Binding(catalog, catalog.zone());
+        this.casts = binding.casts;
     }
 
     /**
-     * The statement in Flink SQL; see {@link #function} for a {@link Statement.CreateFunction}.
+     * The statement in Flink SQL, up to where its query begins. See {@link #function} for a {@link Statement.CreateFunction}.
      *
-     * @throws Refusal if it is wrong, or has no translation
+     * @throws Refusal if it is wrong
      */
     public String translate(Statement statement) {
-        return translation.withMarkers(() -> statement(statement));
-    }
-
-    private String statement(Statement statement) {
         if (statement instanceof Statement.CreateTable table) {
-            translation.catalog.noteLostOrder(Translation.flinkPath(table.path()), LostOrder.NONE);
+
             return table(table);
         } else if (statement instanceof Statement.CreateAs view) {
-            return view(view);
+            return view.verb() + " " + FlinkText.path(Binding.flinkPath(view.path())) + options(view.options())
+                    + " AS SELECT";
         } else if (statement instanceof Statement.CreateModel model) {
-            return model.verb() + " " + FlinkText.path(Translation.flinkPath(model.path())) + " INPUT ("
+            return model.verb() + " " + FlinkText.path(Binding.flinkPath(model.path())) + " INPUT ("
                     + declared(model.input()) + ") OUTPUT (" + declared(model.output()) + ")"
                     + options(model.options());
         } else if (statement instanceof Statement.Insert insert) {
-            return Invalid.at(insert.at(), () -> insert(insert));
+            return "INSERT INTO " + FlinkText.path(Binding.flinkPath(insert.path())) + " SELECT";
         } else if (statement instanceof Statement.Select select) {
-            Block block = queries().resolved(select.query());
-            return select.prefix() + (block.order().isEmpty() ? block.sql() : sorted(block));
+            return select.prefix() + "SELECT";
         }
         return words(((Statement.Words) statement).tokens());
-    }
-
-    private QueryTranslator queries() {
-        return new QueryTranslator(translation, Scope.EMPTY);
-    }
-
-    private String sorted(Block block) {
-        List<Column> all = new ArrayList<>(block.columns());
-        List<Integer> positions = block.order().stream()
-                .map(key -> SelectTranslator.position(all, key.value()))
-                .toList();
-        Block rows = block.withColumns(all).nested(translation.alias("rows"));
-        return new Block(
-                        rows.columns().subList(0, block.columns().size()),
-                        rows.rest() + Block.Order.clause(SelectTranslator.reordered(block.order(), positions, rows)))
-                .sql();
     }
 
     /** The names are in lower case already. */
@@ -127,46 +94,8 @@ public final class Translator {
                         + ")";
     }
 
-    private String view(Statement.CreateAs view) {
-        boolean isStored = view.verb().contains("MATERIALIZED") || view.verb().contains("TABLE");
-        translation.isPlainView = !isStored;
-        Block query = queries().resolved(view.query());
-        Block block = query.withColumns(Column.renamed(query.columns(), view.columns(), view.at()));
-
-        Set<String> names = new HashSet<>();
-        for (Column column : block.columns()) {
-            if (!names.add(column.name())) {
-                throw view.at()
-                        .error(
-                                "Column '" + column.name() + "' is selected twice",
-                                "Give each column its own name with AS.");
-            } else if (isStored) {
-                requireStorable(column.name(), column.value().type(), view.at());
-            }
-        }
-        if (names.isEmpty()) {
-            throw view.at().unsupported("A view without columns", null);
-        }
-        translation.catalog.noteLostOrder(
-                Translation.flinkPath(view.path()), isStored ? LostOrder.NONE : block.lostOrder());
-        Map<String, String> options = new LinkedHashMap<>(view.options());
-        String order = block.order().stream()
-                .takeWhile(key -> key.column() >= 0
-                        && block.columns().get(key.column()).name().matches("[^-,$\\s]([^,]*[^,\\s])?"))
-                .map(key -> (key.isDescending() ? "-" : "")
-                        + block.columns().get(key.column()).name())
-                .collect(Collectors.joining(","));
-        if (isStored
-                && !order.isEmpty()
-                && (view.verb().contains("MATERIALIZED") || !options.containsKey("connector"))) {
-            options.putIfAbsent("default-order", order);
-        }
-        return view.verb() + " " + FlinkText.path(Translation.flinkPath(view.path())) + options(options) + " AS "
-                + block.sql();
-    }
-
     /** Readers of a table would order an interval as text. */
-    private static void requireStorable(String column, Type type, Span at) {
+    static void requireStorable(String column, Type type, Span at) {
         if (type.kind() == Kind.ARRAY) {
             requireStorable(column, type.element(), at);
         } else if (type.kind() == Kind.INTERVAL) {
@@ -176,81 +105,97 @@ public final class Translator {
         }
     }
 
-    private String insert(Statement.Insert insert) {
-        Catalog.Table table = translation.table(insert.path(), insert.at());
-        List<String> names = insert.columns().isEmpty() ? table.written() : insert.columns();
-        for (String name : names) {
-            if (!table.written().contains(name)) {
-                throw new Invalid(
-                        "Column '" + name + "' does not exist, or cannot be written",
-                        Translation.hintFor(name, table.written()));
-            }
+    /** Empty for a table with generated or metadata columns, or without columns: Flink resolves that from its translation. */
+    public Optional<PlainTable> plainTable(Statement.CreateTable table) {
+        if (table.columns().isEmpty()
+                || table.columns().stream()
+                        .anyMatch(column ->
+                                column.computed() != null || !column.metadata().isEmpty())) {
+            return Optional.empty();
         }
-        UnaryOperator<List<Value>> assigned = values -> {
-            if (values.size() > names.size()
-                    || (values.size() < names.size() && !insert.columns().isEmpty())) {
-                throw new Invalid(
-                        "The query has " + values.size() + " columns, but " + names.size() + " are to be written",
-                        null);
-            }
-            return IntStream.range(0, values.size())
-                    .mapToObj(i -> assigned(values.get(i), table.type(), names.get(i)))
-                    .toList();
-        };
-        Block block = insert.query() instanceof Query.Values values
-                ? queries().values(queries().rows(values).stream().map(assigned).toList())
-                : queries().translate(insert.query());
-        block = block.withValues(assigned.apply(block.values()));
-        List<String> written = names.subList(0, block.columns().size());
-        return "INSERT INTO " + FlinkText.path(Translation.flinkPath(insert.path()))
-                + (written.equals(table.written()) ? "" : " (" + FlinkText.names(written) + ")") + " " + block.sql();
+        List<Field> columns = storedColumns(table);
+        List<String> names = map(columns, Field::name);
+        PlainTable.Watermark watermark = table.watermark() == null ? null : watermark(table.watermark(), columns);
+        boolean isValid = distinct(names).equals(names)
+                && distinct(table.key()).equals(table.key())
+                && names.containsAll(table.key());
+        return isValid && (watermark == null || !Effects.callsUserCode(watermark.value()))
+                ? Optional.of(new PlainTable(
+                        new RowType(map(
+                                columns,
+                                column -> new RowType.RowField(
+                                        column.name(),
+                                        column.value().expression().type()))),
+                        table.key(),
+                        watermark,
+                        table.options()))
+                : Optional.empty();
     }
 
-    private Value assigned(Value value, RowType table, String column) {
-        try {
-            return casts.assigned(value, Type.of(table.getTypeAt(table.getFieldIndex(column))));
-        } catch (Invalid e) {
-            throw new Invalid("The query does not fit column '" + column + "'", e.getMessage() + ". Add a cast.");
+    /** Each refers to its position in the list. */
+    private static List<Field> storedColumns(Statement.CreateTable table) {
+        List<Statement.Column> stored = matching(table.columns(), column -> column.computed() == null);
+        return zip(
+                range(stored.size()),
+                stored,
+                (i, column) -> field(
+                        column.name(),
+                        i,
+                        declaredType(column, isEventTime(table, column))
+                                .flink()
+                                .copy(!column.isNotNull() && !table.key().contains(column.name()))));
+    }
+
+    private static Field field(String name, int position, LogicalType type) {
+        return new Field(name, Value.of(new InputReference(position, type)));
+    }
+
+    private static boolean isEventTime(Statement.CreateTable table, Statement.Column column) {
+        return table.watermark() != null && table.watermark().column().equals(column.name());
+    }
+
+    private static String print(Binding binding, Value value, List<Field> columns) {
+        return new FlinkExpressions(
+                        binding,
+                        position -> FlinkText.quoted(columns.get(position).name()))
+                .print(value.expression());
+    }
+
+    private static Value scalar(Binding binding, Scope scope, Expr expr, String place) {
+        if (ExpressionBinder.contains(expr, part -> part instanceof Expr.Subquery)) {
+            throw expr.at().unsupported("A subquery in " + place, "Write a view, and join it.");
         }
+        return new ExpressionBinder(binding, scope, place, null).bind(expr);
     }
 
     private String table(Statement.CreateTable table) {
-        Statement.Watermark watermark = table.watermark();
-        String eventTime = watermark == null ? null : watermark.column();
-        List<Column> columns = new ArrayList<>();
-        for (Statement.Column column : table.columns()) {
-            if (column.computed() == null) {
-                columns.add(new Column(
-                        column.name(),
-                        Value.of(
-                                FlinkText.quoted(column.name()),
-                                declaredType(column, column.name().equals(eventTime)))));
-            }
-        }
-        ExpressionTranslator expressions = new ExpressionTranslator(
-                translation, Scope.EMPTY.inner(List.of(), List.copyOf(columns)), "a generated column", null);
+        List<Field> columns = new ArrayList<>(storedColumns(table));
+        Scope stored = Scope.EMPTY.inner(List.of(), List.copyOf(columns));
         List<String> elements = new ArrayList<>();
         for (Statement.Column column : table.columns()) {
             String name = FlinkText.quoted(column.name());
-            boolean isEventTime = column.name().equals(eventTime);
+            boolean isEventTime = isEventTime(table, column);
             Expr computed = column.computed();
             if (computed == null) {
                 elements.add(name + " " + declaredType(column, isEventTime).sql()
                         + (column.isNotNull() ? " NOT NULL" : "") + column.metadata());
             } else {
                 Value value = Invalid.at(
-                        computed.at(), () -> generated(column, expressions.translate(computed), isEventTime));
-                elements.add(name + " AS " + value.sql());
-                columns.add(new Column(column.name(), value.asColumn(name)));
+                        computed.at(),
+                        () -> generated(column, scalar(binding, stored, computed, "a generated column"), isEventTime));
+                elements.add(name + " AS " + print(binding, value, columns));
+                columns.add(
+                        field(column.name(), columns.size(), value.expression().type()));
             }
         }
-        if (watermark != null) {
-            elements.add(watermark(watermark, columns));
+        if (table.watermark() != null) {
+            PlainTable.Watermark watermark = watermark(table.watermark(), columns);
+            elements.add("WATERMARK FOR " + FlinkText.quoted(watermark.column()) + " AS " + watermark.sql());
         }
         if (!table.key().isEmpty()) {
             elements.add("PRIMARY KEY (" + FlinkText.names(table.key()) + ") NOT ENFORCED");
         }
-        return table.verb() + " " + FlinkText.path(Translation.flinkPath(table.path()))
+        return table.verb() + " " + FlinkText.path(Binding.flinkPath(table.path()))
                 + (elements.isEmpty() ? "" : " (" + String.join(", ", elements) + ")") + options(table.options());
     }
 
@@ -270,7 +215,7 @@ public final class Translator {
     }
 
     private Value generated(Statement.Column column, Value value, boolean isEventTime) {
-        if (value.origin() == Value.Origin.TIME_ATTRIBUTE) {
+        if (value.isTime()) {
             return value;
         } else if (column.type() != null) {
             return casts.assigned(value, declaredType(column, isEventTime));
@@ -281,18 +226,14 @@ public final class Translator {
     }
 
     /** A day of delay is 24 hours in any zone. Without columns, which are then inferred, the column is taken for a timestamp. */
-    private String watermark(Statement.Watermark watermark, List<Column> columns) {
-        String name = FlinkText.quoted(watermark.column());
-        List<Column> visible = columns.isEmpty()
-                ? List.of(new Column(
-                        watermark.column(), Value.of(name, Type.timestamp(Kind.TIMESTAMP, EVENT_TIME_PRECISION))))
+    private PlainTable.Watermark watermark(Statement.Watermark watermark, List<Field> columns) {
+        List<Field> visible = columns.isEmpty()
+                ? List.of(field(
+                        watermark.column(),
+                        0,
+                        Type.timestamp(Kind.TIMESTAMP, EVENT_TIME_PRECISION).flink()))
                 : columns;
-        ExpressionTranslator expressions = new ExpressionTranslator(
-                new Translation(translation.catalog, ZoneOffset.UTC),
-                Scope.EMPTY.inner(List.of(), visible),
-                "WATERMARK",
-                null);
-        Value column = expressions.translate(new Expr.Name(watermark.at(), List.of(watermark.column())));
+        Value column = Field.named(visible, new Expr.Name(watermark.at(), List.of(watermark.column())));
         if (!column.kind().isTimestamp() || column.type().precision() > EVENT_TIME_PRECISION) {
             throw watermark
                     .at()
@@ -300,43 +241,50 @@ public final class Translator {
                             "An event time must be a timestamp with at most three fractional digits",
                             "Declare it as timestamp or timestamptz.");
         }
-        return "WATERMARK FOR " + name + " AS "
-                + expressions.translate(watermark.value()).sql();
+        Binding utc = new Binding(binding.catalog, ZoneOffset.UTC);
+        Value value = scalar(utc, Scope.EMPTY.inner(List.of(), visible), watermark.value(), "WATERMARK");
+        if (!columns.isEmpty() && (value.kind() != column.kind() || value.type().precision() > EVENT_TIME_PRECISION)) {
+            throw watermark
+                    .value()
+                    .at()
+                    .error(
+                            "The watermark must be a " + column.type() + " with at most three fractional digits",
+                            "Subtract a constant interval from the column.");
+        }
+        return new PlainTable.Watermark(watermark.column(), value.expression(), print(utc, value, visible));
     }
 
     /** As in PostgreSQL, the types of the parameters and the result have no precision. */
     public InlineFunction function(Statement.CreateFunction function) {
-        List<Column> parameters = new ArrayList<>();
+        List<Field> parameters = new ArrayList<>();
         List<Value> values = new ArrayList<>();
         for (int i = 0; i < function.types().size(); i++) {
-            Value value = Value.of(
-                    InlineFunction.placeholder(i),
-                    withoutPrecision(Type.of(function.types().get(i))));
+            Value value = Value.of(new InputReference(
+                    i, withoutPrecision(Type.of(function.types().get(i))).flink()));
             values.add(value);
-            parameters.add(new Column(function.names().get(i), value));
-            parameters.add(new Column("$" + (i + 1), value));
+            parameters.add(new Field(function.names().get(i), value));
+            parameters.add(new Field("$" + (i + 1), value));
         }
         Expr body = function.body();
-        if (ExpressionTranslator.contains(body, part -> part instanceof Expr.Subquery)) {
-            throw body.at().unsupported("A subquery in a function", "Write a view, and join it.");
-        }
-        Scope scope =
-                Scope.EMPTY.inner(List.of(new Scope.Table(function.name(), parameters, List.of(), false)), parameters);
+
+        Scope scope = Scope.EMPTY.inner(List.of(new Scope.Table(function.name(), parameters)), parameters);
         Value result = Invalid.at(body.at(), () -> {
-            Value value = new ExpressionTranslator(translation, scope, "a function", null).translate(body);
+            Value value = scalar(binding, scope, body, "a function");
             Type type = withoutPrecision(Type.of(function.result()));
             return value.kind() == type.kind() && type.kind().isScalar() ? value : casts.assigned(value, type);
         });
-        String anyNull = values.stream().map(value -> value.sql() + " IS NULL").collect(Collectors.joining(" OR "));
-        String sql = function.isStrict() && !values.isEmpty()
-                ? "(CASE WHEN " + anyNull + " THEN "
-                        + Literals.of(null, result.type()).sql() + " ELSE " + result.sql() + " END)"
-                : result.sql();
+        Value anyNull = binding.operators.connected("or", map(values, value -> BuiltIns.test("IS NULL", value)));
+        Expression bound = (function.isStrict() && !values.isEmpty()
+                        ? BuiltIns.choice(anyNull, Literals.of(null, result.type()), result)
+                        : result)
+                .expression();
+        String sql = new FlinkExpressions(binding, InlineFunction::placeholder).print(bound);
         return new InlineFunction(
                 function.name(),
                 values.stream().map(value -> value.type().flink()).toList(),
                 result.type().flink(),
-                sql);
+                sql,
+                binding.inlineCalls.isEmpty() && !Effects.callsUserCode(bound) ? bound : null);
     }
 
     private static Type withoutPrecision(Type type) {

@@ -1,34 +1,44 @@
 package io.millrace.planner.postgres;
 
-import java.util.ArrayList;
+import static io.millrace.optimizer.logical.Scalars.TRUE;
+
+import io.millrace.optimizer.build.Relation;
+import io.millrace.optimizer.logical.DependentJoinNode;
+import io.millrace.optimizer.logical.LogicalNode;
+import io.millrace.optimizer.logical.ValuesNode;
+import io.millrace.plan.expression.Expression;
+import io.millrace.plan.spec.JoinType;
 import java.util.List;
+import org.apache.flink.table.runtime.functions.table.UnnestRowsFunctionBase;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
 
 /**
- * The rows of an array, as an item of a FROM clause.
+ * The rows of an array.
  *
- * @param columns the element, or the fields of a struct
+ * @param fields the element, or the fields of a struct
  */
-record Unnest(String sql, List<Column> columns, Column ordinality) {
-    static Unnest of(Translation translation, Value array, boolean hasOrdinality) {
-        String alias = translation.alias("elements");
-        Type element = array.type().element();
-        List<Column> fields = new ArrayList<>();
-        if (element.flink() instanceof RowType row) {
-            row.getFields()
-                    .forEach(field -> fields.add(new Column(field.getName(), Value.of("", Type.of(field.getType())))));
-        } else {
-            fields.add(new Column("element", Value.of("", element)));
-        }
-        int count = fields.size();
-        fields.add(new Column("ordinality", Value.of("", Type.INT4)));
-        Block all = new Block(fields, "");
-        List<Column> columns = all.columnsOf(alias);
-        String names = FlinkText.names(all.flinkNames().subList(0, hasOrdinality ? count + 1 : count));
-        return new Unnest(
-                "UNNEST(" + array.sql() + ")" + (hasOrdinality ? " WITH ORDINALITY" : "") + " AS " + alias + " ("
-                        + names + ")",
-                columns.subList(0, count),
-                new Column("ordinality", columns.get(count).value().cast(Type.INT8)));
+record Unnest(Relation relation, List<Field> fields) {
+    static Unnest of(Binding binding, Value given, boolean hasOrdinality) {
+        Rows input = new Rows(binding, ValuesNode.ONE_ROW);
+        Expression array = input.resolve(given.expression());
+        RowType type = LogicalTypeUtils.toRowType(UnnestRowsFunctionBase.getUnnestedType(array.type(), hasOrdinality));
+        Relation rows =
+                Relation.unnest(binding.context, input.node(), array, type, type.getFieldNames(), hasOrdinality);
+        return new Unnest(rows, Field.of(rows.columns().subList(0, type.getFieldCount() - (hasOrdinality ? 1 : 0))));
+    }
+
+    Value element() {
+        return fields.get(0).value();
+    }
+
+    /** The position of the element, if it has been asked for. */
+    Value ordinality() {
+        return Value.of(relation.columns().get(fields.size()).reference()).castTo(Type.INT8);
+    }
+
+    /** Each of some rows with each element of its array. */
+    LogicalNode after(LogicalNode rows) {
+        return new DependentJoinNode(JoinType.INNER, rows, relation.node(), TRUE);
     }
 }

@@ -1,26 +1,36 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.Scalars;
+import io.millrace.optimizer.physical.TimeAttributes;
+import io.millrace.plan.expression.Call;
+import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.FunctionIdentifier;
+import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.postgres.Kernel;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.TimestampKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A translated expression.
+ * An expression with its type in PostgreSQL.
  *
- * @param sql a Flink expression of exactly the type, which can be the operand of any operator
  * @param constant its value in the form that kernels take, or {@link #NULL}; null if it is not known while planning
- * @param parts what it was made from, for the origins that have shorter translations
+ * @param parts what it was made from, for the origins that have cheaper forms
  */
-record Value(String sql, Type type, @Nullable Object constant, Origin origin, List<Value> parts) {
+record Value(Expression expression, Type type, @Nullable Object constant, Origin origin, List<Value> parts) {
     static final Object NULL = new Object();
+    /** A longer array, such as a series, stays a call. */
+    private static final int MAX_FOLDED_ELEMENTS = 100;
 
     enum Origin {
         OTHER,
-        /** A column that is an event time or a processing time. */
-        TIME_ATTRIBUTE,
+        EVENT_TIME,
+        PROCESSING_TIME,
         /** One timestamp minus another. */
         DIFFERENCE,
         /** {@code ARRAY[…]}. */
@@ -29,17 +39,23 @@ record Value(String sql, Type type, @Nullable Object constant, Origin origin, Li
         JSON_TEXT
     }
 
-    static Value of(String sql, Type type) {
-        return new Value(sql, type, null, Origin.OTHER, List.of());
+    static Value of(Expression expression, Type type) {
+        return new Value(expression, type, null, Origin.OTHER, List.of());
     }
 
-    /** @param template has {@code $0} for the first operand */
-    static Value of(String template, Type type, Value... operands) {
-        return of(
-                Pattern.compile("\\$(\\d)")
-                        .matcher(template)
-                        .replaceAll(found -> Matcher.quoteReplacement(operands[Integer.parseInt(found.group(1))].sql)),
-                type);
+    static Value of(Expression expression) {
+        return of(expression, Type.of(expression.type()));
+    }
+
+    /** @param declared says whether the column is a time attribute */
+    static Value of(Column column, LogicalType declared) {
+        Origin origin =
+                switch (TimeAttributes.kind(declared)) {
+                    case ROWTIME -> Origin.EVENT_TIME;
+                    case PROCTIME -> Origin.PROCESSING_TIME;
+                    case REGULAR -> Origin.OTHER;
+                };
+        return of(column.reference()).from(origin, List.of());
     }
 
     /** The call of a kernel, or its result if the arguments are constants. */
@@ -48,17 +64,20 @@ record Value(String sql, Type type, @Nullable Object constant, Origin origin, Li
         if (!kernel.acceptsNull() && Stream.of(arguments).anyMatch(Value::isNull)) {
             return Literals.of(null, type);
         } else if (Stream.of(arguments).allMatch(Value::isConstant)) {
-            return Literals.of(
-                    kernel.evaluate(Stream.of(arguments).map(Value::value).toArray()), type);
+            Object result =
+                    kernel.evaluate(Stream.of(arguments).map(Value::value).toArray());
+            if (!(result instanceof List<?> array) || array.size() <= MAX_FOLDED_ELEMENTS) {
+                return Literals.of(result, type);
+            }
         }
-        return call(kernel, type, arguments);
+        return of(call(kernel, arguments), type);
     }
 
-    static Value call(Kernel kernel, Type type, Value... arguments) {
-        return of(
-                FlinkText.quoted(kernel.plannedName()) + "("
-                        + FlinkText.list(Stream.of(arguments).map(Value::sql)) + ")",
-                type);
+    static Expression call(Kernel kernel, Value... arguments) {
+        return new Call(
+                new FunctionIdentifier.SystemFunction(kernel.plannedName()),
+                map(List.of(arguments), Value::expression),
+                kernel.resultType());
     }
 
     /** As {@link #kernel}. If only the argument at {@code data} varies, a trial finds what is wrong with the others, such as a pattern. */
@@ -70,23 +89,55 @@ record Value(String sql, Type type, @Nullable Object constant, Origin origin, Li
     }
 
     Value from(Origin newOrigin, List<Value> newParts) {
-        return new Value(sql, type, constant, newOrigin, newParts);
+        return new Value(expression, type, constant, newOrigin, newParts);
     }
 
-    /** The same value as a column of a subquery. */
-    Value asColumn(String column) {
-        return origin == Origin.TIME_ATTRIBUTE
-                ? new Value(column, type, null, origin, List.of())
-                : of(SortKeys.marked(column, this), type);
+    /** The same value, read from a column that has it. */
+    Value in(Column column) {
+        return new Value(column.reference(), type, null, isTime() ? origin : Origin.OTHER, List.of());
     }
 
-    /** Flink's own cast, where that means the same. */
-    Value cast(Type target) {
-        return of("CAST(" + sql + " AS " + target.sql() + ")", target);
+    /** A column of a table after an outer join, which can replace it by NULL. */
+    Value padded() {
+        return new Value(nullable(expression), type, constant, origin, List.of());
+    }
+
+    private static Expression nullable(Expression value) {
+        if (value instanceof InputReference column) {
+            return new InputReference(column.index(), column.type().copy(true));
+        }
+        return value instanceof Call call
+                ? new Call(
+                        call.function(),
+                        map(call.operands(), Value::nullable),
+                        call.type().copy(true))
+                : value;
+    }
+
+    /** The engine's own cast, where that means the same. */
+    Value castTo(Type target) {
+        return of(Scalars.cast(expression, target.flink()), target);
+    }
+
+    /** The type of a column that selects it; time attributes are marked. */
+    LogicalType declaredType() {
+        return isTime()
+                ? TimeAttributes.as(
+                        origin == Origin.EVENT_TIME ? TimestampKind.ROWTIME : TimestampKind.PROCTIME, expression.type())
+                : expression.type();
     }
 
     Kind kind() {
         return type.kind();
+    }
+
+    /** Whether it is a time attribute. */
+    boolean isTime() {
+        return origin == Origin.EVENT_TIME || origin == Origin.PROCESSING_TIME;
+    }
+
+    boolean isNullable() {
+        return expression.type().isNullable();
     }
 
     boolean isConstant() {

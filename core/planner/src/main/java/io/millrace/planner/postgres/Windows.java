@@ -1,12 +1,17 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.concat;
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.optimizer.logical.Aggregation;
+import io.millrace.optimizer.logical.WindowNode;
+import io.millrace.plan.spec.Exclusion;
+import io.millrace.plan.spec.WindowBound;
 import io.millrace.planner.postgres.syntax.Expr;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 
 /** One call with an OVER clause. */
@@ -24,30 +29,49 @@ final class Windows {
             "last_value",
             "nth_value");
 
-    private static final Expr.Frame DEFAULT_FRAME =
-            new Expr.Frame(true, new Expr.Bound(-1, null), new Expr.Bound(0, null));
-    private static final Expr.Frame WHOLE = new Expr.Frame(false, new Expr.Bound(-1, null), new Expr.Bound(1, null));
+    private static final Expr.Frame DEFAULT_FRAME = new Expr.Frame(
+            Expr.Frame.Unit.RANGE, new Expr.Bound(-1, null), new Expr.Bound(0, null), Exclusion.NO_OTHERS);
 
     private final Casts casts;
-    private final ExpressionTranslator operands;
+    private final ExpressionBinder operands;
     private final List<Value> partition;
     private final List<Block.Order> order;
     private final List<Block.Order> inputOrder;
     private final Expr.Frame frame;
+    private final WindowCalls calls;
+    /** That of the sort key of a RANGE with an offset. */
+    private final Type rangeType;
 
-    /** @param operands translates what stands within the call and the window */
-    Windows(Casts casts, ExpressionTranslator operands, Expr.Window given, ExpressionTranslator.SelectList query) {
+    /** @param operands binds what stands within the call and the window */
+    Windows(Casts casts, ExpressionBinder operands, Expr.Window given, ExpressionBinder.SelectList query) {
         Expr.Window window = complete(given, query.windows());
         this.inputOrder = query.inputOrder();
         this.casts = casts;
         this.operands = operands;
         this.partition = window.partition().stream()
-                .map(operands::translate)
+                .map(operands::bind)
                 .filter(value -> !value.isConstant())
                 .map(casts::groupable)
                 .toList();
-        this.order = operands.order(window.order());
         this.frame = window.frame() == null ? DEFAULT_FRAME : window.frame();
+        this.calls = query.windowCalls();
+        if (frame.unit() == Expr.Frame.Unit.GROUPS && window.order().isEmpty()) {
+            throw new Invalid("A GROUPS frame needs an ORDER BY", null);
+        } else if (frame.unit() != Expr.Frame.Unit.RANGE || !frame.hasOffset()) {
+            this.order = operands.order(window.order());
+            this.rangeType = Type.INT8;
+        } else if (window.order().size() == 1) {
+            Expr.SortKey key = window.order().get(0);
+            Value value = casts.resolved(operands.bind(key.value()));
+            this.order = List.of(new Block.Order(
+                    value.kind() == Kind.DATE ? casts.to(value, Kind.TIMESTAMP) : casts.sortable(value),
+                    -1,
+                    key.isDescending(),
+                    key.isNullFirst()));
+            this.rangeType = value.type();
+        } else {
+            throw new Invalid("A RANGE with an offset needs exactly one column in ORDER BY", null);
+        }
     }
 
     /** Whether a call has a window without ORDER BY, and its result depends on the order of the rows. */
@@ -61,7 +85,7 @@ final class Windows {
         return window.order().isEmpty()
                 && (FUNCTIONS.contains(call.name())
                         || Aggregates.collects(call.name())
-                        || (frame != null && !frame.isRange() && !frame.equals(WHOLE)));
+                        || (frame != null && frame.unit() == Expr.Frame.Unit.ROWS && !frame.isUnbounded()));
     }
 
     private static Expr.Window complete(Expr.Window window, Map<String, Expr.Window> named) {
@@ -88,9 +112,16 @@ final class Windows {
                 refines ? window.frame() : base.frame());
     }
 
-    /** An aggregate over the frame. */
-    Value over(Value call) {
-        return framed(call, order, frame);
+    /** An aggregate over the frame. A sum is kept with its count, so that rows can leave it. */
+    Value over(Aggregation call) {
+        if (!call.calls("SUM") || call.isDistinct()) {
+            return calls.add(window(frame, false), call);
+        }
+        Value summand = Value.of(call.arguments().get(0));
+        Value hasRows =
+                BuiltIns.test(">", over(Aggregates.unplaced("COUNT", Type.INT8, summand)), Literals.of(0L, Type.INT8));
+        return BuiltIns.onlyIf(
+                hasRows, over(Aggregates.unplaced("$SUM0", Type.of(call.result().type()), summand)));
     }
 
     Value call(String name, List<Value> arguments) {
@@ -102,15 +133,17 @@ final class Windows {
         }
         String function = name.toUpperCase(Locale.ROOT);
         return switch (name) {
-            case "row_number" -> ordered("ROW_NUMBER()", Type.INT8);
-            case "rank", "dense_rank" ->
-                order.isEmpty() ? Literals.of(1L, Type.INT8) : ordered(function + "()", Type.INT8);
+            case "row_number" -> ordered(function, Type.INT8);
+            case "rank", "dense_rank" -> order.isEmpty() ? Literals.of(1L, Type.INT8) : ordered(function, Type.INT8);
             case "percent_rank", "cume_dist" ->
                 order.isEmpty()
                         ? Literals.of(name.equals("cume_dist") ? 1.0 : 0.0, Type.FLOAT8)
-                        : ordered(function + "()", Type.FLOAT8);
+                        : ordered(function, Type.FLOAT8);
             case "ntile" ->
-                ordered("NTILE(" + positive(arguments.get(0)) + ")", Type.INT8).cast(Type.INT4);
+                arguments.get(0).isNull()
+                        ? Literals.of(null, Type.INT4)
+                        : ordered(function, Type.INT8, Literals.integer(positive(arguments.get(0))))
+                                .castTo(Type.INT4);
             case "lag", "lead" -> neighbor(name.equals("lag"), arguments);
             default ->
                 nth(
@@ -128,120 +161,95 @@ final class Windows {
     }
 
     private Value neighbor(boolean isLag, List<Value> arguments) {
-        if (!((arguments.size() > 1 ? casts.implicit(arguments.get(1), Kind.INT4) : Literals.integer(1)).value()
-                instanceof Integer offset)) {
-            throw Invalid.unsupported("An offset that is not a constant", null);
-        }
+        Value given = arguments.size() > 1 ? casts.implicit(arguments.get(1), Kind.INT4) : Literals.integer(1);
         List<Value> values = casts.unified(
                 arguments.size() > 2 ? List.of(arguments.get(0), arguments.get(2)) : List.of(arguments.get(0)));
-        String function = isLag == (offset > 0) ? "LAG" : "LEAD";
         Value value = values.get(0);
-        if (offset == 0) {
+        if (!(given.value() instanceof Integer offset)) {
+            return ordered(
+                    isLag ? "LAG" : "LEAD",
+                    value.type(),
+                    concat(List.of(value, given), values.subList(1, values.size()))
+                            .toArray(Value[]::new));
+        } else if (offset == 0) {
             return value;
         }
-        long distance = Math.abs((long) offset);
-        Value neighbor = ordered(function + "(" + value.sql() + ", " + distance + ")", value.type());
-        if (values.size() == 1 || values.get(1).isNull()) {
-            return neighbor;
-        }
-        // With a default of its own, Flink takes the result for NOT NULL although the neighbor's value can be NULL.
-        Value exists = ordered(function + "(TRUE, " + distance + ")", Type.BOOL);
-        return Value.of("(CASE WHEN $0 IS NULL THEN $1 ELSE $2 END)", value.type(), exists, values.get(1), neighbor);
+        String function = isLag == (offset > 0) ? "LAG" : "LEAD";
+        Value distance = Literals.integer(Math.abs((long) offset));
+        Value neighbor = ordered(function, value.type(), value, distance);
+        return values.size() == 1 || values.get(1).isNull()
+                ? neighbor
+                : BuiltIns.choice(
+                        BuiltIns.test("IS NULL", ordered(function, Type.BOOL, Literals.bool(true), distance)),
+                        values.get(1),
+                        neighbor);
     }
 
-    /** Flink's FIRST_VALUE and LAST_VALUE skip NULL. The last value is the first of the window in reverse. */
-    private Value nth(Value value, int n, boolean isReversed) {
-        Value call = Value.of("NTH_VALUE(" + value.sql() + ", " + n + ")", value.type());
-        Expr.Frame used = order.isEmpty() && frame.isRange() ? WHOLE : frame;
-        if (!isReversed) {
-            return framed(call, someOrder(), used);
-        } else if (!used.isRange() && used.end().direction() == 0) {
+    /** The engine's FIRST_VALUE and LAST_VALUE skip NULL.   The last value is the first of the window in reverse. */
+    private Value nth(Value value, int n, boolean isLast) {
+        if (isLast
+                && frame.unit() == Expr.Frame.Unit.ROWS
+                && frame.end().direction() == 0
+                && frame.exclusion() == Exclusion.NO_OTHERS) {
             return value;
         }
-        List<Block.Order> reversed = someOrder().stream()
-                .map(key -> new Block.Order(key.value(), key.column(), !key.isDescending(), !key.isNullFirst()))
-                .toList();
-        return framed(call, reversed, new Expr.Frame(used.isRange(), mirrored(used.end()), mirrored(used.start())));
+        WindowCalls.Window window = window(
+                isLast
+                        ? new Expr.Frame(
+                                frame.unit(), opposite(frame.end()), opposite(frame.start()), frame.exclusion())
+                        : frame,
+                true);
+        List<Block.Order> keys = isLast
+                ? map(
+                        window.order(),
+                        key -> new Block.Order(key.value(), key.column(), !key.isDescending(), !key.isNullFirst()))
+                : window.order();
+        return calls.add(
+                new WindowCalls.Window(partition, keys, window.frame()),
+                Aggregates.unplaced(
+                        Aggregates.extra("nth_value", List.of()), value.type(), value, Literals.integer(n)));
     }
 
-    private static Expr.Bound mirrored(Expr.Bound bound) {
+    private static Expr.Bound opposite(Expr.Bound bound) {
         return new Expr.Bound(-bound.direction(), bound.offset());
     }
 
-    /** Without an ORDER BY, Flink needs some order. */
+    /** Without an ORDER BY, the rows are in that of their function, or else in that of their first column. */
     private List<Block.Order> someOrder() {
         List<Block.Order> known = order.isEmpty() ? inputOrder : order;
-        return known.isEmpty() ? List.of(new Block.Order(operands.anyColumn(), 0, false, false)) : known;
+        return known.isEmpty()
+                ? operands.anyColumn().map(Block.Order::ascending).stream().toList()
+                : known;
     }
 
-    private Value ordered(String call, Type type) {
-        return window(Value.of(call, type), SortKeys.kept(someOrder()), "");
+    private Value ordered(String function, Type type, Value... arguments) {
+        return calls.add(
+                new WindowCalls.Window(
+                        partition,
+                        someOrder(),
+                        function.equals("ROW_NUMBER") ? WindowNode.Frame.ROWS_SO_FAR : WindowCalls.PEERS_SO_FAR),
+                Aggregates.unplaced(function, type, arguments));
     }
 
-    private Value framed(Value call, List<Block.Order> keys, Expr.Frame used) {
-        boolean hasOffset = used.start().offset() != null || used.end().offset() != null;
-        boolean isWhole =
-                !hasOffset && used.start().direction() < 0 && used.end().direction() > 0;
-        if (used.isRange() && hasOffset && keys.size() != 1) {
-            throw new Invalid("A RANGE with an offset needs exactly one column in ORDER BY", null);
-        } else if (keys.isEmpty() && (used.isRange() || isWhole)) {
-            return inputOrder.isEmpty() ? window(call, keys, "") : framed(call, inputOrder, WHOLE);
+    /** @param needsOrder whether the result depends on the order of the rows in the frame */
+    private WindowCalls.Window window(Expr.Frame used, boolean needsOrder) {
+        WindowNode.Frame bound = new Frames(casts, operands).bind(used, rangeType);
+        boolean needsPeers = frame.exclusion() == Exclusion.GROUP
+                || frame.exclusion() == Exclusion.TIES
+                || frame.unit() == Expr.Frame.Unit.GROUPS;
+        if (!order.isEmpty() || needsPeers) {
+            return new WindowCalls.Window(partition, order, bound);
+        } else if (bound.isRows() && !frame.isUnbounded()) {
+            return new WindowCalls.Window(partition, someOrder(), bound);
         }
-        List<Block.Order> sorted = keys.isEmpty() ? someOrder() : keys;
-        Block.Order first = sorted.get(0);
-        if (used.isRange() && hasOffset && first.value().kind() == Kind.DATE) {
-            sorted = List.of(new Block.Order(
-                    casts.to(first.value(), Kind.TIMESTAMP), 0, first.isDescending(), first.isNullFirst()));
-        }
-        Type range = used.isRange() ? sorted.get(0).value().type() : Type.INT8;
-        return window(
-                call,
-                used.isRange() && hasOffset ? sorted : SortKeys.kept(sorted),
-                (used.isRange() ? " RANGE" : " ROWS") + " BETWEEN " + bound(used.start(), range) + " AND "
-                        + bound(used.end(), range));
-    }
-
-    private String bound(Expr.Bound bound, Type range) {
-        Expr offset = bound.offset();
-        String direction = bound.direction() < 0 ? " PRECEDING" : " FOLLOWING";
-        if (offset == null) {
-            return bound.direction() == 0 ? "CURRENT ROW" : "UNBOUNDED" + direction;
-        }
-        return Invalid.at(offset.at(), () -> distance(operands.translate(offset), range)) + direction;
-    }
-
-    private String distance(Value offset, Type range) {
-        if (!range.kind().isTimestamp()) {
-            if (!range.kind().isNumber()
-                    || !(casts.implicit(offset, Kind.INT8).value() instanceof Long count)
-                    || count < 0) {
-                throw Invalid.unsupported("An offset that is not a constant whole number", null);
-            }
-            return count.toString();
-        }
-        String literal = Literals.dayTime(TimeOperators.fixedLength(casts, offset, "The offset"));
-        boolean hasDays = Objects.requireNonNull(TimeOperators.constant(casts.to(offset, Kind.INTERVAL)))
-                        .days()
-                != 0;
-        if (literal == null || (hasDays && !casts.hasEqualDays(range))) {
-            throw Invalid.unsupported(
-                    "This offset",
-                    "It has whole milliseconds and fewer than 1,000 days. In a time zone with daylight saving time, give it in hours.");
-        }
-        return literal;
-    }
-
-    private Value window(Value call, List<Block.Order> keys, String frameClause) {
-        List<Value> groups = new ArrayList<>(partition);
-        if (keys.isEmpty() && SortKeys.mayBeConstant(call) && groups.stream().allMatch(SortKeys::mayBeConstant)) {
-            groups.add(SortKeys.PEER);
-        }
-        String partitionClause = groups.isEmpty()
-                ? ""
-                : "PARTITION BY " + FlinkText.list(groups.stream().map(Value::sql));
-        return Value.of(
-                "(" + call.sql() + " OVER (" + (partitionClause + Block.Order.clause(keys) + frameClause).strip()
-                        + "))",
-                call.type());
+        List<Block.Order> keys = needsOrder ? someOrder() : inputOrder;
+        return new WindowCalls.Window(
+                partition,
+                keys,
+                new WindowNode.Frame(
+                        !keys.isEmpty(),
+                        new WindowBound.UnboundedPreceding(),
+                        new WindowBound.UnboundedFollowing(),
+                        frame.exclusion()));
     }
 }

@@ -185,8 +185,8 @@ final class FunctionImport {
                         ? null
                         : model.getContextResolvedModel().getIdentifier(),
                 new CatalogModel.Definition(
-                        trees.tables.columns(declared.getResolvedInputSchema()),
-                        trees.tables.columns(declared.getResolvedOutputSchema()),
+                        trees.plan.tables().columns(declared.getResolvedInputSchema()),
+                        trees.plan.tables().columns(declared.getResolvedOutputSchema()),
                         new TreeMap<>(declared.getOptions()),
                         Objects.toString(declared.getComment(), "")));
         TableFunctionNode.Model target = new TableFunctionNode.Model(

@@ -2,6 +2,7 @@ package io.millrace.rewrite.calcite;
 
 import static io.millrace.optimizer.logical.Lists.map;
 
+import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.SortKey;
@@ -38,5 +39,9 @@ record Imported(LogicalNode node, List<Column> columns) {
                 nulls == RelFieldCollation.NullDirection.UNSPECIFIED
                         ? direction.isDescending()
                         : nulls == RelFieldCollation.NullDirection.LAST);
+    }
+
+    Relation relation() {
+        return new Relation(node, columns);
     }
 }

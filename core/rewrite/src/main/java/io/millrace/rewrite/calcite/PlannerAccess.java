@@ -1,21 +1,20 @@
 package io.millrace.rewrite.calcite;
 
-import io.millrace.optimizer.logical.LogicalPlan;
-import io.millrace.optimizer.logical.PlanningContext;
+import io.millrace.rewrite.BoundOperation;
+import io.millrace.rewrite.Importer;
 import io.millrace.rewrite.OuterOrder;
+import io.millrace.rewrite.PlanBuilder;
 import io.millrace.rewrite.Rewrites;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
-import org.apache.flink.table.catalog.ContextResolvedFunction;
-import org.apache.flink.table.catalog.ObjectIdentifier;
-import org.apache.flink.table.catalog.UnresolvedIdentifier;
-import org.apache.flink.table.functions.FunctionDefinition;
+import org.apache.flink.table.delegation.Planner;
 import org.apache.flink.table.operations.ModifyOperation;
+import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.planner.delegation.PlannerBase;
+import org.apache.flink.table.planner.operations.PlannerQueryOperation;
 
 /** The entry into this package from outside the planner's class loader. */
 public final class PlannerAccess implements Rewrites {
@@ -24,8 +23,8 @@ public final class PlannerAccess implements Rewrites {
     }
 
     @Override
-    public void prepareValidator(TableEnvironment environment) {
-        NeighborTypes.install(planner(environment));
+    public void prepareValidator(Planner planner) {
+        NeighborTypes.install((PlannerBase) planner);
     }
 
     @Override
@@ -41,14 +40,6 @@ public final class PlannerAccess implements Rewrites {
     }
 
     @Override
-    public Optional<FunctionDefinition> function(TableEnvironment environment, String name) {
-        return planner(environment)
-                .functionCatalog()
-                .lookupFunction(UnresolvedIdentifier.of(name))
-                .map(ContextResolvedFunction::getDefinition);
-    }
-
-    @Override
     public OuterOrder outerOrder(TableEnvironment environment, Table query) {
         return OuterSort.of((TableEnvironmentImpl) environment, query);
     }
@@ -59,11 +50,13 @@ public final class PlannerAccess implements Rewrites {
     }
 
     @Override
-    public LogicalPlan logicalPlan(
-            TableEnvironment environment,
-            List<ModifyOperation> inserts,
-            Predicate<ObjectIdentifier> isMaintained,
-            PlanningContext context) {
-        return TreeImport.of(planner(environment), inserts, isMaintained, context);
+    public Importer importer(TableEnvironment environment, PlanBuilder plan) {
+        return new TreeImport(planner(environment), plan);
+    }
+
+    @Override
+    public QueryOperation leaf(TableEnvironment environment, BoundOperation query) {
+        return new PlannerQueryOperation(
+                new BoundLeaf(planner(environment).plannerContext().getCluster(), query), query::asSummaryString);
     }
 }

@@ -19,7 +19,7 @@ import io.millrace.plan.expression.PatternReference;
 import io.millrace.plan.expression.Symbol;
 import io.millrace.plan.expression.TableArgument;
 import io.millrace.plan.json.LiteralReader;
-import io.millrace.plan.spec.ExtraAggregate;
+import io.millrace.rewrite.JavaFunctions;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
@@ -46,7 +46,6 @@ import org.apache.flink.table.catalog.ContextResolvedFunction;
 import org.apache.flink.table.catalog.DataTypeFactory;
 import org.apache.flink.table.functions.BuiltInFunctionDefinition;
 import org.apache.flink.table.functions.FunctionDefinition;
-import org.apache.flink.table.functions.FunctionKind;
 import org.apache.flink.table.planner.calcite.FlinkTypeFactory;
 import org.apache.flink.table.planner.calcite.RexTableArgCall;
 import org.apache.flink.table.planner.functions.bridging.BridgingSqlAggFunction;
@@ -207,25 +206,6 @@ final class ScalarImport {
         if (definition instanceof BuiltInFunctionDefinition builtIn) {
             return versioned(builtIn.getQualifiedName(), "FUNCTION");
         }
-        String className = definition.getClass().getName();
-        FunctionIdentifier function = resolved.getIdentifier()
-                .map(name -> name.getSimpleName()
-                        .map(ScalarImport::systemFunction)
-                        .orElseGet(() -> new FunctionIdentifier.CatalogFunction(
-                                name.getIdentifier().orElseThrow(), resolved.isTemporary() ? null : className)))
-                .orElseGet(() -> new FunctionIdentifier.InlineFunction(className));
-        context.effects()
-                .declare(
-                        function,
-                        definition.isDeterministic(),
-                        definition.getKind() == FunctionKind.ASYNC_SCALAR
-                                || definition.getKind() == FunctionKind.ASYNC_TABLE);
-        return function;
-    }
-
-    private static FunctionIdentifier systemFunction(String name) {
-        return ExtraAggregate.parse(name)
-                .<FunctionIdentifier>map(extra -> FunctionIdentifier.BuiltIn.of(extra.plannedName()))
-                .orElseGet(() -> new FunctionIdentifier.SystemFunction(name));
+        return JavaFunctions.identifier(resolved, context.effects());
     }
 }

@@ -7,14 +7,12 @@ import static io.millrace.optimizer.logical.Lists.range;
 import static io.millrace.optimizer.logical.Lists.without;
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.InsertNode;
-import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.ScanNode;
-import io.millrace.optimizer.logical.SharedNode;
-import io.millrace.optimizer.logical.UpsertNode;
 import io.millrace.optimizer.logical.WatermarkNode;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
@@ -22,13 +20,10 @@ import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.SinkAbility;
 import io.millrace.plan.spec.SinkTable;
 import io.millrace.plan.spec.TableColumn;
-import io.millrace.plan.spec.WatermarkDeclaration;
 import io.millrace.rewrite.FlinkOnlyException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,19 +31,11 @@ import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.core.TableScan;
 import org.apache.calcite.rex.RexNode;
-import org.apache.flink.table.api.config.OptimizerConfigOptions;
-import org.apache.flink.table.catalog.Column.ComputedColumn;
-import org.apache.flink.table.catalog.Column.MetadataColumn;
-import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
-import org.apache.flink.table.catalog.ResolvedSchema;
 import org.apache.flink.table.connector.sink.abilities.SupportsWritingMetadata;
 import org.apache.flink.table.connector.source.DynamicTableSource;
-import org.apache.flink.table.connector.source.ScanTableSource;
-import org.apache.flink.table.expressions.DefaultSqlFactory;
 import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.planner.connectors.DynamicSinkUtils;
-import org.apache.flink.table.planner.connectors.DynamicSourceUtils;
 import org.apache.flink.table.planner.expressions.RexNodeExpression;
 import org.apache.flink.table.planner.plan.abilities.sink.BucketingSpec;
 import org.apache.flink.table.planner.plan.abilities.sink.OverwriteSpec;
@@ -60,15 +47,12 @@ import org.apache.flink.table.planner.plan.nodes.calcite.LogicalSink;
 import org.apache.flink.table.planner.plan.nodes.calcite.LogicalWatermarkAssigner;
 import org.apache.flink.table.planner.plan.schema.TableSourceTable;
 import org.apache.flink.table.planner.utils.JavaScalaConversionUtil;
-import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 
-/** Converts the tables that a script reads and writes. All reads of one table share a definition, so that it is read and normalized once. */
+/** Converts the tables that a script reads and writes.  */
 final class TableImport {
-    private record Shared(SharedNode.Definition definition, List<Column> fields) {}
 
     private final TreeImport trees;
-    private final Map<CatalogTable, Shared> shared = new HashMap<>();
 
     TableImport(TreeImport trees) {
         this.trees = trees;
@@ -87,35 +71,13 @@ final class TableImport {
     Imported read(RelNode node) {
         TableSourceTable table =
                 table((TableScan) (node instanceof TableScan ? node : JoinImport.belowProjections(node.getInput(0))));
-        ScanNode.Source source = source(table);
-        if (!(table.tableSource() instanceof ScanTableSource)) {
-            throw new PlanningException(
-                    PlanningException.Clause.QUERY,
-                    "Table '" + source.table().displayName() + "' can only be looked up",
-                    "Join it with FOR SYSTEM_TIME AS OF a processing time.");
-        }
-        if (!shared.containsKey(source.table())
-                || !trees.context.settings().get(OptimizerConfigOptions.TABLE_OPTIMIZER_REUSE_SOURCE_ENABLED)) {
-            Imported rows = stored(node);
-            ResolvedSchema schema = table.contextResolvedTable().getResolvedSchema();
-            boolean upserts = DynamicSourceUtils.changelogNormalizeEnabled(
-                    false, schema, table.tableSource(), trees.planner.getTableConfig());
-            List<Column> key = rows.at(
-                    map(source.definition().primaryKey(), node.getRowType().getFieldNames()::indexOf));
-            shared.put(
-                    source.table(),
-                    new Shared(
-                            new SharedNode.Definition(
-                                    upserts
-                                            ? new UpsertNode(
-                                                    rows.node(),
-                                                    key,
-                                                    !DynamicSourceUtils.isUpsertSource(schema, table.tableSource()))
-                                            : rows.node()),
-                            rows.columns()));
-        }
-        Shared known = requireNonNull(shared.get(source.table()));
-        return new Imported(new SharedNode(known.definition, trees.context.copies(known.fields), known.fields));
+        Relation rows = trees.plan
+                .tables()
+                .read(
+                        source(table),
+                        () -> stored(node).relation(),
+                        node.getRowType().getFieldNames());
+        return new Imported(rows.node(), rows.columns());
     }
 
     /** The rows as the connector gives them, with their computed columns. */
@@ -151,7 +113,7 @@ final class TableImport {
                 table.getRowType().getFieldList(),
                 field -> new RowType.RowField(field.getName(), trees.scalars.type(field.getType()))));
         return new ScanNode.Source(
-                catalogTable(table.contextResolvedTable()),
+                trees.plan.tables().describe(table.contextResolvedTable()),
                 rowType,
                 metadata,
                 connector,
@@ -173,7 +135,7 @@ final class TableImport {
         if (!partition.isEmpty()) {
             abilities.add(new SinkAbility.Partitioning(partition));
         }
-        CatalogTable declared = catalogTable(sink.contextResolvedTable());
+        CatalogTable declared = trees.plan.tables().describe(sink.contextResolvedTable());
         List<String> shuffled = Boolean.parseBoolean(table.getOptions().get("sink.shuffle-by-partition.enable"))
                 ? without(table.getPartitionKeys(), partition.keySet())
                 : List.of();
@@ -198,7 +160,8 @@ final class TableImport {
             return new SinkAbility.TargetColumnWriting(written);
         } else if (spec instanceof WritingMetadataSpec
                 && sink.tableSink() instanceof SupportsWritingMetadata connector) {
-            List<TableColumn> columns = columns(sink.contextResolvedTable().getResolvedSchema());
+            List<TableColumn> columns =
+                    trees.plan.tables().columns(sink.contextResolvedTable().getResolvedSchema());
             return new SinkAbility.WritingMetadata(
                     matching(connector.listWritableMetadata().keySet(), key -> columns.stream()
                             .anyMatch(column -> column instanceof TableColumn.Metadata metadata
@@ -209,58 +172,11 @@ final class TableImport {
         throw new FlinkOnlyException("row-level changes to table " + sink.contextResolvedTable());
     }
 
-    private CatalogTable catalogTable(ContextResolvedTable resolved) {
-        ResolvedCatalogTable table = resolved.getResolvedTable();
-        ResolvedSchema schema = table.getResolvedSchema();
-        return new CatalogTable(
-                resolved.isAnonymous() ? null : resolved.getIdentifier(),
-                new CatalogTable.Definition(
-                        columns(schema),
-                        map(
-                                schema.getWatermarkSpecs(),
-                                each -> new WatermarkDeclaration(
-                                        each.getRowtimeAttribute(),
-                                        expression(each.getWatermarkExpression()),
-                                        text(each.getWatermarkExpression()))),
-                        schema.getPrimaryKey().map(key -> key.getColumns()).orElse(List.of()),
-                        map(schema.getIndexes(), index -> new CatalogTable.Index(index.getName(), index.getColumns())),
-                        table.getPartitionKeys(),
-                        table.getDistribution()
-                                .map(each -> new CatalogTable.Bucketing(
-                                        each.getKind().name(),
-                                        each.getBucketCount().orElse(null),
-                                        each.getBucketKeys()))
-                                .orElse(null),
-                        new TreeMap<>(table.getOptions()),
-                        Objects.toString(table.getComment(), "")));
-    }
-
-    List<TableColumn> columns(ResolvedSchema schema) {
-        return map(schema.getColumns(), column -> {
-            LogicalType type = column.getDataType().getLogicalType();
-            if (column instanceof ComputedColumn computed) {
-                Expression value = expression(computed.getExpression());
-                return new TableColumn.Computed(column.getName(), value.type(), value, text(computed.getExpression()));
-            }
-            return column instanceof MetadataColumn metadata
-                    ? new TableColumn.Metadata(
-                            column.getName(),
-                            type,
-                            metadata.getMetadataKey().orElse(column.getName()),
-                            metadata.isVirtual())
-                    : new TableColumn.Physical(column.getName(), type);
-        });
-    }
-
-    private Expression expression(ResolvedExpression declared) {
+    Expression expression(ResolvedExpression declared) {
         RexNode value = ((RexNodeExpression) declared).getRexNode();
         Expression converted = trees.scalars.positional(value);
         return converted instanceof Call call
                 ? new Call(call.function(), call.operands(), trees.scalars.declaredType(value.getType()))
                 : converted;
-    }
-
-    private static String text(ResolvedExpression declared) {
-        return declared.asSerializableString(DefaultSqlFactory.INSTANCE);
     }
 }

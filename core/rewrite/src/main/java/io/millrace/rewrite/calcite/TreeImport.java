@@ -18,12 +18,12 @@ import static io.millrace.optimizer.logical.Scalars.predicate;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.optimizer.build.Grouping;
+import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Aggregation;
 import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.InsertNode;
 import io.millrace.optimizer.logical.LogicalNode;
-import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.optimizer.logical.MatchNode;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.PlanningException;
@@ -38,7 +38,10 @@ import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.optimizer.physical.TimeAttributes;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
+import io.millrace.plan.spec.AsyncOptions;
 import io.millrace.rewrite.FlinkOnlyException;
+import io.millrace.rewrite.Importer;
+import io.millrace.rewrite.PlanBuilder;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -75,13 +78,17 @@ import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.operations.ModifyOperation;
+import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.planner.delegation.PlannerBase;
 import org.apache.flink.table.planner.hint.StateTtlHint;
 import org.apache.flink.table.planner.plan.nodes.calcite.LogicalSink;
 import org.apache.flink.table.planner.plan.nodes.calcite.LogicalWatermarkAssigner;
 import org.apache.flink.table.planner.plan.optimize.CommonSubGraphBasedOptimizer;
 import org.apache.flink.table.planner.plan.optimize.RelNodeBlock;
+import org.apache.flink.table.planner.plan.utils.LookupJoinUtil;
 import org.apache.flink.table.planner.plan.utils.MatchUtil;
 import org.apache.flink.table.planner.utils.JavaScalaConversionUtil;
 import org.apache.flink.table.types.logical.BigIntType;
@@ -92,7 +99,8 @@ import org.jspecify.annotations.Nullable;
 import scala.collection.Seq;
 
 /** Converts the trees that Flink's validator makes of inserts into a logical plan. No rule of Flink's optimizer runs. */
-final class TreeImport {
+final class TreeImport implements Importer {
+    final PlanBuilder plan;
     final PlanningContext context;
     final PlannerBase planner;
     final ScalarImport scalars;
@@ -102,8 +110,9 @@ final class TreeImport {
 
     private final Map<Scope, List<Column>> rowsOfScopes = new HashMap<>();
 
-    private TreeImport(PlannerBase planner, PlanningContext context) {
-        this.context = context;
+    TreeImport(PlannerBase planner, PlanBuilder plan) {
+        this.plan = plan;
+        this.context = plan.context();
         this.planner = planner;
         this.scalars = new ScalarImport(
                 context,
@@ -114,23 +123,40 @@ final class TreeImport {
         this.functions = new FunctionImport(this);
     }
 
-    static LogicalPlan of(
-            PlannerBase planner,
-            List<ModifyOperation> inserts,
-            Predicate<ObjectIdentifier> isMaintained,
-            PlanningContext context) {
-        TreeImport trees = new TreeImport(planner, context);
-        return new LogicalPlan(map(withResolvedHints(map(inserts, planner::translateToRel)), root -> {
-            if (!(root instanceof LogicalSink sink)) {
-                throw unsupported(root);
-            }
-            Imported rows = trees.visit(sink.getInput(), null);
-            return new InsertNode(
-                    rows.node(),
-                    rows.columns(),
-                    trees.tables.target(
-                            sink, isMaintained.test(sink.contextResolvedTable().getIdentifier())));
-        }));
+    @Override
+    public LogicalNode insert(ModifyOperation insert, Predicate<ObjectIdentifier> isMaintained) {
+        RelNode root =
+                withResolvedHints(List.of(planner.translateToRel(insert))).get(0);
+        if (!(root instanceof LogicalSink sink)) {
+            throw unsupported(root);
+        }
+        Imported rows = visit(sink.getInput(), null);
+        return new InsertNode(
+                rows.node(),
+                rows.columns(),
+                tables.target(
+                        sink, isMaintained.test(sink.contextResolvedTable().getIdentifier())));
+    }
+
+    @Override
+    public Relation query(QueryOperation query) {
+        return visit(
+                        withResolvedHints(List.of(planner.createRelBuilder()
+                                        .queryOperation(query)
+                                        .build()))
+                                .get(0),
+                        null)
+                .relation();
+    }
+
+    @Override
+    public Expression expression(ResolvedExpression expression) {
+        return tables.expression(expression);
+    }
+
+    @Override
+    public AsyncOptions asyncLookups(ChangelogMode input) {
+        return FunctionImport.async(LookupJoinUtil.getMergedAsyncOptions(null, planner.getTableConfig(), input));
     }
 
     /** Flink checks hints, and finds the tables that they name, only on the way into an optimizer. */
@@ -180,6 +206,9 @@ final class TreeImport {
     Imported visit(RelNode node, @Nullable Scope outer) {
         if (node instanceof TableScan || node instanceof LogicalWatermarkAssigner) {
             return tables.read(node);
+        } else if (node instanceof BoundLeaf leaf) {
+            Relation rows = leaf.query.rows(plan);
+            return new Imported(rows.node(), rows.columns());
         } else if (node instanceof Values values) {
             List<Column> columns = scalars.columns(node.getRowType().getFieldList());
             return new Imported(new ValuesNode(

@@ -71,7 +71,6 @@ class PostgresDialectTest {
         return SESSION.planQuery(read(text).statements().get(0), true);
     }
 
-    /** Flink prints the query of a plain view, and parses it again. */
     private static PlannedQuery throughView(String text) {
         read("DROP VIEW IF EXISTS asked; CREATE VIEW asked AS " + text)
                 .statements()
@@ -214,7 +213,10 @@ class PostgresDialectTest {
             rate > 1     | Filter a side                               | SELECT 1 FROM t ASOF JOIN rates r ON t.ts > r.ts AND rate > 1
             rates        | convert it with to_jsonb                    | SELECT rates FROM rates
             t.id         | no table 't'                                | SELECT t.id FROM (t JOIN rates USING (id)) j
-            twice        | several keys in a plain view                | CREATE VIEW v AS SELECT id FROM SESSION(t PARTITION BY (id, twice), ts, '1 min')
+            ROWS 1 FOLLOWING | starts after its end                    | SELECT sum(id) OVER (ROWS 1 FOLLOWING) FROM t
+            -1           | zero or more                                | SELECT sum(id) OVER (ORDER BY id GROUPS -1 PRECEDING) FROM t
+            ts           | must appear in GROUP BY                     | SELECT ts, (SELECT max(t.id) FROM rates) FROM t
+            RIGHT JOIN   | depends on the left row                     | SELECT 1 FROM t RIGHT JOIN LATERAL (SELECT t.id) x ON true
             nothing      | Connector 'nothing'                         | CREATE MATERIALIZED VIEW v WITH (connector = nothing) AS SELECT id FROM t
             """)
     void errorsPointIntoTheText(String place, String words, String sql) {
@@ -398,7 +400,7 @@ class PostgresDialectTest {
         assertThat(query("SELECT shout(label('a@b', 1)), domain(\"Name\") FROM t")
                         .script()
                         .planJson())
-                .contains("\"b 2!\"", "pg$splitpart$text");
+                .contains("\"b 2\"", "shout", "pg$splitpart$text");
         assertThat(SESSION.planQuery(
                                 Script.of("q.sql", "SELECT label(label('a@b@c', 1) || '@d', 2)")
                                         .statements()

@@ -22,11 +22,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The rows of the constructs that the dialect has and PostgreSQL lacks, with both optimizers. {@code -Dpostgres.only=REGEX} selects queries. */
+/** The rows of the constructs that the dialect has and PostgreSQL lacks. {@code -Dpostgres.only=REGEX} selects queries. */
 @Tag("slow")
 class PostgresExtensionsTest {
     private static final int HISTORIES = 4;
-    private static final List<String> OPTIMIZERS = List.of("flink", "millrace");
+
     private static final Predicate<String> ONLY =
             Pattern.compile(System.getProperty("postgres.only", "")).asPredicate();
     private static final SqlSession SESSION = session();
@@ -60,14 +60,13 @@ class PostgresExtensionsTest {
         return IntStream.range(0, lines.size() / 2)
                 .filter(i -> ONLY.test(lines.get(2 * i)))
                 .boxed()
-                .flatMap(i -> OPTIMIZERS.stream()
-                        .map(optimizer -> Arguments.of(optimizer, lines.get(2 * i), lines.get(2 * i + 1))));
+                .map(i -> Arguments.of(lines.get(2 * i), lines.get(2 * i + 1)));
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("pairs")
-    void agreesWithFlinksDialect(String optimizer, String postgres, String flink) throws Exception {
-        use(optimizer);
+    void agreesWithFlinksDialect(String postgres, String flink) throws Exception {
+
         List<List<String>> expected =
                 results(Script.of("test", flink).statements().get(0));
         assertThat(expected).anyMatch(rows -> !rows.isEmpty());
@@ -75,23 +74,20 @@ class PostgresExtensionsTest {
         for (int seed = 1; seed <= HISTORIES; seed++) {
             assertThat(rows(view, seed)).isEqualTo(expected.get(seed - 1));
         }
-        // Flink prints the query of a plain view and parses it again, before either optimizer.
-        if (optimizer.equals("millrace") && !postgres.contains("SESSION(events PARTITION BY (")) {
-            SESSION.execute(PostgresView.statement("DROP VIEW IF EXISTS plain"));
-            SESSION.execute(PostgresView.statement("CREATE VIEW plain AS " + postgres));
-            assertThat(results(PostgresView.statement("TABLE plain"))).isEqualTo(expected);
-        }
+
+        SESSION.execute(PostgresView.statement("DROP VIEW IF EXISTS plain"));
+        SESSION.execute(PostgresView.statement("CREATE VIEW plain AS " + postgres));
+        assertThat(results(PostgresView.statement("TABLE plain"))).isEqualTo(expected);
     }
 
-    static Stream<Arguments> asofJoins() {
-        return PostgresTables.lines("asof.sql").stream().filter(ONLY).flatMap(sql -> OPTIMIZERS.stream()
-                .map(optimizer -> Arguments.of(optimizer, sql)));
+    static Stream<String> asofJoins() {
+        return PostgresTables.lines("asof.sql").stream().filter(ONLY);
     }
 
     @ParameterizedTest(allowZeroInvocations = true)
     @MethodSource("asofJoins")
-    void agreesWithDuckDb(String optimizer, String sql) throws Exception {
-        use(optimizer);
+    void agreesWithDuckDb(String sql) throws Exception {
+
         PostgresView view = new PostgresView(SESSION, sql, InputTables.ALL);
         try (Database database = new Database(InputTables.ALL)) {
             for (int seed = 1; seed <= HISTORIES; seed++) {
@@ -107,10 +103,6 @@ class PostgresExtensionsTest {
         List<Row> rows = view.rows(history(seed), NativeQuery.Cut.inTurn(seed), seed);
         rows.forEach(row -> row.setKind(RowKind.INSERT));
         return DatabaseJudge.folded(rows, view.columns().size());
-    }
-
-    private static void use(String optimizer) {
-        SESSION.execute(PostgresView.statement("SET 'millrace.optimizer' = '" + optimizer + "'"));
     }
 
     /** The rows after each history. */

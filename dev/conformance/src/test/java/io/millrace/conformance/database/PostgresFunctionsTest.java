@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.conformance.database.PostgresTables.Column;
 import io.millrace.planner.SqlSession;
-import io.millrace.planner.postgres.Translator;
+import io.millrace.planner.postgres.Binder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -193,7 +193,7 @@ class PostgresFunctionsTest {
     void everyFunctionIsCompared() {
         String all = String.join("\n", PostgresTables.lines("expressions.sql"))
                 + String.join("\n", PostgresTables.lines("queries.sql"));
-        assertThat(Translator.functionNames())
+        assertThat(Binder.functionNames())
                 .filteredOn(name ->
                         !Pattern.compile("(?i)\\b" + name + "\\(").matcher(all).find())
                 .as("the functions that PostgreSQL lacks, and the clocks")
@@ -210,7 +210,7 @@ class PostgresFunctionsTest {
     @Test
     void theReferenceListsEveryFunction() throws IOException {
         String page = Files.readString(Path.of("../../docs/reference/postgres.md"));
-        assertThat(Translator.functionNames()).allMatch(name -> page.contains("`" + name + "`"));
+        assertThat(Binder.functionNames()).allMatch(name -> page.contains("`" + name + "`"));
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.LongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -71,6 +72,15 @@ class PostgresQueriesTest {
 
     @Test
     void randomQueriesAgree() throws Exception {
+        compare(PostgresQueriesTest::randomQuery);
+    }
+
+    @Test
+    void randomFramesAgree() throws Exception {
+        compare(seed -> new FrameMaker(seed).query() + " /* seed " + seed + " */ " + VIEW_ONLY);
+    }
+
+    private void compare(LongFunction<String> maker) throws Exception {
         long from = Long.getLong("oracle.from", 0);
         String listed = System.getProperty("postgres.seeds");
         LongStream seeds = listed != null
@@ -78,7 +88,7 @@ class PostgresQueriesTest {
                 : LongStream.range(from, from + Integer.getInteger("oracle.seeds", BATCH));
         Map<Long, Map<Long, String>> batches = new TreeMap<>();
         seeds.forEach(seed -> batches.computeIfAbsent(seed - seed % BATCH, first -> new TreeMap<>())
-                .put(seed, randomQuery(seed)));
+                .put(seed, maker.apply(seed)));
         for (Map.Entry<Long, Map<Long, String>> batch : batches.entrySet()) {
             compare(batch.getValue(), batch.getKey());
             System.out.println(

@@ -5,6 +5,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Json;
 import io.millrace.testkit.PostgresServer;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -43,6 +46,11 @@ final class PostgresReference implements AutoCloseable {
     PostgresReference() throws Exception {
         server = PostgresServer.start("jit=off", "client_min_messages=error");
         server.execute(FUNCTIONS);
+    }
+
+    /** It has the function {@code answer}, which gives one of the {@link #answers}. */
+    Connection connect() throws SQLException {
+        return DriverManager.getConnection(server.jdbcUrl(), PostgresServer.USER, "");
     }
 
     /** Replaces tables by ones with the final rows. Their text has a collation that knows the case of all letters. */

@@ -29,6 +29,11 @@ record PostgresResult(List<Column> columns, List<Row> rows) {
         if (!header.equals(wanted)) {
             return Optional.of("the columns are " + header + ", but PostgreSQL has " + wanted);
         }
+        return rowDifference(expected);
+    }
+
+    /** The same for the rows alone. */
+    Optional<String> rowDifference(JsonNode expected) {
         List<Row> extra = new ArrayList<>(rows);
         List<JsonNode> missing = new ArrayList<>();
         for (JsonNode row : expected.get("rows")) {

@@ -1,47 +1,86 @@
 package io.millrace.planner.postgres.catalog;
 
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.optimizer.build.LookupTable;
+import io.millrace.optimizer.build.NamedQueries;
+import io.millrace.optimizer.build.Relation;
+import io.millrace.optimizer.logical.LogicalNode;
+import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.plan.PlanCorrection;
+import io.millrace.plan.expression.Call;
+import io.millrace.plan.expression.Expression;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.apache.flink.table.functions.FunctionKind;
-import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 
-/** What the statements before have defined and set. */
+/** What the statements before have defined and set. The defaults are those of a catalog that has only tables. */
 public interface Catalog {
     /**
      * A table or view.
      *
      * @param type its columns; time attributes are marked
      * @param written the columns that an INSERT fills
+     * @param order that which a view has been defined with
+     * @param rows gives new columns each time
      */
-    record Table(RowType type, List<String> key, List<String> written) {}
+    record Table(RowType type, List<String> key, List<String> written, LostOrder order, Supplier<Relation> rows) {}
+
+    /** A model for {@code ML_PREDICT}. */
+    interface Model {
+        List<String> inputNames();
+
+        /** The columns of the table, followed by those of the prediction. */
+        Relation predict(Relation table, List<Integer> features, Map<String, String> options);
+    }
+
+    /** A function that the user has written in Java. */
+    interface JavaFunction {
+        FunctionKind kind();
+
+        /**
+         * The type of a table function's call is that of its rows.
+         *
+         * @return empty if the function does not take these arguments
+         */
+        Optional<Call> call(List<Expression> arguments);
+    }
+
+    PlanningContext context();
+
+    NamedQueries namedQueries();
+
+    /** The session's time zone. */
+    ZoneId zone();
 
     /** @param path as Flink reads it: a name, with its database and catalog if they are written */
     Optional<Table> table(List<String> path);
 
-    List<String> tableNames();
+    default List<String> tableNames() {
+        return List.of();
+    }
 
-    Optional<InlineFunction> inlineFunction(String name);
-
-    /** Empty unless a function in Java is declared under this name. */
-    Optional<FunctionKind> javaFunction(String name);
-
-    /** @throws IllegalArgumentException if the function does not take these arguments */
-    LogicalType resultType(String javaFunction, List<LogicalType> arguments);
-
-    /**
-     * The columns of a table function in Java.
-     *
-     * @param arguments constants in Flink SQL
-     * @return empty if the function does not take these arguments
-     */
-    default Optional<RowType> resultColumns(String javaFunction, List<String> arguments) {
+    /** Empty unless the rows are those of one table whose connector has lookups. */
+    default Optional<LookupTable> asLookups(LogicalNode rows) {
         return Optional.empty();
     }
 
-    record Model(RowType input, RowType output) {}
+    default Optional<InlineFunction> inlineFunction(String name) {
+        return Optional.empty();
+    }
+
+    /** The expression of a function, which refers to the parameters by position. */
+    default Expression body(InlineFunction function) {
+        return requireNonNull(function.bound());
+    }
+
+    default Optional<JavaFunction> javaFunction(String name) {
+        return Optional.empty();
+    }
 
     default Optional<Model> model(List<String> path) {
         return Optional.empty();
@@ -51,17 +90,6 @@ public interface Catalog {
         return List.of();
     }
 
-    /** The session's time zone. */
-    ZoneId zone();
-
-    /** The order that a view has been {@linkplain #noteLostOrder defined with}. */
-    default LostOrder lostOrder(List<String> path) {
-        return LostOrder.NONE;
-    }
-
-    /** Called for the definition of each table and view. */
-    default void noteLostOrder(List<String> path, LostOrder order) {}
-
-    /** Called if a statement is translated into other rows than an earlier release gave. */
+    /** Called if a statement has other rows than an earlier release gave it. */
     default void noteCorrection(PlanCorrection correction) {}
 }

@@ -1,5 +1,6 @@
 package io.millrace.planner.postgres.syntax;
 
+import io.millrace.plan.spec.Exclusion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -118,7 +119,21 @@ public sealed interface Expr {
         }
     }
 
-    record Frame(boolean isRange, Bound start, Bound end) {}
+    record Frame(Unit unit, Bound start, Bound end, Exclusion exclusion) {
+        public enum Unit {
+            ROWS,
+            RANGE,
+            GROUPS
+        }
+
+        public boolean hasOffset() {
+            return start.offset != null || end.offset != null;
+        }
+
+        public boolean isUnbounded() {
+            return !hasOffset() && start.direction < 0 && end.direction > 0;
+        }
+    }
 
     /**
      * @param direction -1 for {@code PRECEDING}, 0 for the current row, 1 for {@code FOLLOWING}

@@ -1,8 +1,10 @@
 package io.millrace.planner.postgres.syntax;
 
+import io.millrace.plan.spec.Exclusion;
 import io.millrace.planner.postgres.syntax.Expr.Subquery.Use;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -234,8 +236,9 @@ final class ExpressionParser {
 
     Expr.SortKey sortKey() {
         Expr value = expression();
-        in.refuse("using", "ORDER BY … USING", "Write ASC or DESC.");
-        boolean isDescending = !in.accept("asc") && in.accept("desc");
+        boolean isDescending =
+                !in.accept("asc") && !in.accept("using", "<") && (in.accept("desc") || in.accept("using", ">"));
+        in.refuse("using", "This operator after USING", "Write ASC or DESC.");
         boolean isNullFirst = in.accept("nulls", "first") || (!in.accept("nulls", "last") && isDescending);
         return new Expr.SortKey(value, isDescending, isNullFirst);
     }
@@ -253,22 +256,37 @@ final class ExpressionParser {
                 : null;
         List<Expr> partition = in.accept("partition", "by") ? in.list(this::expression) : List.of();
         List<Expr.SortKey> order = optionalOrder();
-        in.refuse("groups", "A GROUPS frame", "Use ROWS or RANGE.");
-        Expr.Frame frame = null;
-        if (in.isAny("rows", "range")) {
-            boolean isRange = in.take().is("range");
-            boolean hasEnd = in.accept("between");
-            Expr.Bound first = bound();
-            if (hasEnd) {
-                in.expect("and");
-            }
-            frame = new Expr.Frame(isRange, first, hasEnd ? bound() : new Expr.Bound(0, null));
-        }
-        if (!in.accept("exclude", "no", "others")) {
-            in.refuse("exclude", "EXCLUDE in a frame", null);
-        }
+        Expr.Frame frame = in.isAny("rows", "range", "groups") ? frame() : null;
         in.expect(")");
         return new Expr.Window(in.since(start), base, partition, order, frame);
+    }
+
+    private Expr.Frame frame() {
+        Token unit = in.take();
+        boolean hasEnd = in.accept("between");
+        Expr.Bound start = bound();
+        if (hasEnd) {
+            in.expect("and");
+        }
+        Expr.Bound end = hasEnd ? bound() : new Expr.Bound(0, null);
+        if (start.direction() > end.direction()
+                || start.equals(new Expr.Bound(1, null))
+                || end.equals(new Expr.Bound(-1, null))) {
+            throw in.since(unit.at()).error("This frame starts after its end", null);
+        }
+        return new Expr.Frame(Expr.Frame.Unit.valueOf(unit.text().toUpperCase(Locale.ROOT)), start, end, exclusion());
+    }
+
+    private Exclusion exclusion() {
+        if (!in.accept("exclude")) {
+            return Exclusion.NO_OTHERS;
+        }
+        for (Exclusion each : Exclusion.values()) {
+            if (in.accept(each.name().toLowerCase(Locale.ROOT).split("_"))) {
+                return each;
+            }
+        }
+        throw in.unexpected("CURRENT ROW, GROUP, TIES or NO OTHERS");
     }
 
     private Expr.Bound bound() {

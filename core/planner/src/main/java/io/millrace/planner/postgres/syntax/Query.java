@@ -20,6 +20,7 @@ public sealed interface Query {
             List<Source> from,
             @Nullable Expr where,
             List<List<Expr>> groupingSets,
+            boolean hasDistinctSets,
             @Nullable Expr having,
             Map<String, Expr.Window> windows)
             implements Query {}
@@ -36,7 +37,9 @@ public sealed interface Query {
             Query query,
             List<Expr.SortKey> order,
             @Nullable Expr limit,
-            @Nullable Expr offset) implements Query {}
+            @Nullable Expr offset,
+            boolean keepsTies)
+            implements Query {}
 
     record With(Span at, boolean isRecursive, List<CommonTable> tables, Query query) implements Query {}
 

@@ -92,11 +92,16 @@ final class QueryParser {
     private Query sorted(Span start, Query query) {
         List<Expr.SortKey> order = expressions.optionalOrder();
         Expr limit = optionalLimit();
+        boolean keepsTies = limit != null && in.accept("with", "ties");
         Expr offset = null;
         if (in.accept("offset")) {
             offset = expressions.expression();
             var unused = in.accept("row") || in.accept("rows");
             limit = limit == null ? optionalLimit() : limit;
+            keepsTies |= limit != null && in.accept("with", "ties");
+        }
+        if (keepsTies && order.isEmpty()) {
+            throw in.since(start).error("WITH TIES needs an ORDER BY", null);
         }
         in.refuse("for", "Locking rows", "Remove the clause.");
         if (order.isEmpty() && limit == null && offset == null) {
@@ -105,9 +110,9 @@ final class QueryParser {
                 && query instanceof Query.Sorted inner
                 && inner.limit() == null
                 && inner.offset() == null) {
-            return new Query.Sorted(in.since(start), inner.query(), inner.order(), limit, offset);
+            return new Query.Sorted(in.since(start), inner.query(), inner.order(), limit, offset, keepsTies);
         }
-        return new Query.Sorted(in.since(start), query, order, limit, offset);
+        return new Query.Sorted(in.since(start), query, order, limit, offset, keepsTies);
     }
 
     private @Nullable Expr optionalLimit() {
@@ -120,8 +125,9 @@ final class QueryParser {
         if (!in.accept("row")) {
             in.expect("rows");
         }
-        in.refuse("with", "FETCH … WITH TIES", "Filter on rank() OVER (ORDER BY …).");
-        in.expect("only");
+        if (!in.is("with", "ties")) {
+            in.expect("only");
+        }
         return count;
     }
 
@@ -157,7 +163,8 @@ final class QueryParser {
         } else if (in.accept("table")) {
             Source table = new Source.Table(in.peek().at(), in.path(), null, new Source.Alias(null, List.of()));
             List<Query.Item> all = List.of(new Query.Item(new Expr.Star(start, List.of()), null));
-            return new Query.Select(start, false, List.of(), all, List.of(table), null, List.of(), null, Map.of());
+            return new Query.Select(
+                    start, false, List.of(), all, List.of(table), null, List.of(), false, null, Map.of());
         } else if (!in.accept("select")) {
             throw in.unexpected("a query");
         }
@@ -172,7 +179,9 @@ final class QueryParser {
         List<Query.Item> items = in.is("from") ? List.of() : in.list(this::item);
         List<Source> from = in.accept("from") ? in.list(new SourceParser(in, this)::source) : List.of();
         Expr where = in.accept("where") ? expressions.expression() : null;
-        List<List<Expr>> groups = in.accept("group", "by") ? product() : List.of();
+        boolean hasGroups = in.accept("group", "by");
+        boolean hasDistinctSets = hasGroups && !in.accept("all") && in.accept("distinct");
+        List<List<Expr>> groups = hasGroups ? product() : List.of();
         Expr having = in.accept("having") ? expressions.expression() : null;
         Map<String, Expr.Window> windows = new LinkedHashMap<>();
         for (boolean hasMore = in.accept("window"); hasMore; hasMore = in.accept(",")) {
@@ -183,7 +192,8 @@ final class QueryParser {
                 throw at.error("Window '" + name + "' is defined twice", null);
             }
         }
-        return new Query.Select(start, isDistinct, distinctOn, items, from, where, groups, having, windows);
+        return new Query.Select(
+                start, isDistinct, distinctOn, items, from, where, groups, hasDistinctSets, having, windows);
     }
 
     private Query.Item item() {
@@ -200,7 +210,7 @@ final class QueryParser {
 
     /** The elements of {@code GROUP BY}: each combination of their sets is a set. */
     private List<List<Expr>> product() {
-        in.refuse("distinct", "GROUP BY DISTINCT", null);
+
         Span start = in.peek().at();
         List<List<Expr>> sets = List.of(List.of());
         for (List<List<Expr>> element : in.list(this::groupingSets)) {

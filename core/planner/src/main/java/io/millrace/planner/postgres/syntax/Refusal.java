@@ -2,7 +2,7 @@ package io.millrace.planner.postgres.syntax;
 
 import org.jspecify.annotations.Nullable;
 
-/** Why a statement in PostgreSQL's dialect is wrong or cannot be translated, and where. */
+/** Why a statement in PostgreSQL's dialect is wrong or not supported, and where. */
 public final class Refusal extends RuntimeException {
     private static final long serialVersionUID = 1;
 

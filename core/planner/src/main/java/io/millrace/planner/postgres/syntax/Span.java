@@ -12,7 +12,7 @@ public record Span(int start, int end) {
         return new Refusal(this, reason, hint);
     }
 
-    /** For valid PostgreSQL that has no translation. */
+    /** For valid PostgreSQL that the dialect lacks. */
     public Refusal unsupported(String what, @Nullable String hint) {
         return new Refusal(this, what + " is not supported", hint);
     }

@@ -6,6 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A statement that contains expressions or types, or one that is passed on word by word. */
 public sealed interface Statement {
+    /** One that ends with a query. */
+    sealed interface WithQuery extends Statement {
+        Query query();
+    }
+
     /** @param verb the words before the name, such as {@code CREATE TABLE IF NOT EXISTS} */
     record CreateTable(
             String verb,
@@ -33,7 +38,11 @@ public sealed interface Statement {
     /** A view, a materialized view, or {@code CREATE TABLE … AS}. */
     record CreateAs(
             Span at, String verb, List<String> path, List<String> columns, Map<String, String> options, Query query)
-            implements Statement {}
+            implements WithQuery {
+        public boolean isStored() {
+            return verb.contains("MATERIALIZED") || verb.contains("TABLE");
+        }
+    }
 
     /** @param names empty for a parameter without one */
     record CreateFunction(
@@ -51,10 +60,10 @@ public sealed interface Statement {
             String verb, List<String> path, List<Column> input, List<Column> output, Map<String, String> options)
             implements Statement {}
 
-    record Insert(Span at, List<String> path, List<String> columns, Query query) implements Statement {}
+    record Insert(Span at, List<String> path, List<String> columns, Query query) implements WithQuery {}
 
     /** @param prefix empty, or {@code EXPLAIN} */
-    record Select(String prefix, Query query) implements Statement {}
+    record Select(String prefix, Query query) implements WithQuery {}
 
     /** One that means the same in both dialects, apart from the quotes and the case of names. */
     record Words(List<Token> tokens) implements Statement {}

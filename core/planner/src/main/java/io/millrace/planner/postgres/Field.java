@@ -1,48 +1,53 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.optimizer.logical.Column;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Span;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import org.apache.flink.table.types.logical.LogicalType;
-import org.apache.flink.table.types.logical.RowType;
-import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.jspecify.annotations.Nullable;
 
 /** A value under the name that a query knows it by. */
-record Column(String name, Value value) {
-    /** The names and types of a table's columns, for {@link Block#columnsOf}. */
-    static List<Column> of(RowType table) {
-        List<Column> columns = new ArrayList<>();
-        for (RowType.RowField field : table.getFields()) {
-            LogicalType type = field.getType();
-            boolean isTime = LogicalTypeChecks.canBeTimeAttributeType(type) && LogicalTypeChecks.isTimeAttribute(type);
-            columns.add(new Column(
-                    field.getName(),
-                    Value.of("", Type.of(type))
-                            .from(isTime ? Value.Origin.TIME_ATTRIBUTE : Value.Origin.OTHER, List.of())));
+record Field(String name, Value value) {
+
+    /** The columns of a node under their own names. */
+    static List<Field> of(List<Column> columns) {
+        return map(columns, column -> new Field(column.name(), Value.of(column.reference())));
+    }
+
+    /** The value of a column; a qualifier is ignored. */
+    static Value named(List<Field> columns, Expr.Name name) {
+        return Scope.EMPTY.inner(List.of(), columns).resolve(new Expr.Name(name.at(), List.of(nameOf(name))));
+    }
+
+    /** The position of a value among columns, to which it is added if it is missing. */
+    static int position(List<Field> columns, Value value) {
+        int found = map(columns, column -> column.value.expression()).indexOf(value.expression());
+        if (found < 0) {
+            columns.add(new Field("key", value));
         }
-        return columns;
+        return found < 0 ? columns.size() - 1 : found;
     }
 
     /** The first columns get other names. */
-    static List<Column> renamed(List<Column> columns, List<String> names, Span at) {
+    static List<Field> renamed(List<Field> columns, List<String> names, Span at) {
         if (names.size() > columns.size()) {
             throw at.error(names.size() + " columns are named, but there are only " + columns.size(), null);
         }
         return IntStream.range(0, columns.size())
-                .mapToObj(i -> i < names.size() ? new Column(names.get(i), columns.get(i).value) : columns.get(i))
+                .mapToObj(i -> i < names.size() ? new Field(names.get(i), columns.get(i).value) : columns.get(i))
                 .toList();
     }
 
-    static List<Column> mapped(List<Column> columns, UnaryOperator<Value> change) {
+    static List<Field> mapped(List<Field> columns, UnaryOperator<Value> change) {
         return columns.stream()
-                .map(column -> new Column(column.name, change.apply(column.value)))
+                .map(column -> new Field(column.name, change.apply(column.value)))
                 .toList();
     }
 

@@ -1,0 +1,134 @@
+package io.millrace.planner;
+
+import static io.millrace.optimizer.logical.Lists.concat;
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.optimizer.build.Relation;
+import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.SortNode;
+import io.millrace.optimizer.physical.TimeAttributes;
+import io.millrace.plan.spec.SortField;
+import io.millrace.planner.postgres.Binder;
+import io.millrace.planner.postgres.BoundQuery;
+import io.millrace.planner.postgres.catalog.LostOrder;
+import io.millrace.planner.postgres.catalog.PlainTable;
+import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.planner.postgres.syntax.Statement;
+import io.millrace.rewrite.BoundOperation;
+import io.millrace.rewrite.OuterOrder;
+import io.millrace.rewrite.PlanBuilder;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.flink.table.catalog.ContextResolvedTable;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.operations.ModifyOperation;
+import org.apache.flink.table.operations.ModifyType;
+import org.apache.flink.table.operations.SinkModifyOperation;
+import org.apache.flink.table.types.logical.RowType;
+
+/** The query of a statement in PostgreSQL's dialect, which has been found valid. It is bound again for each plan that it becomes a part of. */
+final class PostgresQuery {
+    private final SqlStatement statement;
+    private final Statement.WithQuery syntax;
+    private final FlinkCatalog.Session session;
+    private final FlinkCatalog.Resolved resolved;
+    private final BoundQuery first;
+
+    /** @throws SqlError where it is wrong or not supported */
+    PostgresQuery(SqlStatement statement, FlinkCatalog.Session session) {
+        FlinkCatalog catalog = FlinkCatalog.of(session);
+        this.statement = statement;
+        this.syntax = (Statement.WithQuery) PostgresStatements.parse(statement);
+        this.session = session;
+        this.resolved = catalog.resolved();
+        this.first = bind(resolved, catalog.plan());
+    }
+
+    SqlStatement statement() {
+        return statement;
+    }
+
+    FlinkCatalog.Session session() {
+        return session;
+    }
+
+    RowType type() {
+        return first.type();
+    }
+
+    LostOrder lostOrder() {
+        return first.lostOrder();
+    }
+
+    BoundQuery bind(FlinkCatalog.Resolved names, PlanBuilder plan) {
+        return PostgresStatements.placed(
+                statement, () -> new Binder(new FlinkCatalog(session, names, plan)).bind(syntax));
+    }
+
+    BoundQuery bind(PlanBuilder plan) {
+        return bind(resolved, plan);
+    }
+
+    /** Its rows, in no order. */
+    BoundOperation rows() {
+        return new BoundOperation(session.flink(), type(), plan -> bind(plan).rows());
+    }
+
+    /** Its rows for a client that does not sort them. */
+    BoundOperation sortedRows() {
+        return first.order().isEmpty() || (syntax.query() instanceof Query.Sorted sorted && sorted.limit() != null)
+                ? rows()
+                : new BoundOperation(session.flink(), type(), plan -> {
+                    BoundQuery query = bind(plan);
+                    return query.rows().with(new SortNode(query.rows().node(), query.order()));
+                });
+    }
+
+    /** Its rows for a client that sorts them. */
+    OuterOrder outerOrder() {
+        List<Column> all = first.rows().node().columns();
+        List<RowType.RowField> keys = map(
+                all.subList(type().getFieldCount(), all.size()),
+                key -> new RowType.RowField("$key" + all.indexOf(key), key.type()));
+        BoundOperation rows = new BoundOperation(
+                session.flink(),
+                new RowType(concat(type().getFields(), keys)),
+                plan -> new Relation(bind(plan).rows().node()));
+        return new OuterOrder(
+                session.flink().createTable(rows),
+                map(
+                        first.order(),
+                        key -> new SortField(all.indexOf(key.column()), key.isAscending(), key.nullIsLast())),
+                Long.MAX_VALUE);
+    }
+
+    /** Of an INSERT. */
+    ModifyOperation insertInto(ObjectIdentifier name) {
+        ContextResolvedTable table = session.flink().getCatalogManager().getTableOrError(name);
+        List<String> listed = first.written();
+        int[][] targets = listed.equals(type().getFieldNames())
+                ? null
+                : listed.stream()
+                        .map(column -> new int[] {
+                            table.getResolvedSchema().getColumnNames().indexOf(column)
+                        })
+                        .toArray(int[][]::new);
+        return new SinkModifyOperation(table, rows(), targets, ModifyType.INSERT);
+    }
+
+    /** The table of a materialized view or a {@code CREATE TABLE … AS}, without a key. */
+    PlainTable table() {
+        Map<String, String> options = new LinkedHashMap<>(((Statement.CreateAs) syntax).options());
+        if (!first.shownBy().isEmpty() && (statement.isMaterialized() || !options.containsKey("connector"))) {
+            options.putIfAbsent(ViewOrder.OPTION, first.shownBy());
+        }
+        return new PlainTable(
+                new RowType(map(
+                        type().getFields(),
+                        field -> new RowType.RowField(field.getName(), TimeAttributes.regular(field.getType())))),
+                List.of(),
+                null,
+                options);
+    }
+}

@@ -1,0 +1,101 @@
+package io.millrace.planner;
+
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.optimizer.build.Relation;
+import io.millrace.optimizer.logical.Scalars;
+import io.millrace.planner.postgres.BoundQuery;
+import io.millrace.planner.postgres.catalog.LostOrder;
+import io.millrace.rewrite.BoundOperation;
+import io.millrace.rewrite.PlanBuilder;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.flink.table.api.Schema;
+import org.apache.flink.table.catalog.CatalogManager;
+import org.apache.flink.table.catalog.CatalogView;
+import org.apache.flink.table.catalog.ContextResolvedTable;
+import org.apache.flink.table.catalog.GenericInMemoryCatalog;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.catalog.QueryOperationCatalogView;
+import org.apache.flink.table.operations.QueryOperationVisitor;
+
+/** A plain view in PostgreSQL's dialect, as an entry of Flink's catalog. It reads the tables that are defined where it is used. */
+final class PostgresView extends BoundOperation {
+    private final PostgresQuery query;
+
+    private PostgresView(PostgresQuery query) {
+        super(query.session().flink(), query.type(), query.rows()::rows);
+        this.query = query;
+    }
+
+    /** @param header the statement in Flink's dialect */
+    static void create(ObjectIdentifier name, SqlStatement header, PostgresQuery query) {
+        PostgresView view = new PostgresView(query);
+        CatalogManager catalogs = query.session().flink().getCatalogManager();
+        String text = view.definition();
+        CatalogView entry = new QueryOperationCatalogView(
+                view,
+                CatalogView.of(
+                        Schema.newBuilder()
+                                .fromResolvedSchema(view.getResolvedSchema())
+                                .build(),
+                        "",
+                        text,
+                        text,
+                        Map.of()));
+        if (header.hasLeading("TEMPORARY")) {
+            catalogs.createTemporaryTable(entry, name, header.hasLeading("IF"));
+        } else if (catalogs.getCatalogOrError(name.getCatalogName()) instanceof GenericInMemoryCatalog) {
+            catalogs.createTable(entry, name, header.hasLeading("IF"));
+        } else {
+            throw SqlError.in(
+                    header,
+                    header.definedPath().orElseThrow().last(),
+                    "Catalog '" + name.getCatalogName() + "' cannot store a view in PostgreSQL's dialect",
+                    "Write CREATE TEMPORARY VIEW, or use Flink's dialect.");
+        }
+    }
+
+    /** Empty for any other table or view. */
+    static Optional<PostgresView> of(ContextResolvedTable table) {
+        return table.getTable() instanceof QueryOperationCatalogView entry
+                        && entry.getQueryOperation() instanceof PostgresView view
+                ? Optional.of(view)
+                : Optional.empty();
+    }
+
+    /** The statement that has created it. */
+    String definition() {
+        return query.statement().text();
+    }
+
+    LostOrder lostOrder() {
+        return query.lostOrder();
+    }
+
+    /** For a reader in the same dialect. */
+    Relation rows(FlinkCatalog.Resolved names, PlanBuilder plan) {
+        return declaredColumns(query.bind(names, plan));
+    }
+
+    /** For a reader in Flink's dialect. */
+    @Override
+    public <T> T accept(QueryOperationVisitor<T> visitor) {
+        PostgresQuery now = new PostgresQuery(query.statement(), query.session());
+        return new BoundOperation(flink, type(), plan -> declaredColumns(now.bind(plan))).accept(visitor);
+    }
+
+    private Relation declaredColumns(BoundQuery bound) {
+        return new Relation(bound.rows().node(), map(type().getFields(), field -> {
+            int position = bound.type().getFieldIndex(field.getName());
+            if (position < 0 || !Scalars.isSameType(bound.type().getTypeAt(position), field.getType())) {
+                throw SqlError.in(
+                        query.statement(),
+                        query.statement().tokens().get(0),
+                        "Column '" + field.getName() + "' of this view has changed since the view was created",
+                        "Create the view again.");
+            }
+            return bound.rows().columns().get(position);
+        }));
+    }
+}

@@ -1,0 +1,106 @@
+package io.millrace.planner.postgres;
+
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.optimizer.logical.WindowNode;
+import io.millrace.plan.postgres.Interval;
+import io.millrace.plan.spec.WindowBound;
+import io.millrace.planner.postgres.syntax.Expr;
+import java.math.BigDecimal;
+
+/** Binds the frame of a window. */
+final class Frames {
+    private final Casts casts;
+    private final ExpressionBinder operands;
+
+    Frames(Casts casts, ExpressionBinder operands) {
+        this.casts = casts;
+        this.operands = operands;
+    }
+
+    /** @param key the type of the first sort key, which the offsets of a RANGE are added to */
+    WindowNode.Frame bind(Expr.Frame frame, Type key) {
+        return new WindowNode.Frame(
+                frame.unit() == Expr.Frame.Unit.ROWS,
+                bound(frame.start(), frame.unit(), key),
+                bound(frame.end(), frame.unit(), key),
+                frame.exclusion());
+    }
+
+    private WindowBound bound(Expr.Bound bound, Expr.Frame.Unit unit, Type key) {
+        Expr offset = bound.offset();
+        boolean isPreceding = bound.direction() < 0;
+        if (offset == null) {
+            return bound.direction() == 0
+                    ? new WindowBound.CurrentRow()
+                    : isPreceding ? new WindowBound.UnboundedPreceding() : new WindowBound.UnboundedFollowing();
+        }
+        return Invalid.at(offset.at(), () -> {
+            Value value = operands.bind(offset);
+            if (value.value() == null) {
+                throw new Invalid("The offset of a frame must be a constant, and not NULL", null);
+            }
+            return switch (unit) {
+                case ROWS -> bounded(isPreceding, Literals.integer(count(value)));
+                case GROUPS -> new WindowBound.Groups(isPreceding, (int) Math.min(Integer.MAX_VALUE, count(value)));
+                case RANGE ->
+                    key.kind().isNumber()
+                            ? bounded(isPreceding, number(value, key))
+                            : interval(isPreceding, value, key);
+            };
+        });
+    }
+
+    private static WindowBound bounded(boolean isPreceding, Value offset) {
+        return new WindowBound.Bounded(isPreceding, offset.expression());
+    }
+
+    private long count(Value offset) {
+        long count = (Long) requireNonNull(casts.assigned(offset, Type.INT8).value());
+        requireNotNegative(count);
+        return count;
+    }
+
+    private Value number(Value offset, Type key) {
+        if (offset.kind().isInteger() || key.kind().isInteger()) {
+            return Literals.integer(count(casts.implicit(offset, Kind.INT8)));
+        }
+        Value number = casts.implicit(offset, key.kind().isFloat() ? Kind.FLOAT8 : Kind.NUMERIC);
+        double size = ((Number) requireNonNull(number.value())).doubleValue();
+        requireNotNegative(size);
+        if (Double.isInfinite(size)) {
+            throw Invalid.unsupported("An infinite offset", "Write UNBOUNDED.");
+        }
+        return size == 0 ? Literals.integer(0) : number;
+    }
+
+    private WindowBound interval(boolean isPreceding, Value offset, Type key) {
+        if (!key.kind().isDateOrTimestamp() && key.kind() != Kind.TIME && key.kind() != Kind.INTERVAL) {
+            throw new Invalid(
+                    "A RANGE with an offset cannot be ordered by a value of type " + key, "Use ROWS or GROUPS.");
+        }
+        Interval interval = requireNonNull(TimeOperators.constant(casts.implicit(offset, Kind.INTERVAL)));
+        if (key.kind() == Kind.TIME) {
+            requireNotNegative(interval.micros());
+            return bounded(isPreceding, Literals.numeric(BigDecimal.valueOf(interval.micros(), 3)));
+        }
+        requireNotNegative(interval.length());
+        if (key.kind() == Kind.INTERVAL) {
+            return bounded(isPreceding, Literals.integer(interval.length()));
+        }
+        Value fixed = interval.months() == 0 && (interval.days() == 0 || casts.hasEqualDays(key))
+                ? Literals.dayTime(interval.length())
+                : null;
+        return fixed != null
+                ? bounded(isPreceding, fixed)
+                : new WindowBound.Calendar(isPreceding, interval.toString(), (String)
+                        requireNonNull(casts.zoneFor(key).value()));
+    }
+
+    private static void requireNotNegative(Number offset) {
+        if (!(offset.doubleValue() >= 0)) {
+            throw new Invalid(
+                    "The offset of a frame must be zero or more", "Give the direction with PRECEDING or FOLLOWING.");
+        }
+    }
+}

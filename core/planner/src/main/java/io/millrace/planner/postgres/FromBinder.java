@@ -1,0 +1,246 @@
+package io.millrace.planner.postgres;
+
+import static io.millrace.optimizer.logical.Lists.append;
+import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.matching;
+import static io.millrace.optimizer.logical.Lists.zip;
+import static io.millrace.optimizer.logical.Scalars.TRUE;
+import static io.millrace.optimizer.logical.Scalars.readsOnly;
+
+import io.millrace.optimizer.build.LookupTable;
+import io.millrace.optimizer.build.Relation;
+import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.JoinNode;
+import io.millrace.optimizer.logical.LogicalNode;
+import io.millrace.optimizer.logical.LookupJoinNode;
+import io.millrace.optimizer.logical.PlanningContext;
+import io.millrace.optimizer.logical.TemporalJoinNode;
+import io.millrace.optimizer.logical.ValuesNode;
+import io.millrace.plan.PlanCorrection;
+import io.millrace.plan.spec.JoinType;
+import io.millrace.planner.postgres.catalog.Catalog;
+import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.syntax.Source;
+import io.millrace.planner.postgres.syntax.Span;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Binds a FROM clause. */
+final class FromBinder {
+    private final Binding binding;
+    private final PlanningContext context;
+    private final Scope outer;
+    private final JoinBinder joins;
+    private final boolean needsElementOrder;
+    private final List<Block.Order> elementOrder = new ArrayList<>();
+
+    /** @param needsElementOrder whether the query uses {@link #elementOrder} */
+    FromBinder(Binding binding, Scope outer, boolean needsElementOrder) {
+        this.binding = binding;
+        this.context = binding.context;
+        this.outer = outer;
+        this.joins = new JoinBinder(binding, outer);
+        this.needsElementOrder = needsElementOrder;
+    }
+
+    From bind(List<Source> sources) {
+        From all = From.NONE;
+        for (Source source : sources) {
+            From before = all;
+            all = Invalid.at(source.at(), () -> before.plus(after(before, source, before)));
+        }
+        return all;
+    }
+
+    /** For each function that returns rows, a value that ascends with them. */
+    List<Block.Order> elementOrder() {
+        return elementOrder;
+    }
+
+    /**
+     * The names of a source, with the rows of its cross join with the items before it. Tables are joined from left to right where that means the same.
+     *
+     * @param visible what a lateral item can use
+     */
+    private From after(From before, Source source, From visible) {
+        if (source instanceof Source.Join join && !JoinBinder.padsLeft(JoinBinder.type(join))) {
+            return join(before, join, visible);
+        }
+        From item = item(source, visible);
+        return Invalid.at(source.at(), () -> {
+            if (!before.tables().isEmpty()) {
+                return item.withRows(
+                        () -> binding.at(source.at(), () -> joins.node(JoinType.INNER, before, item, TRUE)));
+            } else if (item.pairing() instanceof From.Versioned) {
+                throw JoinBinder.noLeftRow();
+            }
+            return item;
+        });
+    }
+
+    private From join(From before, Source.Join join, From visible) {
+        From left = after(before, join.left(), visible);
+        From right = item(join.right(), join.isAsof() ? From.NONE : visible.visibleWith(left));
+        return binding.at(join.at(), () -> joins.bind(join, left, right));
+    }
+
+    private From item(Source source, From visible) {
+        return binding.at(source.at(), () -> {
+            if (source instanceof Source.Join join) {
+                return join(From.NONE, join, visible);
+            } else if (source instanceof Source.Table table) {
+                return table(table, visible);
+            } else if (source instanceof Source.Derived derived) {
+                Scope scope = derived.isLateral() ? outer.inner(visible.tables(), visible.columns()) : outer;
+                return derived(
+                        new QueryBinder(binding, scope).resolved(derived.query()), "", derived.alias(), source.at());
+            } else if (source instanceof Source.Match match) {
+                return derived(new MatchBinder(binding, outer, match).bind(), "", match.alias(), source.at());
+            } else if (source instanceof Source.Prediction call) {
+                return derived(
+                        TableFunctions.prediction(
+                                binding,
+                                call,
+                                relation(call.table().parts(), call.table().at())),
+                        Field.nameOf(call.table()),
+                        call.alias(),
+                        source.at());
+            }
+            return function((Source.Function) source, visible);
+        });
+    }
+
+    private ExpressionBinder expressions(From visible, String clause) {
+        return new ExpressionBinder(binding, outer.inner(visible.tables(), visible.columns()), clause, null);
+    }
+
+    private From derived(Block query, String name, Source.Alias alias, Span at) {
+        return From.of(
+                Objects.requireNonNullElse(alias.name(), name),
+                renamed(query.nested(context), alias, at),
+                List.of(),
+                From.Plain.TABLE);
+    }
+
+    private static Block renamed(Block block, Source.Alias alias, Span at) {
+        return block.withColumns(Field.renamed(block.columns(), alias.columns(), at));
+    }
+
+    /** A table, a view or a query of a WITH clause. */
+    private Block relation(List<String> path, Span at) {
+        CommonTable common = outer.commonTable(path);
+        if (common != null) {
+            return common.read();
+        }
+        Catalog.Table table = binding.table(path, at);
+        Relation rows = table.rows().get();
+        List<Field> columns = zip(
+                table.type().getFields(),
+                rows.columns(),
+                (field, column) -> new Field(field.getName(), Value.of(column, field.getType())));
+        return new Block(rows.node(), columns).inheriting(table.order()).nested(context);
+    }
+
+    private From table(Source.Table source, From visible) {
+        List<String> path = source.path();
+        Catalog.Table table = outer.commonTable(path) == null ? binding.table(path, source.at()) : null;
+        Value time = source.asOf() == null
+                ? null
+                : expressions(visible, "FOR SYSTEM_TIME").bind(source.asOf());
+        Block rows = relation(path, source.at());
+        From.Pairing pairing =
+                time == null ? From.Plain.TABLE : new From.Versioned(join -> versioned(join, time, rows));
+        return From.of(
+                Objects.requireNonNullElse(source.alias().name(), path.get(path.size() - 1)),
+                renamed(rows, source.alias(), source.at()),
+                table == null
+                        ? List.of()
+                        : map(table.key(), name -> rows.values()
+                                .get(table.type().getFieldIndex(name))),
+                pairing);
+    }
+
+    private LogicalNode versioned(JoinNode join, Value time, Block table) {
+        boolean isNow = time.origin() == Value.Origin.PROCESSING_TIME;
+        LookupTable found = isNow ? binding.catalog.asLookups(join.right()).orElse(null) : null;
+        return found != null
+                ? new LookupJoinNode(join.type(), join.left(), found.rows(), join.condition(), found.lookups(), null)
+                : new TemporalJoinNode(
+                        join.type(),
+                        join.left(),
+                        join.right(),
+                        join.condition(),
+                        isNow ? List.of() : eventTimes(join, time, table));
+    }
+
+    private List<Column> eventTimes(JoinNode join, Value time, Block versions) {
+        if (!time.isTime() || !readsOnly(time.expression(), join.left().ids())) {
+            throw JoinBinder.noLeftRow();
+        }
+        List<Value> found = matching(
+                versions.values(), value -> value.origin() == Value.Origin.EVENT_TIME && value.kind() == time.kind());
+        if (found.size() != 1) {
+            throw new Invalid(
+                    "A temporal join needs one event time in the versioned table, of the same type as that of the left table",
+                    "Declare a WATERMARK and a PRIMARY KEY for that table.");
+        }
+        return List.of(
+                new Rows(binding, join.left()).column(time.expression()),
+                new Rows(binding, join.right()).column(found.get(0).expression()));
+    }
+
+    private From function(Source.Function source, From visible) {
+        Expr.Call call = source.call();
+        String name = Objects.requireNonNullElse(source.alias().name(), call.name());
+        ExpressionBinder expressions = expressions(visible, "the FROM clause");
+        if (TimeWindows.isCalled(binding, source)) {
+            if (call.arguments().isEmpty() || !(call.arguments().get(0) instanceof Expr.Name table)) {
+                throw new Invalid(
+                        "The first argument of " + call.name() + " is the name of a table, a view or a WITH query",
+                        null);
+            }
+            return derived(
+                    new TimeWindows(binding, source, expressions).over(relation(table.parts(), table.at())),
+                    Field.nameOf(table),
+                    source.alias(),
+                    source.at());
+        } else if (SetFunctions.has(call.name()) || TableFunctions.isInJava(binding.catalog, call.name())) {
+            Block rows = SetFunctions.has(call.name())
+                    ? elements(source, name, expressions)
+                    : TableFunctions.inJava(binding, source, name, expressions);
+            return From.of(name, renamed(rows, source.alias(), source.at()), List.of(), From.Plain.CALL);
+        }
+        Rows one = new Rows(binding, ValuesNode.ONE_ROW);
+        List<Field> value = List.of(new Field(name, one.resolve(binding.casts.resolved(expressions.bind(call)))));
+        return derived(
+                new Block(
+                        one.node(),
+                        source.hasOrdinality()
+                                ? append(value, new Field("ordinality", Literals.of(1L, Type.INT8)))
+                                : value),
+                name,
+                source.alias(),
+                source.at());
+    }
+
+    private Block elements(Source.Function source, String name, ExpressionBinder expressions) {
+        Expr.Call call = source.call();
+        Value array = SetFunctions.array(
+                binding.casts, call.name(), binding.operands(call.name(), expressions.bind(call.arguments())));
+        boolean isNumbered = needsElementOrder && !SetFunctions.ascends(call);
+        Unnest rows = Unnest.of(binding, array, source.hasOrdinality() || isNumbered);
+        if (isNumbered) {
+            binding.catalog.noteCorrection(PlanCorrection.ELEMENT_ORDER);
+        }
+        if (needsElementOrder) {
+            elementOrder.add(Block.Order.ascending((isNumbered ? rows.ordinality() : rows.element()).padded()));
+        }
+        List<Field> columns = array.type().element().kind() == Kind.STRUCT
+                ? rows.fields()
+                : SetFunctions.columns(call.name(), name, rows.element());
+        return new Block(
+                rows.relation().node(),
+                source.hasOrdinality() ? append(columns, new Field("ordinality", rows.ordinality())) : columns);
+    }
+}

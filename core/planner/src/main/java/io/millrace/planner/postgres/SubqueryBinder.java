@@ -1,0 +1,136 @@
+package io.millrace.planner.postgres;
+
+import static io.millrace.optimizer.logical.Lists.concat;
+import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.zip;
+import static io.millrace.optimizer.logical.Scalars.FALSE;
+import static io.millrace.optimizer.logical.Scalars.TRUE;
+import static io.millrace.optimizer.logical.Scalars.check;
+import static io.millrace.optimizer.logical.Scalars.ifElse;
+
+import io.millrace.optimizer.build.Relation;
+import io.millrace.optimizer.logical.AggregateNode;
+import io.millrace.optimizer.logical.Aggregation;
+import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.LogicalNode;
+import io.millrace.optimizer.logical.PlanningContext;
+import io.millrace.plan.expression.Expression;
+import io.millrace.planner.postgres.catalog.LostOrder;
+import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.syntax.Query;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/** Binds the subqueries within expressions. */
+final class SubqueryBinder {
+    private final Binding binding;
+    private final PlanningContext context;
+    private final Scope scope;
+
+    SubqueryBinder(Binding binding, Scope scope) {
+        this.binding = binding;
+        this.context = binding.context;
+        this.scope = scope;
+    }
+
+    private Block bind(Query query) {
+        return new QueryBinder(binding, scope).resolved(query);
+    }
+
+    Value value(Expr.Subquery subquery) {
+        Block block = bind(subquery.query());
+        if (subquery.use() == Expr.Subquery.Use.EXISTS) {
+            return any(block.rows(), Literals.bool(true));
+        } else if (block.columns().size() != 1) {
+            throw new Invalid("A subquery that is used as a value must have one column", null);
+        }
+        return subquery.use() == Expr.Subquery.Use.ARRAY ? array(block) : scalar(block);
+    }
+
+    private Value scalar(Block block) {
+        Relation query = block.project(context);
+        Column value = query.columns().get(0);
+        return binding.defer(
+                new Rows.Scalar(query.node(), value, UnaryOperator.identity()),
+                value.nullable().type());
+    }
+
+    private Value any(LogicalNode query, Value test) {
+        return binding.defer(
+                new Rows.Any(query, test.expression()), test.expression().type());
+    }
+
+    private Value array(Block block) {
+        if (block.order().isEmpty() && block.inherited() == LostOrder.SORTED) {
+            binding.requireKept(block.inherited(), "at the end of the query within ARRAY");
+        }
+        Groups total = Groups.total(binding);
+        Value array = new Aggregates(binding, Expr.Modifiers.NONE, block.order(), null, total)
+                .call("array_agg", block.values());
+        Value found = scalar(new Block(total.over(block.rows()), List.of(new Field("array", array))));
+        return binding.generic.call("coalesce", List.of(found, Literals.of(List.of(), array.type())));
+    }
+
+    /** {@code IN}, {@code ANY} and {@code ALL}. */
+    Value quantified(Expr.Quantified test, List<Value> left, Query query) {
+        Block block = bind(query);
+        if (block.columns().size() != left.size()) {
+            throw new Invalid(
+                    "The subquery must have " + left.size() + (left.size() == 1 ? " column" : " columns"), null);
+        }
+        Operators operators = binding.operators;
+        String symbol = test.symbol();
+        boolean isComparison = Operators.COMPARISONS.contains(symbol);
+        if (!isComparison && left.size() > 1) {
+            throw Invalid.unsupported("The operator " + symbol + " for rows", null);
+        }
+        List<List<Value>> pairs = zip(
+                left,
+                block.values(),
+                (outer, inner) -> isComparison ? comparable(outer, inner) : List.of(outer, inner));
+        List<Value> outer = map(pairs, pair -> pair.get(0));
+        Block rows = block.withValues(map(pairs, pair -> pair.get(1))).nested(context);
+        if (test.isAll() && symbol.equals("<>")) {
+            return operators.not(any(rows.rows(), operators.compareRows("=", outer, rows.values())));
+        } else if (outer.size() == 1
+                && Set.of("<", "<=", ">", ">=").contains(symbol)
+                && Operators.isPlain(outer.get(0).kind())) {
+            return byExtreme(test, outer.get(0), rows);
+        }
+        Value holds = isComparison
+                ? operators.compareRows(symbol, outer, rows.values())
+                : binding.casts.implicit(operators.apply(symbol, concat(outer, rows.values())), Kind.BOOL);
+        return test.isAll() ? operators.not(any(rows.rows(), operators.not(holds))) : any(rows.rows(), holds);
+    }
+
+    private List<Value> comparable(Value outer, Value inner) {
+        return map(
+                binding.casts.unified(binding.operators.comparable(outer, inner)),
+                value -> value.kind() == Kind.INTERVAL ? binding.casts.sortable(value) : value);
+    }
+
+    /** The smallest or the greatest value decides, unless there is none or a NULL might. So no pairs of rows are compared. */
+    private Value byExtreme(Expr.Quantified test, Value value, Block rows) {
+        Value column = rows.values().get(0);
+        Column extreme = context.column("$extreme", column.type().flink());
+        Column hasNull = context.column("$hasNull", Type.BOOL.flink());
+        LogicalNode total = new AggregateNode(
+                rows.rows(),
+                List.of(),
+                List.of(
+                        Aggregation.of(
+                                extreme,
+                                test.symbol().startsWith("<") == test.isAll() ? "MIN" : "MAX",
+                                column.expression()),
+                        Aggregation.of(hasNull, "MAX", check("IS NULL", column.expression()))));
+        Value holds = binding.operators.compare(test.symbol(), value, column.in(extreme));
+        Value unknown =
+                binding.operators.connected(test.isAll() ? "and" : "or", List.of(holds, Literals.of(null, Type.BOOL)));
+        UnaryOperator<Expression> result = found -> ifElse(
+                check("IS NULL", found),
+                test.isAll() ? TRUE : FALSE,
+                ifElse(found, unknown.expression(), holds.expression()));
+        return binding.defer(new Rows.Scalar(total, hasNull, result), Type.BOOL.flink());
+    }
+}
