@@ -17,7 +17,7 @@ public final class PlannerErrors {
     private record Refusal(Pattern message, Set<String> words, String reason, String hint) {}
 
     private static final List<Refusal> REFUSALS = List.of(
-            refusal(
+            refusal("correlation variable is not found", "LATERAL EXISTS IN ON", "A subquery of this form is not supported here", "In a plain view, a correlated subquery cannot stand in ON or in the argument of an aggregate. Select it in a derived table and use that column, or write it as a join."), refusal(
                     "Correlate has invalid join type",
                     "RIGHT FULL",
                     "A RIGHT or FULL join cannot have a right side that depends on the left row",
