@@ -240,8 +240,12 @@ class MaintainedTablePlansTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            NOW  | SELECT id, SUM(CASE WHEN t < NOW() THEN n END) AS late FROM c GROUP BY id
-            NOW  | SELECT t < NOW() AS late, COUNT(*) AS ids FROM c GROUP BY t < NOW()
+            NOW  | SELECT id, SUM(n * HOUR(NOW())) AS late FROM c GROUP BY id
+            NOW  | SELECT n < HOUR(NOW()) AS late, COUNT(*) AS ids FROM c GROUP BY n < HOUR(NOW())
+                 | SELECT id, SUM(CASE WHEN t < NOW() THEN n END) AS late FROM c GROUP BY id
+                 | SELECT t < NOW() AS late, COUNT(*) AS ids FROM c GROUP BY t < NOW()
+                 | SELECT id, SUM(RAND()) AS r FROM sales WHERE ts < NOW() GROUP BY id
+                 | SELECT id, PROCTIME() AS arrived FROM sales WHERE ts < NOW() AND id > 0
             RAND | SELECT n, COUNT(*) AS ids FROM c WHERE RAND() < n - 1 GROUP BY n
             RAND | SELECT a.n, SUM(b.r) AS r FROM c a JOIN (SELECT id, RAND() AS r FROM c) b ON a.n = b.id GROUP BY a.n
                  | SELECT n, COUNT(*) AS ids, NOW() AS seen FROM c WHERE t < NOW() GROUP BY n

@@ -2,6 +2,7 @@ package io.millrace.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.PipelineOptions;
 import org.apache.flink.table.api.StatementSet;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.planner.factories.TestValuesTableFactory;
@@ -86,6 +88,11 @@ class ProgramsOnFlinkTest {
         String json = isOurs
                 ? ProgramCompiler.json(environment, inserts)
                 : inserts.compilePlan().asJsonString();
+        if (program.sources().size() > 1) {
+            // Which rows are late would depend on which source is faster.
+            json = json.replace("ON_EVENT", "ON_PERIODIC");
+            environment.getConfig().set(PipelineOptions.AUTO_WATERMARK_INTERVAL, Duration.ZERO);
+        }
         // In a job, the plan alone describes its tables.
         Stream.concat(program.sources().stream(), program.sinks().stream())
                 .forEach(table -> environment.dropTable("`" + table.name + "`"));

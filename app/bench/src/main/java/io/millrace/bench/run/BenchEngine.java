@@ -2,11 +2,13 @@ package io.millrace.bench.run;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.planner.OptimizerChoice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,9 +54,13 @@ public enum BenchEngine {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Options that the query is planned with. */
+    /** Options that the query is planned with. Flink is measured with its own optimizer. */
     public Map<String, String> configuration() {
-        return this == FLINK_MINIBATCH ? MINI_BATCHES : Map.of();
+        Map<String, String> options = new HashMap<>(this == FLINK_MINIBATCH ? MINI_BATCHES : Map.of());
+        if (isFlink()) {
+            options.put(OptimizerChoice.OPTION.key(), OptimizerChoice.FLINK.toString());
+        }
+        return options;
     }
 
     /** Options of its JVM: of the native engine what the launcher has for it; Flink is faster with the JVM's own, and a cluster has those. */

@@ -2,6 +2,7 @@ package io.millrace.bench.run;
 
 import io.millrace.base.Json;
 import io.millrace.base.Threads;
+import io.millrace.planner.OptimizerChoice;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
@@ -46,9 +47,14 @@ public final class LatencyProcess {
     /** Either guarantee asks of Flink that it takes checkpoints. At least once it holds no record back; no buffer has to fill. */
     private static Map<String, String> flink(boolean isExactlyOnce) {
         return Map.of(
-                "execution.checkpointing.interval", "1s",
-                "execution.checkpointing.mode", isExactlyOnce ? "EXACTLY_ONCE" : "AT_LEAST_ONCE",
-                "execution.buffer-timeout.interval", "0ms");
+                "execution.checkpointing.interval",
+                "1s",
+                "execution.checkpointing.mode",
+                isExactlyOnce ? "EXACTLY_ONCE" : "AT_LEAST_ONCE",
+                "execution.buffer-timeout.interval",
+                "0ms",
+                OptimizerChoice.OPTION.key(),
+                OptimizerChoice.FLINK.toString());
     }
 
     static PlannedScript plan(LatencyRun run) {

@@ -9,7 +9,6 @@ import io.millrace.bench.nexmark.NexmarkQuery;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NotNativeException;
 import io.millrace.engine.graph.Graph;
-import io.millrace.planner.OptimizerChoice;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
@@ -53,9 +52,7 @@ public final class QueryProcess {
 
     static PlannedScript plan(QueryRun run, Script script) {
         Map<String, String> configuration = new HashMap<>(run.engine().configuration());
-        if (run.engine().isFlink()) {
-            configuration.put(OptimizerChoice.OPTION.key(), OptimizerChoice.FLINK.toString());
-        }
+
         if (run.lasting() != null && run.engine() != BenchEngine.NATIVE) {
             configuration.put("execution.checkpointing.interval", FLINK_COMMITS);
         }

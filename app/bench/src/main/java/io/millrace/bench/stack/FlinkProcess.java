@@ -1,6 +1,7 @@
 package io.millrace.bench.stack;
 
 import io.millrace.base.Threads;
+import io.millrace.bench.run.BenchEngine;
 import io.millrace.bench.run.FlinkJob;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
@@ -19,7 +20,9 @@ public final class FlinkProcess {
         Threads.startDaemon("input", FlinkProcess::exitAtEndOfInput);
         Path file = Path.of(arguments[0]);
         Script script = Script.of("job", Files.readString(file));
-        PlannerOptions options = PlannerOptions.defaults().withCacheDirectory(file.resolveSibling("plans"));
+        PlannerOptions options = PlannerOptions.defaults()
+                .withConfiguration(BenchEngine.FLINK.configuration())
+                .withCacheDirectory(file.resolveSibling("plans"));
         try (FlinkJob job = FlinkJob.start(Planner.plan(script, options), Map.of())) {
             job.await(Long.MAX_VALUE);
         } catch (RuntimeException e) {

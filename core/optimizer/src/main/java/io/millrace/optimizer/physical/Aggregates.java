@@ -55,7 +55,7 @@ final class Aggregates {
 
     private RowStream arguments(LogicalNode input, Goal goal) {
         return goal == Goal.MAINTAINED && input instanceof ProjectNode project
-                ? new ClockFilters(lowering).project(lowering.lower(project.input(), goal), project.assignments())
+                ? new ClockFilters(lowering).arguments(project)
                 : lowering.lower(input, goal);
     }
 

@@ -14,11 +14,14 @@ import static io.millrace.optimizer.logical.Scalars.isComparison;
 import static io.millrace.optimizer.logical.Scalars.mapChildren;
 import static io.millrace.optimizer.logical.Scalars.nullOf;
 import static io.millrace.optimizer.logical.Scalars.predicate;
+import static io.millrace.optimizer.logical.Scalars.readsOnly;
 import static io.millrace.optimizer.logical.Scalars.references;
 
 import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.Keys;
+import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.changelog.ClockConditions;
 import io.millrace.plan.expression.Call;
@@ -56,8 +59,7 @@ final class ClockFilters {
         Expression lasts = overClock(and(split.falling()), instant.reference(), seconds.reference(), precomputed);
         Set<Integer> read = references(List.of(begins, lasts));
         RowStream extended = calcs.extend(calcs.filter(input, and(split.others())), operands);
-        RowStream rows = calcs.ordinary(
-                extended, column -> read.contains(column.id()) && extended.timeKind(column) == TimestampKind.PROCTIME);
+        RowStream rows = calcs.ordinary(extended, column -> extended.timeKind(column) == TimestampKind.PROCTIME);
         List<Column> visible = concat(rows.columns(), List.of(instant, seconds));
         Drafts.Builder filter = lowering.drafts
                 .create("temporal-filter", rows.columns())
@@ -93,10 +95,40 @@ final class ClockFilters {
     }
 
     /** A projection whose comparisons with the clock are maintained, as in {@code COUNT(*) FILTER (WHERE ts > NOW() - …)}. */
-    RowStream project(RowStream input, List<Assignment> assignments) {
+    RowStream arguments(ProjectNode node) {
         List<Assignment> comparisons = new ArrayList<>();
-        List<Assignment> rest = map(assignments, each -> each.rewrite(value -> extractComparisons(value, comparisons)));
-        RowStream rows = input;
+        return project((ProjectNode) node.rewrite(value -> extractComparisons(value, comparisons)), comparisons);
+    }
+
+    /**
+     * Over a temporal filter, values such as {@code RAND()} are computed first, so that a row leaves as it has entered.
+     *
+     * @param comparisons further columns that the projection reads
+     */
+    RowStream project(ProjectNode node, List<Assignment> comparisons) {
+        List<Assignment> rest = node.assignments();
+        RowStream rows;
+        if (node.input() instanceof FilterNode filter
+                && ClockConditions.of(filter.condition()).isTemporal()) {
+            ClockConditions split = ClockConditions.of(filter.condition());
+            List<Assignment> early = matching(
+                    rest,
+                    each -> !lowering.context.effects().isImmutable(each.value())
+                            && readsOnly(each.value(), filter.ids()));
+            rows = early.isEmpty()
+                    ? lowering.lower(filter, Goal.MAINTAINED)
+                    : filter(
+                            calcs.extend(
+                                    lowering.lower(filter.input().filter(and(split.others())), Goal.MAINTAINED), early),
+                            and(concat(split.rising(), split.falling())));
+            rest = map(
+                    rest,
+                    each -> early.contains(each)
+                            ? new Assignment(each.column(), each.column().reference())
+                            : each);
+        } else {
+            rows = lowering.lower(node.input(), Goal.MAINTAINED);
+        }
         for (Assignment comparison : comparisons) {
             rows = withTruthValue(rows, comparison);
         }

@@ -110,7 +110,9 @@ public final class Lowering {
         } else if (node instanceof SharedNode shared) {
             return calcs.project(lower(shared.definition().root(), goal), shared.assignments());
         } else if (node instanceof ProjectNode project) {
-            return calcs.project(lower(project.input(), goal), project.assignments());
+            return goal == Goal.MAINTAINED
+                    ? new ClockFilters(this).project(project, List.of())
+                    : calcs.project(lower(project.input(), goal), project.assignments());
         } else if (node instanceof FilterNode filter) {
             return filter(filter, goal.belowFilter());
         } else if (node instanceof SetOperationNode set && set.isAll() && set.kind() == SetOperationNode.Kind.UNION) {

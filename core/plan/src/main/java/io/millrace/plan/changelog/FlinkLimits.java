@@ -2,6 +2,7 @@ package io.millrace.plan.changelog;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.plan.Calc;
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.GroupAggregate;
 import io.millrace.plan.GroupWindowAggregate;
@@ -20,10 +21,12 @@ import io.millrace.plan.TemporalJoin;
 import io.millrace.plan.WatermarkAssigner;
 import io.millrace.plan.WindowAggregate;
 import io.millrace.plan.expression.Call;
+import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.ExtraAggregate;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +64,13 @@ public final class FlinkLimits {
             limits.add(
                     "Flink has no temporal join by processing time with a table that it reads as a stream of changes;"
                             + " join by event time, or look the rows up in a table with the connector 'jdbc'");
+        }
+        if (plan.isFinal()
+                && plan.nodes().stream()
+                        .anyMatch(node -> node instanceof OverAggregate over
+                                && !over.followsTime()
+                                && isTopN(plan, over, "RANK", "DENSE_RANK"))) {
+            limits.add("Flink refuses a top-N by RANK or DENSE_RANK, and its windows rank equal rows differently");
         }
         plan.nodes().stream().flatMap(FlinkLimits::missingFunctions).distinct().forEach(limits::add);
         for (PlanNode root : plan.roots()) {
@@ -118,6 +128,18 @@ public final class FlinkLimits {
                     .toList();
         }
         return List.of();
+    }
+
+    /** Whether a window has only one of these functions, and its rows are filtered by that. */
+    static boolean isTopN(Plan plan, OverAggregate over, String... functions) {
+        List<AggregateCall> calls = aggregateCalls(over);
+        BitSet filtered = new BitSet();
+        for (Plan.Edge edge : plan.readers(over)) {
+            if (plan.node(edge.target()) instanceof Calc calc && calc.condition() != null) {
+                InputColumns.add(calc.condition(), filtered);
+            }
+        }
+        return calls.size() == 1 && calls.get(0).isBuiltIn(functions) && filtered.get(over.originalInputFields());
     }
 
     private static boolean joinsTableByProcessingTime(PlanNode node) {

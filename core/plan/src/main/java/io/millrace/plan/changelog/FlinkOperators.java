@@ -23,7 +23,6 @@ import io.millrace.plan.WatermarkAssigner;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
-import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.expression.TableArgument;
@@ -32,9 +31,7 @@ import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.json.PlanWriter;
 import io.millrace.plan.spec.Ability;
 import io.millrace.plan.spec.AggregateCall;
-import io.millrace.plan.spec.OverGroup;
 import io.millrace.plan.spec.RankStrategy;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -116,7 +113,9 @@ public final class FlinkOperators {
         } else if (node instanceof Deduplicate first && first.outputInsertOnly()) {
             written.withObjectProperty("configuration")
                     .put(ExecutionConfigOptions.TABLE_EXEC_MINIBATCH_ENABLED.key(), "false");
-        } else if (node instanceof OverAggregate over && isFilteredNumbering(over)) {
+        } else if (node instanceof OverAggregate over
+                && !over.followsTime()
+                && FlinkLimits.isTopN(plan, over, "ROW_NUMBER")) {
             asRank(written);
         } else if (node instanceof RowOrdinals ordinals) {
             asFunction(ordinals, written);
@@ -183,22 +182,6 @@ public final class FlinkOperators {
     }
 
     /** A top-N whose bound is not a constant. Flink's windows take only one ascending sort key. */
-    private boolean isFilteredNumbering(OverAggregate over) {
-        OverGroup group = over.groups().get(0);
-        if (group.aggregateCalls().size() != 1
-                || !group.aggregateCalls().get(0).isBuiltIn("ROW_NUMBER")
-                || over.followsTime()) {
-            return false;
-        }
-        BitSet filtered = new BitSet();
-        for (Plan.Edge edge : plan.readers(over)) {
-            if (plan.node(edge.target()) instanceof Calc calc && calc.condition() != null) {
-                InputColumns.add(calc.condition(), filtered);
-            }
-        }
-        return filtered.get(over.originalInputFields());
-    }
-
     private static void asRank(ObjectNode written) {
         JsonNode window = written.remove("overSpec");
         written.put("type", "stream-exec-rank_1")

@@ -32,8 +32,8 @@ class ResultDifferencesTest {
     private static final List<Integer> REFUSED_ON_FLINK = List.of(6, 25, 28, 33, 36, 58);
 
     /** These are corrected while the plan is made, and both engines run that plan. */
-    private static final List<Integer> IN_THE_PLAN =
-            List.of(14, 15, 17, 18, 19, 24, 26, 27, 34, 37, 38, 39, 40, 41, 42, 43, 44, 47, 49, 50, 51, 52, 53, 55, 56);
+    private static final List<Integer> IN_THE_PLAN = List.of(
+            14, 15, 17, 18, 19, 24, 26, 27, 34, 37, 38, 39, 40, 41, 42, 43, 44, 47, 49, 50, 51, 52, 53, 55, 56, 60);
 
     private static PipelineRuntime runtime;
 
@@ -55,8 +55,7 @@ class ResultDifferencesTest {
             ""                      | SELECT route, COUNT(*) AS n, MAX(took) AS most, SUM(km) AS km FROM trips WHERE note <> 'x' GROUP BY route
             ""                      | SELECT CAST(took AS BIGINT) AS took, km * 2 AS km, id / 10 AS tens FROM trips
             NO_ROWS                 | SELECT COUNT(*) AS n FROM trips
-            NO_ROWS                 | SELECT route, COUNT(*) AS n FROM trips GROUP BY ROLLUP (route)
-            UNMATCHED_ROW           | SELECT i.id, j.shop FROM items i LEFT JOIN items j ON j.id = i.id AND j.kg > i.kg
+            UNMATCHED_ROW           | SELECT i.id, j.shop FROM items i LEFT JOIN items j ON j.id = i.id
             TIES                    | SELECT id, RANK() OVER (PARTITION BY route ORDER BY took) AS place FROM trips
             TIES LAG                | SELECT id, LAG(took, 2) OVER (PARTITION BY route ORDER BY pt) AS earlier FROM trips
             FLOAT_SUM               | SELECT shop, SUM(kg) AS kg FROM items GROUP BY shop
@@ -69,13 +68,28 @@ class ResultDifferencesTest {
             OVERLAY FAR_YEAR        | SELECT OVERLAY(note PLACING CAST(began AS STRING) FROM 1 FOR took) AS note FROM trips
             NO_ROWS SCALAR_SUBQUERY | SELECT id FROM trips WHERE route = (SELECT shop FROM items)
             LATE_VERSION EVENT_TIME | SELECT t.route FROM taps t JOIN fares FOR SYSTEM_TIME AS OF t.ts f ON f.route = t.route
-            MISSING_RETRACTION      | SELECT took, COUNT(*) AS n FROM (SELECT took, ROW_NUMBER() OVER (PARTITION BY route ORDER BY took) AS r FROM trips) WHERE r = 1 GROUP BY took
-            FALLING_ROW             | SELECT route, MIN(took) AS least FROM trips GROUP BY route ORDER BY least LIMIT 2
             WINDOW_PROCTIME         | SELECT COUNT(*) AS n FROM trips GROUP BY TUMBLE(pt, INTERVAL '1' HOUR)
             """)
     void namesWhatAQueryCanMeet(String expected, String query) {
+        assertDifferences(expected, "", query);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            NO_ROWS                 | SELECT route, COUNT(*) AS n FROM trips GROUP BY ROLLUP (route)
+            UNMATCHED_ROW           | SELECT i.id, j.shop FROM items i LEFT JOIN items j ON j.id = i.id AND j.kg > i.kg
+            MISSING_RETRACTION      | SELECT took, COUNT(*) AS n FROM (SELECT took, ROW_NUMBER() OVER (PARTITION BY route ORDER BY took) AS r FROM trips) WHERE r = 1 GROUP BY took
+            FALLING_ROW             | SELECT route, MIN(took) AS least FROM trips GROUP BY route ORDER BY least LIMIT 2
+            """)
+    void someArePlannedOnlyByFlinksOptimizer(String expected, String query) {
+        assertDifferences("", "", query);
+        assertDifferences(expected, "SET 'millrace.optimizer' = 'flink';", query);
+    }
+
+    private static void assertDifferences(String expected, String settings, String query) {
         List<String> found = ResultDifferences.onFlink(
-                runtime.plan(Script.of("shop.sql", TABLES + "CREATE TABLE outcome AS " + query)), runtime.traits());
+                runtime.plan(Script.of("shop.sql", settings + TABLES + "CREATE TABLE outcome AS " + query)),
+                runtime.traits());
 
         assertThat(found).allMatch(clause -> clause.startsWith("outcome can differ"));
         assertThat(Stream.of(FlinkDifference.values())
