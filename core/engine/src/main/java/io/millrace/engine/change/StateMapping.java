@@ -105,7 +105,7 @@ public final class StateMapping {
                 && newNodes()
                         .allMatch(node -> isExact(node)
                                 && Objects.requireNonNull(matches.get(node)).node() == node
-                                && hasSameCalls(Objects.requireNonNull(matches.get(node)))
+                                && hasSameCalls(node)
                                 && edges(from, node).equals(edges(to, node)));
     }
 
@@ -115,9 +115,22 @@ public final class StateMapping {
                 .toList();
     }
 
-    boolean hasSameCalls(Match match) {
+    /** For a node that has a match. */
+    boolean hasSameCalls(int node) {
+        Match match = Objects.requireNonNull(matches.get(node));
         int oldCalls = from.fingerprints().get(match.node()).exact().calls().size();
-        return match.calls().equals(IntStream.range(0, oldCalls).boxed().toList());
+        return match.calls().equals(IntStream.range(0, oldCalls).boxed().toList()) && hasSameTypes(node);
+    }
+
+    /** False if a sum of a node takes the state of one with another type. */
+    boolean hasSameTypes(int node) {
+        Match match = Objects.requireNonNull(matches.get(node));
+        List<AggregateCall> old = calls(from, match.node());
+        List<AggregateCall> calls = calls(to, node);
+        return IntStream.range(0, match.calls().size())
+                .allMatch(call -> match.calls().get(call) < 0
+                        || calls.get(call).type().getTypeRoot()
+                                == old.get(match.calls().get(call)).type().getTypeRoot());
     }
 
     /** Whether a table gets the same rows from both versions. */
@@ -165,7 +178,9 @@ public final class StateMapping {
         String key = to.graph().keys().get(node);
         return oldNodes()
                 .filter(old -> hashes(from, old, isExact).node().equals(wanted.node()))
-                .filter(old -> successorOf(old) == null && hasSameSplits(old, node))
+                .filter(old -> successorOf(old) == null
+                        && hasSameSplits(old, node)
+                        && (!isExact || hasSamePositions(old, node)))
                 .mapToObj(old -> new Match(
                         old,
                         isExact,
@@ -182,6 +197,18 @@ public final class StateMapping {
     private static Fingerprint.Hashes hashes(GraphVersion version, int node, boolean isExact) {
         Fingerprint fingerprint = version.fingerprints().get(node);
         return isExact ? fingerprint.exact() : fingerprint.loose();
+    }
+
+    /** Two scans of one table have positions of their own, so state fits only behind the same ones. */
+    private boolean hasSamePositions(int old, int node) {
+        return !to.isStateful(node)
+                || to.sources(node).stream()
+                        .map(source -> matches.containsKey(source)
+                                ? matches.get(source).node()
+                                : -1)
+                        .sorted()
+                        .toList()
+                        .equals(from.sources(old));
     }
 
     private boolean hasSameSplits(int old, int node) {
@@ -270,6 +297,19 @@ public final class StateMapping {
         }
     }
 
+    /** Ranks the mappings from one old version: it grows with each operator that takes state, and with each table that keeps its rows. */
+    public long retained() {
+        return newNodes()
+                        .filter(node -> to.isStateful(node) && isMatched(node))
+                        .map(node -> isExact(node) ? 2 : 1)
+                        .sum()
+                + to.graph().sinks().stream()
+                        .map(GraphNode.SinkNode::table)
+                        .mapToInt(table ->
+                                isUnchanged(table) ? 2 : hasSameRows(table) || formerName(table) != null ? 1 : 0)
+                        .sum();
+    }
+
     /** Whether the new version has operators with state. */
     public boolean hasState() {
         return newNodes().anyMatch(to::isStateful);
@@ -299,8 +339,7 @@ public final class StateMapping {
             if (match == null) {
                 empty.add(describe(node));
             } else {
-                List<AggregateCall> calls =
-                        calls(to.plan().node(to.graph().nodes().get(node).planNodeId()));
+                List<AggregateCall> calls = calls(to, node);
                 IntStream.range(0, match.calls().size())
                         .filter(call -> match.calls().get(call) < 0)
                         .mapToObj(call -> calls.get(call).function().displayName())
@@ -310,7 +349,8 @@ public final class StateMapping {
         return empty;
     }
 
-    private static List<AggregateCall> calls(PlanNode node) {
+    private static List<AggregateCall> calls(GraphVersion version, int index) {
+        PlanNode node = version.plan().node(version.graph().nodes().get(index).planNodeId());
         if (node instanceof GroupAggregate aggregate) {
             return aggregate.aggregateCalls();
         } else if (node instanceof WindowAggregate aggregate) {

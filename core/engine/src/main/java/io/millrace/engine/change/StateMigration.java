@@ -288,10 +288,10 @@ public final class StateMigration implements StateCopy.Renaming {
             copy.writeUTF(move == null ? split : move.split(split));
         }
         copyBytes(StateParts.INSTANCE_HEADER_BYTES, part, copy);
-        boolean isSame = mapping.hasSameCalls(successor.getValue());
+        boolean isSame = mapping.hasSameCalls(successor.getKey());
         if (PartKinds.isCounting(kind)) {
             byte[] leftOut = LengthPrefixed.read(part);
-            LengthPrefixed.write(keepsCount ? leftOut : new byte[0], copy);
+            LengthPrefixed.write(keepsCount && mapping.hasSameTypes(successor.getKey()) ? leftOut : new byte[0], copy);
         }
         List<Integer> calls = successor.getValue().calls();
         long diskBytes = 0;

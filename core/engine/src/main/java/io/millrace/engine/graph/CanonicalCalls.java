@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.BooleanType;
+import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
@@ -49,6 +50,23 @@ final class CanonicalCalls {
                             && operand.type().copy(true).equals(call.type().copy(true))
                     ? withoutIdleCasts(operand)
                     : value;
+        }
+        return value;
+    }
+
+    /** Also without the casts that keep the value and the scale of every exact number. */
+    static Expression withoutWidening(Expression given) {
+        Expression value = withoutIdleCasts(given);
+        if (value instanceof Call call && call.calls("CAST")) {
+            LogicalType from = call.operands().get(0).type();
+            LogicalType to = call.type();
+            if (from.is(LogicalTypeFamily.EXACT_NUMERIC)
+                    && to.is(LogicalTypeFamily.EXACT_NUMERIC)
+                    && LogicalTypeChecks.getScale(from) == LogicalTypeChecks.getScale(to)
+                    && LogicalTypeChecks.getPrecision(from)
+                            <= LogicalTypeChecks.getPrecision(to) - (to instanceof DecimalType ? 0 : 1)) {
+                return withoutWidening(call.operands().get(0));
+            }
         }
         return value;
     }

@@ -2,11 +2,13 @@ package io.millrace.engine.graph;
 
 import io.millrace.plan.ChangelogNormalize;
 import io.millrace.plan.Deduplicate;
+import io.millrace.plan.GlobalGroupAggregate;
 import io.millrace.plan.NodeHeader;
 import io.millrace.plan.Rank;
 import io.millrace.plan.Recursion;
 import io.millrace.plan.WorkingTable;
 import io.millrace.plan.expression.Call;
+import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.spec.AggregateCall;
@@ -20,6 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.apache.flink.table.connector.ChangelogMode;
@@ -30,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * Writes a part of a plan as text, without node ids, aliases, comments, credentials and tuning. It walks all components of records, so a
  * property that is added to a node counts without a change here.
  */
-final class CanonicalText {
+public final class CanonicalText {
     private final String userCode;
     private final IntFunction<String> columns;
 
@@ -38,17 +41,20 @@ final class CanonicalText {
      * @param userCode identifies the jars and classes of user-defined functions
      * @param columns the text for a reference to an input column
      */
-    CanonicalText(String userCode, IntFunction<String> columns) {
+    public CanonicalText(String userCode, IntFunction<String> columns) {
         this.userCode = userCode;
         this.columns = columns;
     }
 
-    String of(@Nullable Object value) {
+    public String of(@Nullable Object value) {
         if (value instanceof InputReference reference) {
             return "$" + columns.apply(reference.index());
         } else if (value instanceof Call call) {
             return new CanonicalCalls(this).of(call);
-        } else if (value instanceof ChangelogNormalize || value instanceof Rank || value instanceof Deduplicate) {
+        } else if (value instanceof ChangelogNormalize
+                || value instanceof Rank
+                || value instanceof Deduplicate
+                || value instanceof GlobalGroupAggregate) {
             return ofComponents(
                     (Record) value,
                     Set.of("generateUpdateBefore", "deletesFirst")); // these change their output, not their state
@@ -75,7 +81,6 @@ final class CanonicalText {
 
     private String ofHeader(NodeHeader header) {
         return of(List.of(
-                header.type(),
                 header.outputType().getChildren(),
                 header.inputs().stream().map(Input::distribution).toList(),
                 OptionMeaning.ofNode(header.configuration()),
@@ -105,7 +110,7 @@ final class CanonicalText {
     }
 
     /** The components of a record, except for some. */
-    String ofComponents(Record parts, Set<String> except) {
+    public String ofComponents(Record parts, Set<String> except) {
         List<String> texts = new ArrayList<>();
         for (RecordComponent component : parts.getClass().getRecordComponents()) {
             try {
@@ -117,5 +122,12 @@ final class CanonicalText {
             }
         }
         return parts.getClass().getSimpleName() + texts;
+    }
+
+    /** The tests that a condition requires, in no order. */
+    public Set<String> ofConjuncts(Expression condition) {
+        return CanonicalCalls.conjuncts(condition).stream()
+                .map(this::of)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

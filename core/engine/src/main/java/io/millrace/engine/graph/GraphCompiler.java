@@ -114,7 +114,7 @@ public final class GraphCompiler implements AutoCloseable {
     }
 
     /** The kinds of rows that a table gives; of one that is not native it does not matter. */
-    private Set<RowKind> rowKinds(TableSourceScan scan) {
+    public Set<RowKind> rowKinds(TableSourceScan scan) {
         try {
             return connectors.sourceRowKinds(Tables.definition(scan.source().table()));
         } catch (NotNativeException e) {

@@ -29,7 +29,7 @@ public final class OptionMeaning {
 
     private static final Pattern SETTING_WITH_MEANING = Pattern.compile(
             "table\\.local-time-zone|pipeline\\.global-job-parameters|millrace\\.on-overflow"
-                    + "|millrace\\.recursion\\.max-iterations|millrace\\.internal\\.(structured-keys|decorrelated-by-flink|retain-results|check-rising-rows)"
+                    + "|millrace\\.recursion\\.max-iterations|millrace\\.internal\\.(structured-keys|retain-results)"
                     + "|table\\.exec\\.(?!async|mini-batch|rank\\.topn-cache-size|resource|source\\.idle-timeout|uid).*");
 
     private OptionMeaning() {}
@@ -48,7 +48,7 @@ public final class OptionMeaning {
     }
 
     /** The same without the brokers' address: a Kafka source recognizes its topics by their ids. */
-    static SortedMap<String, String> ofSource(Map<String, String> options) {
+    public static SortedMap<String, String> ofSource(Map<String, String> options) {
         return select(of(options), key -> !key.equals(BROKERS));
     }
 

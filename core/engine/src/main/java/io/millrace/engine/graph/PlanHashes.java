@@ -41,7 +41,9 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,9 @@ final class PlanHashes {
 
     /** By the same nodes: the names that count in place of those in the plan. */
     private final Map<Integer, Map<String, String>> renamedColumns = new HashMap<>();
+
+    /** By the hash of a cast that only adds digits to an exact number: that of the number. */
+    private final Map<String, String> unwidened = new HashMap<>();
 
     /** @param own what the node's operators compute */
     private record Result(String own, String rows, List<String> columns, List<String> calls) {
@@ -173,7 +178,9 @@ final class PlanHashes {
             Result input = inputs.get(0);
             String watermark = isExact ? text(assigner.watermark(), input.columns()::get) : "";
             return passedOn(hash(input.rows(), input.columns().get(assigner.rowtimeFieldIndex()), watermark), input);
-        } else if (node instanceof MiniBatchAssigner || node instanceof DropUpdateBefore) {
+        } else if (node instanceof MiniBatchAssigner
+                || node instanceof DropUpdateBefore
+                || (node instanceof Union && inputs.size() == 1)) {
             return passedOn(inputs.get(0).rows(), inputs.get(0));
         } else if (node instanceof Union) {
             String rows = hash("union", inputs.stream().map(Result::rows).toList());
@@ -318,11 +325,21 @@ final class PlanHashes {
                                 .condition(calc.condition()));
         List<String> columns = calc.projection().stream()
                 .map(CanonicalCalls::withoutIdleCasts)
-                .map(expression -> expression instanceof InputReference reference
-                        ? input.columns().get(reference.index())
-                        : hash(text(expression, input.columns()::get)))
+                .map(expression -> column(expression, input))
                 .toList();
+        for (int i = 0; i < columns.size(); i++) {
+            Expression number = CanonicalCalls.withoutWidening(calc.projection().get(i));
+            if (!number.equals(CanonicalCalls.withoutIdleCasts(calc.projection().get(i)))) {
+                unwidened.put(columns.get(i), column(number, input));
+            }
+        }
         return new Result(hash(rows, columns), rows, columns);
+    }
+
+    private String column(Expression value, Result input) {
+        return value instanceof InputReference reference
+                ? input.columns().get(reference.index())
+                : hash(text(value, input.columns()::get));
     }
 
     /** Whether it emits rows before updates changes its output, not its state. */
@@ -375,13 +392,7 @@ final class PlanHashes {
     private Result ofCalls(
             String groups, List<String> keys, List<AggregateCall> calls, List<Boolean> retractions, Result input) {
         List<String> single = IntStream.range(0, calls.size())
-                .mapToObj(i -> hash(
-                        byPosition.ofComponents(calls.get(i), Set.of("name", "arguments", "filterArgument")),
-                        select(input, calls.get(i).arguments()),
-                        calls.get(i).hasFilter()
-                                ? input.columns().get(calls.get(i).filterArgument())
-                                : null,
-                        retractions.get(i)))
+                .mapToObj(i -> ofAccumulator(calls.get(i), retractions.get(i), input))
                 .toList();
         // DISTINCT calls share their sets of values, whose layout also depends on the filters of other calls.
         boolean hasFilters = calls.stream().anyMatch(call -> call.distinct() && call.hasFilter());
@@ -392,10 +403,29 @@ final class PlanHashes {
         List<String> hashes = IntStream.range(0, calls.size())
                 .mapToObj(i -> calls.get(i).distinct() ? hash(single.get(i), sharing) : single.get(i))
                 .toList();
-        List<String> columns = Stream.concat(keys.stream(), single.stream())
+        Stream<String> values = IntStream.range(0, calls.size())
+                .mapToObj(i -> hash(single.get(i), calls.get(i).type().copy(true)));
+        List<String> columns = Stream.concat(keys.stream(), values)
                 .map(column -> hash(groups, column))
                 .toList();
         return new Result(groups, groups, columns, hashes);
+    }
+
+    /** An exact sum is kept with all its digits, so its state can be converted to that of another type with the same scale. */
+    private String ofAccumulator(AggregateCall call, boolean retracts, Result input) {
+        boolean isExactSum = call.isBuiltIn("SUM", "$SUM0")
+                && !call.distinct()
+                && call.type().is(LogicalTypeFamily.EXACT_NUMERIC);
+        return hash(
+                byPosition.ofComponents(call, Set.of("name", "arguments", "filterArgument", "type")),
+                isExactSum
+                        ? LogicalTypeChecks.getScale(call.type())
+                        : call.type().copy(true),
+                select(input, call.arguments()).stream()
+                        .map(column -> isExactSum ? unwidened.getOrDefault(column, column) : column)
+                        .toList(),
+                call.hasFilter() ? input.columns().get(call.filterArgument()) : null,
+                retracts);
     }
 
     private static List<String> select(Result input, List<Integer> columns) {

@@ -198,4 +198,14 @@ abstract class Accumulators implements AutoCloseable {
     static int sign(byte @Nullable [] rowKinds, int row) {
         return rowKinds == null ? 1 : 1 - ((rowKinds[row] & 1) << 1);
     }
+
+    /** {@link #snapshot} in the layout of an unused instance for the same call, which has room for these slots. */
+    void snapshotAs(Accumulators layout, int slotLimit, DataOutput out) throws IOException {
+        snapshot(slotLimit, out);
+    }
+
+    /** {@link #write} in the layout of this instance, or of an unused one for the same call. */
+    void writeAs(Accumulators layout, int[] slots, int count, RecordWriter[] records) {
+        write(slots, count, records);
+    }
 }

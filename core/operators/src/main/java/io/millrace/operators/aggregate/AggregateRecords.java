@@ -78,7 +78,7 @@ public final class AggregateRecords {
             if (source < 0) {
                 layout.accumulators[i].write(new int[count], count, records);
             } else {
-                accumulators[source].write(slots, count, records);
+                accumulators[source].writeAs(layout.accumulators[i], slots, count, records);
             }
         }
         for (int set = 0; set < layout.distinct.length; set++) {

@@ -487,7 +487,7 @@ public final class AggregateState implements AutoCloseable {
         for (int i = 0; i < other.accumulators.length; i++) {
             int old = i == other.plan.countStar() ? plan.countStar() : oldCalls.get(i);
             keepsDistinct |= old >= 0 && other.calls.get(i).distinctSet() >= 0;
-            (old < 0 ? other.accumulators[i] : accumulators[old]).snapshot(slotLimit, out);
+            (old < 0 ? other.accumulators[i] : accumulators[old]).snapshotAs(other.accumulators[i], slotLimit, out);
         }
         for (int set = 0; set < other.distinctValues.length; set++) {
             if (keepsDistinct && distinctValues[set].getClass() != other.distinctValues[set].getClass()) {

@@ -155,7 +155,8 @@ final class DecimalSumAccumulators extends SumAccumulators {
         return BigInteger.valueOf(highs[slot]).shiftLeft(Long.SIZE).add(lows[slot] < 0 ? low.add(TWO_TO_64) : low);
     }
 
-    private BigInteger exact(int slot) {
+    @Override
+    BigInteger exact(int slot) {
         return withoutExcess(slot).add(excess(slot).toBigInteger());
     }
 

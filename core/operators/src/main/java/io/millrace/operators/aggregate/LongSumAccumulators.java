@@ -108,7 +108,8 @@ final class LongSumAccumulators extends SumAccumulators {
         return result;
     }
 
-    private BigInteger exact(int slot) {
+    @Override
+    BigInteger exact(int slot) {
         return excess(slot).toBigInteger().add(BigInteger.valueOf(sum(slot)));
     }
 

@@ -9,6 +9,7 @@ import io.millrace.state.RowCodec;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.util.Arrays;
 import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -211,5 +212,41 @@ abstract class SumAccumulators extends Accumulators {
             }
         });
         merge(columns, slots, count);
+    }
+
+    /** The unscaled value of a sum of exact numbers. */
+    BigInteger exact(int slot) {
+        throw new IllegalStateException("Only exact sums change their type");
+    }
+
+    @Override
+    final void snapshotAs(Accumulators layout, int slotLimit, DataOutput out) throws IOException {
+        (hasLayoutOf(layout) ? this : copyTo((SumAccumulators) layout, slotsBelow(slotLimit), slotLimit))
+                .snapshot(slotLimit, out);
+    }
+
+    @Override
+    final void writeAs(Accumulators layout, int[] slots, int count, RecordWriter[] records) {
+        if (hasLayoutOf(layout)) {
+            write(slots, count, records);
+        } else {
+            copyTo((SumAccumulators) layout, slots, count).write(slotsBelow(count), count, records);
+        }
+    }
+
+    private boolean hasLayoutOf(Accumulators other) {
+        return accumulatorTypes()[0].getTypeRoot() == other.accumulatorTypes()[0].getTypeRoot();
+    }
+
+    /** Gives the first slots of sums with another type and the same scale the values of some of these. */
+    private SumAccumulators copyTo(SumAccumulators other, int[] slots, int count) {
+        other.groups.ensureCapacity(count);
+        other.ensureCapacity(count);
+        for (int i = 0; i < count; i++) {
+            other.reset(i);
+            other.addRemainder(i, ExactSum.of(exact(slots[i])));
+            other.groups.set(i, other.countWord, groups.get(slots[i], countWord));
+        }
+        return other;
     }
 }

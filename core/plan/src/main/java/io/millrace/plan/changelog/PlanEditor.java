@@ -102,7 +102,7 @@ final class PlanEditor {
         requireUpdateBefore(source(node, input));
     }
 
-    private void requireUpdateBefore(int id) {
+    void requireUpdateBefore(int id) {
         PlanNode node = node(id);
         if (changes.of(id).updateBefore()) {
             return;

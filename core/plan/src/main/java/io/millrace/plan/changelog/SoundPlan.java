@@ -119,6 +119,18 @@ public final class SoundPlan {
         return Recursions.asNodes(RankUpsertKeys.honored(ScalarSubqueries.leftToWhoAsks(GrandTotals.aside(sound))));
     }
 
+    /** A plan in which these nodes emit the row before each update. */
+    public static Plan withUpdateBefore(
+            Plan plan,
+            Set<Integer> nodes,
+            Function<TableSourceScan, Set<RowKind>> sources,
+            Map<String, String> settings) {
+        PlanEditor editor = new PlanEditor(plan, sources, settings);
+        plan.nodes().forEach(editor.changes()::add);
+        nodes.forEach(editor::requireUpdateBefore);
+        return editor.toPlan();
+    }
+
     public Plan plan() {
         return plan.toPlan();
     }

@@ -3,6 +3,7 @@ package io.millrace.app.pipeline;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannedTable;
 import io.millrace.planner.Script;
+import io.millrace.planner.SqlDialect;
 import io.millrace.planner.SqlStatement;
 import java.util.HashMap;
 import java.util.List;
@@ -14,9 +15,10 @@ import java.util.stream.Collectors;
 
 /** The statements of a script that declare the served tables it reads. They change with the writers of those tables. */
 public final class InputDeclarations {
-    /** Quoted text, or an operator whose two characters the stored SQL has as two tokens. */
-    private static final Pattern SPLIT_OPERATOR =
-            Pattern.compile("('[^']*+'|`[^`]*+`|\"[^\"]*+\")|< >|[<>!] =|= >|\\| \\|");
+    /** Quoted text, or an operator, number or prefixed string of Flink's dialect that the stored SQL has as several tokens. */
+    private static final Pattern SPLIT = Pattern.compile(
+            "('[^']*+'|`[^`]*+`)|< >|[<>!] =|= >|\\| \\|"
+                    + "|(?<![\\w$])(?:\\d+ \\.(?: \\d+)?|\\. \\d+|\\d+)(?:[eE] [+-] \\d+)?|(?<![\\w$])(?:[xXnN]|[uU] &|_UTF\\w+) (?=')");
 
     private InputDeclarations() {}
 
@@ -26,10 +28,15 @@ public final class InputDeclarations {
                 ";\n", replaced(script, inputs(script).stream().collect(Collectors.toMap(name -> name, name -> name))));
     }
 
-    /** The SQL of a script with the declarations of another one. It is made from tokens, so it lacks hints, for example. */
+    /** The SQL of a script with the declarations of another one. It is made from tokens. */
     public static String sqlWithThoseOf(PlannedScript script, PlannedScript other) {
-        return SPLIT_OPERATOR
-                .matcher(String.join(";\n", replaced(script, of(other))))
+        return replaced(script, of(other)).stream()
+                .map(words -> words.startsWith(SqlDialect.MARK) ? words : rejoined(words))
+                .collect(Collectors.joining(";\n"));
+    }
+
+    private static String rejoined(String words) {
+        return SPLIT.matcher(words)
                 .replaceAll(match -> Matcher.quoteReplacement(
                         match.group(1) != null ? match.group() : match.group().replace(" ", "")));
     }

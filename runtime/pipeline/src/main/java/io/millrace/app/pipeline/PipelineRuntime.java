@@ -31,6 +31,7 @@ public final class PipelineRuntime implements AutoCloseable {
     private final String bootstrapServers;
     private final TableTraits traits;
     private final PipelineStarter starter;
+    private final GraftedPlans grafts;
 
     private PipelineRuntime(UserLibraries libraries, String bootstrapServers, Terminal terminal, boolean isOnline) {
         this.libraries = libraries;
@@ -41,6 +42,7 @@ public final class PipelineRuntime implements AutoCloseable {
         this.traits = new TableTraits(libraries.classLoader());
         this.starter = new PipelineStarter(
                 ConnectorSet.create(libraries.classLoader()), traits, libraries.classLoader(), terminal);
+        this.grafts = new GraftedPlans(this, starter);
     }
 
     private static PlannerOptions plannerOptions(UserLibraries libraries) {
@@ -93,6 +95,10 @@ public final class PipelineRuntime implements AutoCloseable {
     /** Plans a script, or takes its plan from the cache. */
     public PlannedScript plan(Script script) {
         return functionJars.withCode(script, Planner.plan(script, plannerOptions));
+    }
+
+    public GraftedPlans grafts() {
+        return grafts;
     }
 
     public FunctionJars functionJars() {

@@ -73,10 +73,15 @@ public final class PipelineStarter {
 
     /** What the native engine makes of every node of a script's plan. */
     public List<NodeCoverage> coverage(PlannedScript script) {
+        return compiled(script).coverage();
+    }
+
+    /** Closed, so it only tells what the engine makes of the plan. */
+    GraphCompiler compiled(PlannedScript script) {
         FunctionClasses functions = functions(script);
         Plan plan = PlanReader.read(StoredPlan.withNullableKeys(script), functions.classLoader());
         try (GraphCompiler compiler = prepare(script, plan, functions)) {
-            return compiler.coverage();
+            return compiler;
         }
     }
 

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -53,6 +54,7 @@ public final class PipelineStates {
     private final Map<String, PipelineVersions> assumed = new HashMap<>();
 
     private volatile StateMirror mirror = StateMirror.NONE;
+    private volatile BiFunction<String, PlannedScript, PlannedScript> edits = (pipeline, script) -> script;
     /** By state folder, those that no pipeline has taken yet. */
     private final Map<Path, Follower> followers = new ConcurrentHashMap<>();
 
@@ -81,6 +83,11 @@ public final class PipelineStates {
     /** Has the pipelines that start from now on deliver only what the mirror has recorded. */
     public void mirrorTo(StateMirror newMirror) {
         mirror = newMirror;
+    }
+
+    /** Has edits keep the nodes of plans that Flink's optimizer has made. */
+    public void graftWith(GraftedPlans grafts) {
+        edits = new GraftSources(this, grafts)::version;
     }
 
     /** The same states as if a pipeline had these versions. Its versions cannot be changed through it. */
@@ -180,7 +187,7 @@ public final class PipelineStates {
 
     /**
      * The version that a script stands for. That is the stored plan of the same SQL, however this release would plan it, unless the
-     * script corrects that plan: then it is a new version, as after an edit.
+     * script corrects that plan: then it is a new version, as after an edit. A new version may {@linkplain #graftWith take stored nodes}.
      */
     public PlannedScript withStoredPlan(String pipeline, PlannedScript script) {
         return withStoredPlan(pipeline, script, stored -> PlanFaults.correctedBy(stored, script)
@@ -206,7 +213,7 @@ public final class PipelineStates {
                 .filter(kept -> kept.isFor(script) && isUsable.test(kept.script()))
                 .map(kept -> kept.in(script))
                 .findFirst()
-                .orElse(script);
+                .orElseGet(() -> edits.apply(pipeline, script));
     }
 
     private Optional<StoredPlan> kept(String pipeline, String id) {

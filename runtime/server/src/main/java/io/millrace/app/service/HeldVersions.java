@@ -68,13 +68,13 @@ final class HeldVersions {
             String before = InputDeclarations.sqlWithThoseOf(held, held);
             String after = InputDeclarations.sqlWithThoseOf(held, ofFile);
             // The stored SQL is used only if it still gives the stored plan.
-            return after.equals(before) || !states.computeTheSame(plan(before), held) ? held : plan(after);
+            return after.equals(before) || !states.computeTheSame(plan(held, before), held) ? held : plan(held, after);
         } catch (MillraceException e) {
             return held; // it needs a column that is gone, which its run reports
         }
     }
 
-    private PlannedScript plan(String sql) {
-        return runtime.plan(Script.of("the version that was rolled back to", sql));
+    private PlannedScript plan(PlannedScript held, String sql) {
+        return runtime.grafts().after(held, runtime.plan(Script.of("the version that was rolled back to", sql)));
     }
 }

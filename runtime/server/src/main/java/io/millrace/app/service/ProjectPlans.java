@@ -48,6 +48,9 @@ final class ProjectPlans implements ProjectPlanner.Placement {
         this.runtime = runtime;
         this.project = project;
         this.planner = plannerOf(new ProjectCatalog(List.of(), Map.of(), ProjectCatalog.Options.DEFAULT));
+        if (project.engine() != EngineChoice.FLINK) {
+            project.states().graftWith(runtime.grafts());
+        }
     }
 
     /** @param remote the paths of the files that are deployed to clusters */

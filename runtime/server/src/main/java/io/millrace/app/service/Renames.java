@@ -178,7 +178,10 @@ final class Renames {
                 .orElse(null);
         try {
             PlannedScript script = writer == null ? null : plans.plan(writer.name());
-            return script != null && computesTheSame(table, script) && table.canBeCopied(context.history());
+            return writer != null
+                    && script != null
+                    && computesTheSame(table, context.project().states().withStoredPlan(writer.name(), script))
+                    && table.canBeCopied(context.history());
         } catch (MillraceException e) {
             return false; // its own supervisor reports it
         }
