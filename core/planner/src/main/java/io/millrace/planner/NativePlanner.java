@@ -11,6 +11,7 @@ import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanWriter;
 import io.millrace.planner.collect.CollectTableFactory;
+import io.millrace.planner.faults.FormerFaults;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.PlanBuilder;
 import io.millrace.rewrite.Rewrites;
@@ -85,7 +86,9 @@ public final class NativePlanner {
             Predicate<ObjectIdentifier> isMaintained,
             BiConsumer<String, LogicalPlan> stages) {
         PlanBuilder plan = newPlan(environment);
-        return Optimizer.optimize(plan.build(inserts, isMaintained), plan.context(), stages);
+        LogicalPlan written = plan.build(inserts, isMaintained);
+        FormerFaults.in(written).forEach(fault -> AppliedCorrections.add(environment.getConfig(), fault));
+        return Optimizer.optimize(written, plan.context(), stages);
     }
 
     /** The answer to {@code EXPLAIN}. */
