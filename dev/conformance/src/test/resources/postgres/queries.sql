@@ -156,3 +156,15 @@ SELECT count(*) FROM t r1 WHERE n > 5000 GROUP BY GROUPING SETS ((), ())
 -- Correlated windows and limits
 SELECT id, x.t, x.n FROM u r1, LATERAL (SELECT t, row_number() OVER (ORDER BY t) AS n FROM unnest(tags) t) x -- view only
 SELECT r1.id, (SELECT 1 FROM u s WHERE s.k = r1.id LIMIT 1) AS has FROM t r1
+SELECT k, (SELECT count(*) FROM u WHERE u.n < max(t.n)) FROM t GROUP BY k -- view only
+SELECT (SELECT max((SELECT u.n FROM u WHERE u.id = t.id))) FROM t -- view only
+SELECT k IN (SELECT n FROM u) AS found, count(*) FROM t GROUP BY k IN (SELECT n FROM u) -- view only
+SELECT id, n = ALL (SELECT n FROM u WHERE u.k = t.k) AS a, (k, n) < ANY (SELECT k, n FROM e) AS b, name LIKE ANY (SELECT name || '%' FROM u WHERE k = 1) AS c FROM t -- view only
+SELECT id, k FROM t ORDER BY k FETCH FIRST 2 ROWS WITH TIES -- view only
+SELECT k, flag, count(*) FROM t GROUP BY DISTINCT ROLLUP (k, flag), ROLLUP (k) -- view only
+SELECT a, b, count(*) FROM (SELECT k AS a, k AS b FROM t) x GROUP BY GROUPING SETS (a, b) -- view only
+SELECT id, row_number() OVER (PARTITION BY k), lag(n, k, -1) OVER (PARTITION BY k) FROM (SELECT * FROM t ORDER BY k, id DESC) x -- view only
+SELECT name FROM (SELECT * FROM t ORDER BY id DESC) x WHERE k > 1 LIMIT 3 -- view only
+SELECT k, percentile_disc(ARRAY[0.25, 0.5]) WITHIN GROUP (ORDER BY n), float8(count(*)), float4(k), int2(k), int4(k), int8(k), text(k) FROM t GROUP BY k -- view only
+SELECT id, unnest(tags), rank() OVER (ORDER BY k), (k, n) IS DISTINCT FROM (1, NULL) AS differs FROM t -- view only
+WITH RECURSIVE a AS (SELECT k FROM b), b AS (SELECT k FROM t) SELECT k FROM a -- view only

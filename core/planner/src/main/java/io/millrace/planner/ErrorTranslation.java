@@ -61,6 +61,9 @@ final class ErrorTranslation {
         if (failure instanceof SqlError known) {
             return known;
         } else if (failure instanceof PlanningException refusal) {
+            if (refusal.place().map(place -> place.error(refusal)).orElse(null) instanceof SqlError placed) {
+                return placed;
+            }
             return refused(refusal, statement);
         }
         List<String> messages = messages(failure);

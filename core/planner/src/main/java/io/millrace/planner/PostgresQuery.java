@@ -62,8 +62,11 @@ final class PostgresQuery {
     }
 
     BoundQuery bind(FlinkCatalog.Resolved names, PlanBuilder plan) {
-        return PostgresStatements.placed(
-                statement, () -> new Binder(new FlinkCatalog(session, names, plan)).bind(syntax));
+        return PostgresStatements.placed(statement, () -> new Binder(
+                        new FlinkCatalog(session, names, plan),
+                        span -> cause -> PostgresStatements.error(
+                                statement.source(), span.error(String.valueOf(cause.getMessage()), cause.hint())))
+                .bind(syntax));
     }
 
     BoundQuery bind(PlanBuilder plan) {

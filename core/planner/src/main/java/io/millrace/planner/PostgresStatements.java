@@ -126,7 +126,7 @@ final class PostgresStatements {
         try {
             Statement parsed = StatementParser.parse(Lexer.statement(statement.text(), 0));
             if (parsed instanceof Statement.WithQuery query) {
-                var unused = new Binder(FlinkCatalog.of(session.get())).bind(query);
+                var unused = new Binder(FlinkCatalog.of(session.get()), span -> cause -> cause).bind(query);
             }
             return !(parsed instanceof Statement.Words || parsed instanceof Statement.CreateFunction)
                     && !translator().translate(parsed).isEmpty();

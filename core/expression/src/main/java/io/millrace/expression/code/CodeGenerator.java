@@ -168,7 +168,9 @@ public final class CodeGenerator {
     private Code literal(Literal literal) {
         LogicalType type = literal.type();
         if (literal.value() == null) {
-            return new Code(Forms.defaultValue(type), Code.ALWAYS, type, literal);
+            // The cast lets code compile that calls a method of the value, though it never runs.
+            return new Code(
+                    "((" + Forms.javaType(type) + ") " + Forms.defaultValue(type) + ")", Code.ALWAYS, type, literal);
         }
         return new Code(Literals.term(literal, this), Code.NEVER, type, literal);
     }

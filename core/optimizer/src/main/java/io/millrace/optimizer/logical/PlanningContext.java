@@ -1,6 +1,8 @@
 package io.millrace.optimizer.logical;
 
 import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.without;
+import static java.util.Objects.requireNonNull;
 
 import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.expression.Expression;
@@ -9,7 +11,10 @@ import io.millrace.plan.expression.Literal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.table.types.logical.LogicalType;
 
@@ -20,6 +25,8 @@ public final class PlanningContext {
     private final Effects effects = new Effects();
     private final Map<Expression, Optional<Literal>> constants = new HashMap<>();
     private int columns;
+    /** By the first id of each run of columns that one place defines. */
+    private final NavigableMap<Integer, Optional<Place>> places = new TreeMap<>(Map.of(0, Optional.empty()));
 
     public PlanningContext(ReadableConfig settings, ConstantEvaluator evaluator) {
         this.settings = settings;
@@ -67,5 +74,26 @@ public final class PlanningContext {
         Assignment created = assign("$f" + (available.size() + added.size()), value);
         added.add(created);
         return created.column();
+    }
+
+    /** Runs a step of a front end. The columns that it creates, and so the nodes that define them, have this place. */
+    public <T> T at(Place place, Supplier<T> step) {
+        Optional<Place> outer = places.lastEntry().getValue();
+        places.put(columns, Optional.of(place));
+        try {
+            return step.get();
+        } finally {
+            places.put(columns, outer);
+        }
+    }
+
+    /** Empty for a node of a pass or of Flink's dialect, whose trees have no positions. A join has the place of its right input. */
+    public Optional<Place> placeOf(LogicalNode node) {
+        List<Column> own = node.inputs().isEmpty()
+                ? node.columns()
+                : without(node.columns(), node.inputs().get(0).columns());
+        return own.stream()
+                .flatMap(column -> requireNonNull(places.floorEntry(column.id())).getValue().stream())
+                .findFirst();
     }
 }

@@ -39,6 +39,7 @@ public final class PlanningException extends RuntimeException {
 
     private final Clause clause;
     private final String hint;
+    private transient @Nullable Place place;
     private final @Nullable String column;
 
     public PlanningException(Clause clause, String reason, String hint) {
@@ -63,5 +64,30 @@ public final class PlanningException extends RuntimeException {
 
     public Optional<String> column() {
         return Optional.ofNullable(column);
+    }
+
+    /** Where it is known; otherwise the error is shown at a keyword of its clause. */
+    public Optional<Place> place() {
+        return Optional.ofNullable(place);
+    }
+
+    /** Gives it the place of the topmost node of a tree that has its clause, unless it has one. */
+    public PlanningException in(LogicalNode tree, PlanningContext context) {
+        boolean hasClause =
+                switch (clause) {
+                    case OVER -> tree instanceof WindowNode;
+                    case TIME_WINDOW -> tree instanceof TimeWindowNode;
+                    case MATCH -> tree instanceof MatchNode;
+                    case TABLE_FUNCTION -> tree instanceof TableFunctionNode;
+                    case JOIN -> tree instanceof JoinNode;
+                    case TEMPORAL_JOIN -> tree instanceof TemporalJoinNode || tree instanceof LookupJoinNode;
+                    default -> clause == Clause.SUBQUERY;
+                };
+        if (place == null && hasClause) {
+            place = context.placeOf(tree).orElse(null);
+        } else if (place == null && tree.inputs().size() == 1) {
+            return in(tree.inputs().get(0), context);
+        }
+        return this;
     }
 }

@@ -101,9 +101,10 @@ final class DomainPushdown {
                     List.of(input.node, local.inputs().get(1).bottomUp(each -> each.rewrite(binding)))));
         }
         throw new PlanningException(
-                PlanningException.Clause.SUBQUERY,
-                "The input of a recursion, a time window, a pattern or a temporal join cannot refer to an outer query",
-                "Compute it for all rows in a view, and compare with the outer column afterwards.");
+                        PlanningException.Clause.SUBQUERY,
+                        "The input of a recursion, a time window, a pattern or a temporal join cannot refer to an outer query",
+                        "Compute it for all rows in a view, and compare with the outer column afterwards.")
+                .in(local, context);
     }
 
     private boolean isCorrelated(LogicalNode tree) {

@@ -21,6 +21,7 @@ import io.millrace.optimizer.logical.LookupJoinNode;
 import io.millrace.optimizer.logical.MatchNode;
 import io.millrace.optimizer.logical.OrdinalsNode;
 import io.millrace.optimizer.logical.PlanningContext;
+import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.optimizer.logical.ProcessFunctionNode;
 import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.RecursionNode;
@@ -83,8 +84,12 @@ public final class Lowering {
 
     /** A caller may try several goals: only the operators that reach a sink become part of the plan. */
     RowStream lower(LogicalNode node, Goal goal) {
-        return lowered.computeIfAbsent(node, key -> new EnumMap<>(Goal.class))
-                .computeIfAbsent(goal, key -> choose(node, goal));
+        try {
+            return lowered.computeIfAbsent(node, key -> new EnumMap<>(Goal.class))
+                    .computeIfAbsent(goal, key -> choose(node, goal));
+        } catch (PlanningException e) {
+            throw e.in(node, context);
+        }
     }
 
     /** Those that a table takes if a function's rows go straight to it. */

@@ -380,6 +380,13 @@ final class Aggregates {
                             + ", one value to order by, and no window",
                     null);
         }
+        if (!arguments.isEmpty() && arguments.get(0).value() instanceof List<?> fractions && !fractions.isEmpty()) {
+            Type type = arguments.get(0).type().element();
+            List<Value> results = fractions.stream()
+                    .map(each -> withinGroup(name, List.of(Literals.of(each, type))))
+                    .toList();
+            return BuiltIns.onlyIf(BuiltIns.test("IS NOT NULL", results.get(0)), casts.array(results));
+        }
         Block.Order key = order.get(0);
         boolean isContinuous = name.equals("percentile_cont");
         Value value = isContinuous ? casts.implicit(key.value(), Kind.FLOAT8) : key.value();

@@ -3,14 +3,17 @@ package io.millrace.planner.postgres;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.zip;
 
+import io.millrace.optimizer.logical.Place;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.syntax.Query;
+import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.syntax.Statement;
 import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,8 +25,9 @@ public final class Binder {
     private final Binding binding;
     private final QueryBinder queries;
 
-    public Binder(Catalog catalog) {
-        this.binding = new Binding(catalog, catalog.zone());
+    /** @param places for the errors of the optimizer */
+    public Binder(Catalog catalog, Function<Span, Place> places) {
+        this.binding = new Binding(catalog, catalog.zone(), places);
         this.queries = new QueryBinder(binding, Scope.EMPTY);
     }
 

@@ -10,6 +10,7 @@ import static io.millrace.optimizer.logical.Scalars.readsAny;
 
 import io.millrace.data.NearestName;
 import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.Place;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,7 @@ final class Binding {
     private final Map<Integer, Rows.Subquery> subqueries = new HashMap<>();
 
     private final Map<Span, Integer> recursions = new HashMap<>();
+    private final Function<Span, Place> places;
     private boolean movesColumns;
 
     /** A call of a function that is written in Flink's dialect. */
@@ -64,7 +67,13 @@ final class Binding {
     /** The types of the calls so far, if the statement is only described; null if it is planned. */
     private @Nullable Map<Span, QueryDescription.Call> calls;
 
+    /** For expressions and descriptions, which are not planned. */
     Binding(Catalog catalog, ZoneId zone) {
+        this(catalog, zone, span -> cause -> cause);
+    }
+
+    Binding(Catalog catalog, ZoneId zone, Function<Span, Place> places) {
+        this.places = places;
         this.catalog = catalog;
         this.context = catalog.context();
         this.casts = new Casts(zone);
@@ -74,7 +83,7 @@ final class Binding {
 
     /** Binds a clause that becomes nodes of the plan. */
     <T> T at(Span place, Supplier<T> step) {
-        return Invalid.at(place, step);
+        return context.at(places.apply(place), () -> Invalid.at(place, step));
     }
 
     /** A placeholder for the value of a subquery; see {@link Rows}. */

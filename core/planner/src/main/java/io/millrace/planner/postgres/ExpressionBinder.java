@@ -4,6 +4,7 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.optimizer.logical.Scalars.cast;
 import static io.millrace.optimizer.logical.Scalars.operator;
+import static io.millrace.optimizer.logical.Scalars.references;
 import static io.millrace.optimizer.logical.Scalars.sizeOf;
 
 import io.millrace.data.NearestName;
@@ -12,9 +13,11 @@ import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.TypeName;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.flink.table.functions.FunctionKind;
@@ -111,25 +114,44 @@ final class ExpressionBinder {
 
     private @Nullable Value groupKey(Expr expr) {
         Groups grouping = scope.grouping();
-        if (grouping == null || !grouping.isExplicit() || expr instanceof Expr.Name || !isPerRow(expr)) {
+        if (grouping == null
+                || !grouping.isExplicit()
+                || expr instanceof Expr.Name
+                || !isPerRow(expr)
+                || (grouping.subqueries.isEmpty() && contains(expr, Expr.Subquery.class::isInstance))) {
             return null;
         }
-        Value value = beforeGrouping(clause).bind(expr);
+        Value value = ofKeys(binding, scope.grouped(null), clause, grouping.subqueries)
+                .bind(expr);
         return value.isConstant() ? value : grouping.key(value);
     }
 
-    private ExpressionBinder beforeGrouping(String place) {
-        return new ExpressionBinder(binding, scope.grouped(null), place, null);
+    /** For the keys of GROUP BY, and for the expressions that may repeat them. */
+    static ExpressionBinder ofKeys(Binding binding, Scope scope, String clause, KeySubqueries known) {
+        SubqueryBinder subqueries = new SubqueryBinder(binding, scope);
+        return new ExpressionBinder(binding, scope, clause, null, expr -> {
+            if (expr instanceof Expr.Quantified test
+                    && test.right() instanceof Expr.Subquery rows
+                    && rows.use() == Expr.Subquery.Use.ROWS) {
+                List<Value> left = ofKeys(binding, scope, clause, known).operands(test);
+                return known.bind(rows, test.symbol(), left, () -> subqueries.quantified(test, left, rows.query()));
+            }
+            return expr instanceof Expr.Subquery subquery
+                    ? known.bind(subquery, "", List.of(), () -> subqueries.value(subquery))
+                    : null;
+        });
+    }
+
+    private List<Value> operands(Expr.Quantified quantified) {
+        Expr left = quantified.left();
+        return rows().isRow(left) ? rows().values(left) : List.of(bind(left));
     }
 
     private boolean isPerRow(Expr expr) {
         return !contains(
                 expr,
-                part -> part instanceof Expr.Subquery
-                        || (part instanceof Expr.Call call
-                                && (call.modifiers().over() != null
-                                        || isAggregate(call)
-                                        || SetFunctions.has(call.name()))));
+                part -> part instanceof Expr.Call call
+                        && (call.modifiers().over() != null || isAggregate(call) || SetFunctions.has(call.name())));
     }
 
     static boolean contains(Expr expr, Predicate<Expr> test) {
@@ -171,11 +193,7 @@ final class ExpressionBinder {
             return new SubqueryBinder(binding, scope).value(subquery);
         } else if (expr instanceof Expr.Quantified test) {
             return test.right() instanceof Expr.Subquery subquery && subquery.use() == Expr.Subquery.Use.ROWS
-                    ? new SubqueryBinder(binding, scope)
-                            .quantified(
-                                    test,
-                                    rows().isRow(test.left()) ? rows().values(test.left()) : List.of(bind(test.left())),
-                                    subquery.query())
+                    ? new SubqueryBinder(binding, scope).quantified(test, operands(test), subquery.query())
                     : quantified(test);
         }
         throw RowValues.misplaced(expr.at());
@@ -348,13 +366,44 @@ final class ExpressionBinder {
                 .expression()));
     }
 
+    /** The ids of the columns that an aggregate reads, also in its subqueries. None if no other query could own it. */
+    Set<Integer> columnsOf(Expr.Call aggregate) {
+        Set<Integer> ids = new HashSet<>();
+        if (scope.hasOuterRows()) {
+            new ExpressionBinder(binding, scope.ungrouped(), "the arguments of another", null)
+                    .addColumns(aggregate, ids);
+        }
+        return ids;
+    }
+
+    private void addColumns(Expr expr, Set<Integer> ids) {
+        Scope.Located row = scope.wholeRow(expr);
+        if (row != null) {
+            ids.addAll(references(
+                    map(row.table().columns(), column -> column.value().expression())));
+        } else if (expr instanceof Expr.Name name
+                && scope.knows(Binding.flinkPath(
+                                name.parts().subList(0, Math.max(1, name.parts().size() - 1)))
+                        .get(0))) {
+            ids.addAll(references(scope.resolve(name).expression()));
+        } else if (expr instanceof Expr.Subquery subquery) {
+            ids.addAll(new QueryBinder(binding, scope)
+                    .resolved(subquery.query())
+                    .project(binding.context)
+                    .node()
+                    .outerIds());
+        }
+        expr.children().forEach(child -> addColumns(child, ids));
+    }
+
     private Value grouped(Expr.Call call) {
-        Scope owner = scope.ownerOf(call);
+        Set<Integer> read = columnsOf(call);
+        Scope owner = scope.ownerOf(read);
         Groups groups = owner.grouping();
         if (groups == null) {
             throw new Invalid(
                     "An aggregate function is not allowed in "
-                            + (scope.owns(call) ? clause : "this part of the query whose columns it reads"),
+                            + (scope.owns(read) ? clause : "this part of the query whose columns it reads"),
                     clause.equals("WHERE") ? "Use HAVING." : null);
         }
         ExpressionBinder rows = new ExpressionBinder(binding, owner.grouped(null), "the arguments of another", null);

@@ -34,6 +34,7 @@ final class FromBinder {
     private final JoinBinder joins;
     private final boolean needsElementOrder;
     private final List<Block.Order> elementOrder = new ArrayList<>();
+    private List<Block.Order> subqueryOrder = List.of();
 
     /** @param needsElementOrder whether the query uses {@link #elementOrder} */
     FromBinder(Binding binding, Scope outer, boolean needsElementOrder) {
@@ -45,12 +46,27 @@ final class FromBinder {
     }
 
     From bind(List<Source> sources) {
+        if (sources.size() == 1 && sources.get(0) instanceof Source.Derived only) {
+            Block block = renamed(
+                    new QueryBinder(binding, outer).resolved(only.query()).nestedInOrder(context),
+                    only.alias(),
+                    only.at());
+            subqueryOrder = block.order().stream()
+                    .map(key -> new Block.Order(key.value(), -1, key.isDescending(), key.isNullFirst()))
+                    .toList();
+            return From.of(Objects.requireNonNullElse(only.alias().name(), ""), block, List.of(), From.Plain.TABLE);
+        }
         From all = From.NONE;
         for (Source source : sources) {
             From before = all;
             all = Invalid.at(source.at(), () -> before.plus(after(before, source, before)));
         }
         return all;
+    }
+
+    /** Empty unless the only item is a subquery with an ORDER BY. */
+    List<Block.Order> subqueryOrder() {
+        return subqueryOrder;
     }
 
     /** For each function that returns rows, a value that ascends with them. */

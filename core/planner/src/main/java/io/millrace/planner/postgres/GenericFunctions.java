@@ -44,7 +44,9 @@ final class GenericFunctions {
                         Literals.text("text"),
                         Literals.text("")));
         add("format", 1, MANY, a -> kernel("format", Type.TEXT, text(a.get(0)), texts(a.subList(1, a.size()))));
-        add("date", 1, 1, a -> casts.to(a.get(0), Kind.DATE));
+        for (Kind kind : List.of(Kind.DATE, Kind.INT2, Kind.INT4, Kind.INT8, Kind.FLOAT4, Kind.FLOAT8, Kind.TEXT)) {
+            add(kind.code(), 1, 1, a -> casts.to(a.get(0), kind));
+        }
         add("row_to_json", 1, 1, a -> a.get(0)); // RowValues has converted the argument
         addArrays();
         addJson("json", Type.of(Kind.JSON));

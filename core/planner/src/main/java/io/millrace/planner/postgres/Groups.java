@@ -5,6 +5,7 @@ import static io.millrace.optimizer.logical.Scalars.TRUE;
 import static io.millrace.optimizer.logical.Scalars.anyNullable;
 import static io.millrace.optimizer.logical.Scalars.children;
 import static io.millrace.optimizer.logical.Scalars.ifElse;
+import static io.millrace.optimizer.logical.Scalars.mapChildren;
 import static io.millrace.optimizer.logical.Scalars.nullOf;
 import static java.util.Objects.requireNonNull;
 
@@ -15,7 +16,9 @@ import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.ProjectNode;
+import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.Literal;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
 import java.util.ArrayList;
@@ -34,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 final class Groups implements Aggregates.Placement {
     private record Key(Expression grouped, Column output, Value value) {}
 
+    final KeySubqueries subqueries;
+
     private final Binding binding;
     private final PlanningContext context;
     /** By the expression before the grouping. */
@@ -46,7 +51,8 @@ final class Groups implements Aggregates.Placement {
     private @Nullable Supplier<Refusal> ungrouped;
 
     /** @param given none for a query that only an aggregate in one of its subqueries can still make a grouped one */
-    Groups(Binding binding, List<List<Field>> given) {
+    Groups(Binding binding, List<List<Field>> given, KeySubqueries subqueries) {
+        this.subqueries = subqueries;
         this.binding = binding;
         this.context = binding.context;
         List<Set<Expression>> members = map(given, set -> Set.copyOf(map(set, column -> identity(column.value()))));
@@ -58,7 +64,7 @@ final class Groups implements Aggregates.Placement {
 
     /** One group of all rows. */
     static Groups total(Binding binding) {
-        return new Groups(binding, List.of(List.of()));
+        return new Groups(binding, List.of(List.of()), new KeySubqueries());
     }
 
     private Expression identity(Value value) {
@@ -116,6 +122,15 @@ final class Groups implements Aggregates.Placement {
         } else if (!isExplicit()) {
             ungrouped = ungrouped == null ? error : ungrouped;
             return column.value();
+        } else if (column.value().expression() instanceof Call merged) {
+            // A column of USING is made of those of its sides.
+            return Value.of(mapChildren(
+                            merged,
+                            side -> side instanceof Literal
+                                    ? side
+                                    : column(new Field(column.name(), Value.of(side)), tables, at)
+                                            .expression()))
+                    .padded();
         } else if (tables.stream()
                 .noneMatch(table -> isGroupedByKey(table)
                         && map(table.columns(), Field::value).contains(column.value()))) {

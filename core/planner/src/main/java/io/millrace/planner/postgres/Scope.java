@@ -2,13 +2,14 @@ package io.millrace.planner.postgres;
 
 import static io.millrace.optimizer.logical.Lists.concat;
 import static io.millrace.optimizer.logical.Lists.map;
-import static java.util.Objects.requireNonNull;
+import static io.millrace.optimizer.logical.Scalars.readsAny;
 
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,16 +80,32 @@ record Scope(
     }
 
     /** An aggregate belongs to the innermost query whose columns it reads. */
-    Scope ownerOf(Expr.Call aggregate) {
-        return owns(aggregate) ? this : requireNonNull(outer).ownerOf(aggregate);
+    Scope ownerOf(Set<Integer> read) {
+        for (Scope scope = this; scope != null; scope = scope.outer) {
+            if (scope.hasAny(read)) {
+                return scope;
+            }
+        }
+        return this;
     }
 
-    boolean owns(Expr.Call aggregate) {
-        return ExpressionBinder.contains(aggregate, this::isLocal) || outer == null || !outer.isReadBy(aggregate);
+    boolean owns(Set<Integer> read) {
+        return outer == null || hasAny(read) || !outer.ownerOf(read).hasAny(read);
     }
 
-    private boolean isReadBy(Expr.Call call) {
-        return ExpressionBinder.contains(call, this::isLocal) || (outer != null && outer.isReadBy(call));
+    private boolean hasAny(Set<Integer> ids) {
+        return tables.stream()
+                .flatMap(table -> table.columns.stream())
+                .anyMatch(column -> readsAny(column.value().expression(), ids));
+    }
+
+    boolean hasOuterRows() {
+        return outer != null && (!outer.tables.isEmpty() || outer.hasOuterRows());
+    }
+
+    /** As if no query were grouped. */
+    Scope ungrouped() {
+        return new Scope(outer == null ? null : outer.ungrouped(), commonTables, tables, columns, null);
     }
 
     boolean hasColumn(String name) {

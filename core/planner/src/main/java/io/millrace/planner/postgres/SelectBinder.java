@@ -41,7 +41,11 @@ final class SelectBinder implements ExpressionBinder.SelectList {
     /** Whether a limit takes the first rows of functions such as {@code unnest}. */
     private final boolean limitsElements;
 
-    /** The order of the rows of such functions; empty unless the query uses it. */
+    /** The same for those of a sorted subquery. */
+    private final boolean limitsSubquery;
+    /** The ORDER BY of a subquery that is all of the FROM clause. */
+    private final List<Block.Order> subqueryOrder;
+    /** The order of the rows of such functions or such a subquery; empty unless the query uses it. */
     private final List<Block.Order> elementOrder;
 
     private final Scope rows;
@@ -52,6 +56,7 @@ final class SelectBinder implements ExpressionBinder.SelectList {
     private final Map<Item, Value> groupedItems = new HashMap<>();
 
     private final SelectedSets sets;
+    private final KeySubqueries keySubqueries = new KeySubqueries();
 
     /** @param column the column if it comes from a star */
     private record Item(String name, Expr expr, @Nullable Field column) {}
@@ -68,7 +73,12 @@ final class SelectBinder implements ExpressionBinder.SelectList {
         this.limitsElements = isLimited && sortKeys.isEmpty() && keepsOrder() && readsOnlyFunctions();
         FromBinder sources = new FromBinder(binding, outer, limitsElements || picksByOrder());
         this.from = sources.bind(select.from());
-        this.elementOrder = sources.elementOrder();
+        this.subqueryOrder = sources.subqueryOrder();
+        this.limitsSubquery = isLimited
+                && sortKeys.isEmpty()
+                && keepsOrder()
+                && !hasCall(call -> call.modifiers().over() != null);
+        this.elementOrder = concat(picksByOrder() ? subqueryOrder : List.of(), sources.elementOrder());
         this.windowCalls = new WindowCalls(binding);
         this.rows = outer.inner(from.tables(), from.columns());
         EarlierAliases aliases = new EarlierAliases(rows::knows);
@@ -94,8 +104,8 @@ final class SelectBinder implements ExpressionBinder.SelectList {
         List<Field> columns = items.stream()
                 .map(item -> new Field(item.name, selected(item, scope)))
                 .toList();
-        List<Block.Order> order = limitsElements && sets.isEmpty()
-                ? elementOrder
+        List<Block.Order> order = (limitsElements || limitsSubquery) && sets.isEmpty()
+                ? concat(subqueryOrder, elementOrder)
                 : sortKeys.stream()
                         .map(key -> QueryBinder.orderBy(casts, key, columns, resultValue(key.value(), columns, scope)))
                         .filter(key -> !key.value().isConstant())
@@ -160,7 +170,7 @@ final class SelectBinder implements ExpressionBinder.SelectList {
                 && call.modifiers().over() == null
                 && call.modifiers().order().isEmpty()
                 && !call.modifiers().isDistinct());
-        if (picksByOrder() || (collects && from.lostOrder() == LostOrder.SORTED)) {
+        if ((picksByOrder() && subqueryOrder.isEmpty()) || (collects && from.lostOrder() == LostOrder.SORTED)) {
             binding.requireKept(
                     from.lostOrder(), "in this query: within the aggregate, the window, or after DISTINCT ON");
         }
@@ -187,7 +197,8 @@ final class SelectBinder implements ExpressionBinder.SelectList {
     private Groups grouping() {
         if (select.groupingSets().isEmpty()
                 && (select.having() != null
-                        || hasCall(call -> expressions(rows, "").isAggregate(call) && rows.owns(call)))) {
+                        || hasCall(call -> expressions(rows, "").isAggregate(call)
+                                && rows.owns(expressions(rows, "").columnsOf(call))))) {
             return Groups.total(binding);
         }
         Map<Expr, Field> keys = new HashMap<>();
@@ -205,12 +216,13 @@ final class SelectBinder implements ExpressionBinder.SelectList {
         Set<Set<Value>> seen = new HashSet<>();
         return new Groups(
                 binding,
-                matching(all, set -> !select.hasDistinctSets() || seen.add(Set.copyOf(map(set, Field::value)))));
+                matching(all, set -> !select.hasDistinctSets() || seen.add(Set.copyOf(map(set, Field::value)))),
+                keySubqueries);
     }
 
     /** A name means a column of the input if there is one, and else one of the result. */
     private Field groupKey(Expr expr) {
-        ExpressionBinder expressions = expressions(rows, "GROUP BY");
+        ExpressionBinder expressions = ExpressionBinder.ofKeys(binding, rows, "GROUP BY", keySubqueries);
         boolean isInput =
                 expr instanceof Expr.Name name && rows.hasColumn(name.parts().get(0));
         List<Integer> found = isInput

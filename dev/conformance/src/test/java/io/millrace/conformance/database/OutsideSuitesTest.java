@@ -9,7 +9,9 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -67,7 +69,8 @@ class OutsideSuitesTest {
 
     /** Its literals, and its ways to define a table. */
     private static String fromSpark(String sql) {
-        return sql.replace('"', '\'')
+        return withAliases(sql)
+                .replace('"', '\'')
                 .replaceAll("\\b(\\d[\\d.E]*)(BD|S|L)\\b", "$1")
                 .replaceAll("\\b(\\d[\\d.]*)D\\b", "$1::float8")
                 .replaceAll("(?i)\\bfloat\\(", "float4(")
@@ -118,5 +121,21 @@ class OutsideSuitesTest {
                     Matcher.quoteReplacement("INSERT INTO " + copy.group(isFile ? 2 : 3) + " VALUES " + rows + ";"));
         }
         return SqlSuite.statements(copy.appendTail(text).toString().replaceAll("(?m)^\\\\.*", ""));
+    }
+
+    /** PostgreSQL 15 needs a name for each subquery in FROM. */
+    private static String withAliases(String sql) {
+        StringBuilder text = new StringBuilder();
+        Deque<Boolean> areTables = new ArrayDeque<>();
+        Matcher bracket = Pattern.compile("(?i)(from\\s*)?\\(|\\)((?=\\s*(\\)|where\\b|group\\b|$)))?")
+                .matcher(sql);
+        while (bracket.find()) {
+            if (bracket.group().endsWith("(")) {
+                areTables.push(bracket.group(1) != null);
+            } else if (Boolean.TRUE.equals(areTables.poll()) && bracket.group(2) != null) {
+                bracket.appendReplacement(text, ") AS unnamed");
+            }
+        }
+        return bracket.appendTail(text).toString();
     }
 }

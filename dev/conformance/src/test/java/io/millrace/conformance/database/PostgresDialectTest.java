@@ -217,6 +217,7 @@ class PostgresDialectTest {
             -1           | zero or more                                | SELECT sum(id) OVER (ORDER BY id GROUPS -1 PRECEDING) FROM t
             ts           | must appear in GROUP BY                     | SELECT ts, (SELECT max(t.id) FROM rates) FROM t
             RIGHT JOIN   | depends on the left row                     | SELECT 1 FROM t RIGHT JOIN LATERAL (SELECT t.id) x ON true
+            TUMBLE(j, ts, '1 min') | has no watermark                    | WITH j AS (SELECT a.ts FROM TUMBLE(t, ts, '2 min') a JOIN rates USING (id)) SELECT * FROM TUMBLE(j, ts, '1 min')
             nothing      | Connector 'nothing'                         | CREATE MATERIALIZED VIEW v WITH (connector = nothing) AS SELECT id FROM t
             """)
     void errorsPointIntoTheText(String place, String words, String sql) {

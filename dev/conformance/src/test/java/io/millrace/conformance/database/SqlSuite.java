@@ -36,6 +36,7 @@ final class SqlSuite implements AutoCloseable {
     private static final Pattern PIECE =
             Pattern.compile("--[^\n]*+|/\\*.*?\\*/|'[^']*+'|\"[^\"]*+\"|(\\$[a-z_]*\\$).*?\\1|.", Pattern.DOTALL);
     private static final Pattern QUERY = Pattern.compile("(?is)[(\\s]*(select|with|values|table)\\b.*");
+    private static final Pattern UNORDERED_LIMIT = Pattern.compile("(?i)\\bfrom\\s+\\w+\\s+limit\\s+\\d+$");
     /** Catalogs, locks and chance have no meaning for a view. */
     private static final Pattern NOT_FOR_VIEWS =
             Pattern.compile("(?i)\\b(pg_\\w+|information_schema|tableoid|ctid|random|for\\s+(update|share))\\b");
@@ -59,7 +60,7 @@ final class SqlSuite implements AutoCloseable {
         WRONG,
         /** With an error message, when the view is created or while it runs. */
         REFUSED,
-        /** PostgreSQL's own answer depends on the order of the stored rows. */
+        /** PostgreSQL's own answer depends on the order of the stored rows, or it ends with a LIMIT without ORDER BY. */
         UNDECIDED,
         /** PostgreSQL refuses it, or it reads no table, a large one, a catalog, or the script's own functions and types. */
         LEFT_OUT
@@ -163,7 +164,9 @@ final class SqlSuite implements AutoCloseable {
             with(Outcome.EQUAL).add(label);
         } else {
             report(
-                    dependsOnOrder(query, inputs, expected) ? Outcome.UNDECIDED : Outcome.WRONG,
+                    UNORDERED_LIMIT.matcher(given).find() || dependsOnOrder(query, inputs, expected)
+                            ? Outcome.UNDECIDED
+                            : Outcome.WRONG,
                     label,
                     difference.get());
         }
@@ -238,7 +241,7 @@ final class SqlSuite implements AutoCloseable {
         return tables;
     }
 
-    /** Null if it is too large, or has a value that does not fit the type of its column. */
+    /** Null if it is too large, has a name that needs quotes, or a value that does not fit the type of its column. */
     private @Nullable TableData table(String name) {
         try {
             List<List<@Nullable String>> columns = ask(
@@ -247,6 +250,15 @@ final class SqlSuite implements AutoCloseable {
             List<Field> fields = columns.stream()
                     .map(column -> new Field(column.get(0), type(column.get(1)), "f".equals(column.get(2))))
                     .toList();
+            for (List<@Nullable String> column : columns) {
+                boolean isMissing =
+                        type(column.get(1)).equals("text") && !column.get(1).matches("text|name|character varying.*");
+                if (!column.get(0).matches("[a-z0-9_]+")) {
+                    return null;
+                } else if (isMissing) {
+                    execute("ALTER TABLE " + name + " ALTER " + column.get(0) + " TYPE text");
+                }
+            }
             List<List<@Nullable String>> rows = ask(fields.stream()
                     .map(SqlSuite::asText)
                     .collect(Collectors.joining(", ", "SELECT ", " FROM " + name + " LIMIT " + (MAX_ROWS + 1))));
@@ -275,7 +287,7 @@ final class SqlSuite implements AutoCloseable {
         }
     }
 
-    /** One that tables cannot have becomes text. */
+    /** One that tables cannot have becomes text, in PostgreSQL too. */
     private static String type(String postgres) {
         return KEPT_TYPE.matcher(postgres).matches() ? postgres : TYPE_NAMES.getOrDefault(postgres, "text");
     }

@@ -95,7 +95,7 @@ public sealed interface Expr {
         }
     }
 
-    record Subquery(Span at, Use use, Query query) implements Expr {
+    record Subquery(Span at, Use use, Query query, List<Token> tokens) implements Expr {
         public enum Use {
             VALUE,
             EXISTS,

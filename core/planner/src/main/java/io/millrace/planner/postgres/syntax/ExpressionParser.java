@@ -200,8 +200,7 @@ final class ExpressionParser {
         Span open = in.peek().at();
         Query query = queries.optionalSubquery();
         if (query != null) {
-            return new Expr.Quantified(
-                    in.since(value.at()), "=", false, value, new Expr.Subquery(in.since(open), Use.ROWS, query));
+            return new Expr.Quantified(in.since(value.at()), "=", false, value, in.subquery(open, Use.ROWS, query));
         }
         List<Expr> children = new ArrayList<>(List.of(value));
         children.addAll(in.inParentheses(() -> in.list(this::expression)));
@@ -215,9 +214,7 @@ final class ExpressionParser {
     private Expr quantified(Expr left, String symbol) {
         Token quantifier = in.take();
         Query query = queries.optionalSubquery();
-        Expr right = query == null
-                ? in.inParentheses(this::expression)
-                : new Expr.Subquery(in.since(quantifier.at()), Use.ROWS, query);
+        Expr right = query == null ? in.inParentheses(this::expression) : in.subquery(quantifier.at(), Use.ROWS, query);
         return new Expr.Quantified(in.since(left.at()), symbol, quantifier.is("all"), left, right);
     }
 

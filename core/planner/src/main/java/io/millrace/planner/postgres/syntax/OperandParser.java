@@ -73,7 +73,7 @@ final class OperandParser {
         } else if (in.is("exists", "(") || in.is("array", "(")) {
             Use use = in.take().is("exists") ? Use.EXISTS : Use.ARRAY;
             Query query = in.inParentheses(queries::query);
-            return new Expr.Subquery(in.since(start), use, query);
+            return in.subquery(start, use, query);
         } else if (in.accept("array", "[")) {
             return listUntil("]", "array", start);
         } else if (in.accept("row", "(")) {
@@ -107,7 +107,7 @@ final class OperandParser {
         Span start = in.peek().at();
         Query query = queries.optionalSubquery();
         if (query != null) {
-            return new Expr.Subquery(in.since(start), Use.VALUE, query);
+            return in.subquery(start, Use.VALUE, query);
         }
         List<Expr> values = in.inParentheses(() -> in.list(expressions::expression));
         return values.size() == 1 ? values.get(0) : new Expr.Operator(in.since(start), "row", values);

@@ -250,7 +250,12 @@ final class QueryParser {
         if (in.accept("(", ")")) {
             return List.of();
         }
-        Expr value = expressions.expression();
-        return value instanceof Expr.Operator row && row.symbol().equals("row") ? row.children() : List.of(value);
+        return flattened(expressions.expression()).toList();
+    }
+
+    private static Stream<Expr> flattened(Expr value) {
+        return value instanceof Expr.Operator row && row.symbol().equals("row")
+                ? row.children().stream().flatMap(QueryParser::flattened)
+                : Stream.of(value);
     }
 }

@@ -91,12 +91,14 @@ final class SourceParser {
                         && Tokens.isIdentifier(in.peek(next + 2)))) {
             return prediction();
         }
+        in.refuse("only", "ONLY", "Remove it: a table has all rows that its connector reads.");
         List<String> path = in.path();
         if (in.is("(")) {
             Expr.Call call = expressions.operands().call(start, path);
             return new Source.Function(call.at(), call, List.of(), in.accept("with", "ordinality"), alias());
         }
         Span at = in.since(start);
+        var unused = in.accept("*"); // with the tables that inherit from it, as by default
         Expr asOf = optionalAsOf();
         Source.Alias alias = alias();
         in.refuse("tablesample", "TABLESAMPLE", null);

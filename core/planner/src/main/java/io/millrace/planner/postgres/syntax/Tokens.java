@@ -194,4 +194,13 @@ final class Tokens {
                                 ? "In PostgreSQL's dialect, a name is quoted with double quotes."
                                 : "Expected: " + expected + ".");
     }
+
+    /** A subquery that has just been read. */
+    Expr.Subquery subquery(Span start, Expr.Subquery.Use use, Query query) {
+        int first = position();
+        while (first > 0 && tokens.get(first - 1).start() >= start.start()) {
+            first--;
+        }
+        return new Expr.Subquery(since(start), use, query, tokens.subList(first, position()));
+    }
 }
