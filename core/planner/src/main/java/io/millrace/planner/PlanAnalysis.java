@@ -7,10 +7,11 @@ import io.millrace.plan.PlanException;
 import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.changelog.RetainedResults;
-import io.millrace.plan.changelog.RisingRows;
-import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.changelog.StructuredKeys;
+import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.json.PlanReader;
+import io.millrace.plan.legacy.LegacyPlans;
+import io.millrace.plan.legacy.RisingRows;
 import io.millrace.plan.spec.CatalogTable;
 import java.util.HashMap;
 import java.util.List;
@@ -90,7 +91,7 @@ final class PlanAnalysis {
         Map<Integer, Set<RowKind>> kinds = new HashMap<>();
         Map<String, String> settings =
                 new HashMap<>(flink.getConfig().getConfiguration().toMap());
-        settings.put(SoundPlan.DECORRELATED_BY_FLINK.key(), "false");
+        settings.put(LegacyPlans.DECORRELATED_BY_FLINK.key(), "false");
         settings.put(RetainedResults.OPTION.key(), "true");
         settings.put(RisingRows.OPTION.key(), "true");
         try {

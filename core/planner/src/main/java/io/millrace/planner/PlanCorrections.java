@@ -4,9 +4,9 @@ import io.millrace.data.MillraceException;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.PlanException;
-import io.millrace.plan.changelog.SoundPlan;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
+import io.millrace.plan.legacy.LegacyPlans;
 import io.millrace.planner.faults.StoredFaults;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 public final class PlanCorrections {
     /** How a query itself says that NULL matches NULL. */
     private static final Pattern NULL_SAFE = Pattern.compile("(?i)DISTINCT\\s+FROM|IS\\s+NULL[\\s)]+AND");
+
+    /** The corrections up to this revision concern only plans of Flink's optimizer. */
+    private static final int LAST_OF_FLINKS_OPTIMIZER = 3;
 
     private PlanCorrections() {}
 
@@ -46,11 +49,11 @@ public final class PlanCorrections {
             Plan old = PlanReader.read(stored.planJson());
             Plan now = PlanReader.read(fresh.planJson());
             StoredFaults faults = new StoredFaults(old, stored.configuration());
-            return old.isFinal()
-                    ? List.of()
-                    : among.stream()
-                            .filter(fault -> faults.has(fault, noted.contains(fault), now))
-                            .toList();
+
+            return among.stream()
+                    .filter(fault -> !old.isFinal() || fault.revision() > LAST_OF_FLINKS_OPTIMIZER)
+                    .filter(fault -> faults.has(fault, noted.contains(fault), now))
+                    .toList();
         } catch (PlanException | MillraceException e) {
             return among.stream()
                     .filter(noted::contains)
@@ -60,7 +63,7 @@ public final class PlanCorrections {
 
     /** Whether a plan of revision 0 shows that its planner took a way around the fault. */
     private static boolean hasAvoided(PlannedScript stored, PlanCorrection correction) {
-        boolean isMarked = stored.configuration().containsKey(SoundPlan.DECORRELATED_BY_FLINK.key());
+        boolean isMarked = stored.configuration().containsKey(LegacyPlans.DECORRELATED_BY_FLINK.key());
         return switch (correction) {
             case NULL_JOIN -> isMarked;
             case SUBQUERY, NULL_PARAMETER -> isMarked || hasOwnDecorrelation(stored);

@@ -11,7 +11,7 @@ import io.millrace.plan.Rank;
 import io.millrace.plan.Recursion;
 import io.millrace.plan.Sink;
 import io.millrace.plan.changelog.ClockConditions;
-import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputColumns;

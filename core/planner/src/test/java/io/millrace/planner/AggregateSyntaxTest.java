@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.plan.OverAggregate;
-import io.millrace.plan.changelog.FlinkLimits;
+import io.millrace.plan.engines.FlinkLimits;
 import io.millrace.plan.json.PlanReader;
 import org.apache.flink.table.functions.ScalarFunction;
 import org.junit.jupiter.api.BeforeAll;

@@ -10,7 +10,7 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.Rank;
 import io.millrace.plan.TableSourceScan;
-import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.json.PlanReader;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.millrace.conformance;
 
 import io.millrace.plan.Plan;
-import io.millrace.plan.changelog.FlinkLimits;
-import io.millrace.plan.changelog.FlinkOperators;
+import io.millrace.plan.engines.FlinkLimits;
+import io.millrace.plan.engines.FlinkOperators;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.millrace.base.FileTrees;
 import io.millrace.base.WorkFolder;
 import io.millrace.data.MillraceException;
 import io.millrace.flink.job.PlanFunctions;
-import io.millrace.plan.changelog.FlinkOperators;
+import io.millrace.plan.engines.FlinkOperators;
 import io.millrace.planner.PlannedScript;
 import java.net.URL;
 import java.net.URLClassLoader;

@@ -7,14 +7,17 @@ import io.millrace.app.edits.EditRecorder.Sample;
 import io.millrace.app.pipeline.InputDeclarations;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.base.Json;
+import io.millrace.engine.graph.SourceRenaming;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.planner.PlanCorrections;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Script;
+import io.millrace.planner.SqlError;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -92,6 +95,11 @@ class RecordedEditsTest {
         for (Edit edit : sample.edits()) {
             softly.assertThatCode(() -> check(sample, edit)).as(edit.name()).doesNotThrowAnyException();
         }
+        for (String sql : canRun(sample) ? nearMisses(sample.sql()) : List.<String>of()) {
+            softly.assertThatCode(() -> checkNearMiss(old, sql))
+                    .as(sql.substring(sql.indexOf("VIEW")))
+                    .doesNotThrowAnyException();
+        }
         softly.assertAll();
     }
 
@@ -103,7 +111,7 @@ class RecordedEditsTest {
         System.out.printf(
                 "%s, %s: was %s, is %s%s%n",
                 sample.name(), edit.name(), edit.retention(), retention, next.equals(fresh) ? "" : ", grafted");
-                assertThat(retention).isGreaterThanOrEqualTo(edit.retention());
+        assertThat(retention).isGreaterThanOrEqualTo(edit.retention());
         if (edit.name().equals("options")) {
             assertThat(next.planJson()).doesNotContain("\"first\"");
             assertThat(next.planJson().contains("max.poll.records"))
@@ -113,14 +121,53 @@ class RecordedEditsTest {
             PlannedScript second = runtime.grafts().after(next, plan(edit.sql().replace("AS seven", "AS again")));
             assertThat(Retention.of(runtime, next, second)).as("a second edit").isEqualTo(Retention.RENAMED);
         }
-        if (sample.name().matches("(flink|postgres)-.*")
-                && !sample.sql().contains("jdbc")
-                && !edit.name().equals("names")) {
-            if (retention == Retention.FILLED || retention == Retention.CONTINUES) {
-                assertThat(edited(old, next)).isEqualTo(SampleRun.fromScratch(fresh));
-            } else if (!next.equals(fresh)) {
-                assertThat(SampleRun.fromScratch(next)).isEqualTo(SampleRun.fromScratch(fresh));
+        if (canRun(sample) && !edit.name().equals("names")) {
+            checkRows(old, next, fresh);
+        }
+    }
+
+    private static boolean canRun(Sample sample) {
+        return sample.name().matches("(flink|postgres)-.*") && !sample.sql().contains("jdbc");
+    }
+
+    /** The query with one word changed. */
+    private static List<String> nearMisses(String sql) {
+        List<String> edited = new ArrayList<>();
+        for (String change : List.of(
+                " > | < ",
+                " < | > ",
+                "LEFT JOIN|FULL JOIN",
+                " DESC| ASC",
+                "MAX(|MIN(",
+                ".n |.id ",
+                " AND | OR ",
+                "NOT |",
+                "(*)|(n)")) {
+            String[] words = change.split("\\|", -1);
+            int at = sql.indexOf(words[0], sql.indexOf("VIEW"));
+            if (at >= 0) {
+                edited.add(sql.substring(0, at) + words[1] + sql.substring(at + words[0].length()));
             }
+        }
+        return edited;
+    }
+
+    private void checkNearMiss(PlannedScript old, String sql) throws Exception {
+        PlannedScript fresh;
+        try {
+            fresh = plan(sql);
+        } catch (SqlError e) {
+            return; // not every change gives a valid query
+        }
+        checkRows(old, runtime.grafts().after(old, fresh), fresh);
+    }
+
+    private void checkRows(PlannedScript old, PlannedScript next, PlannedScript fresh) throws Exception {
+        Retention retention = Retention.of(runtime, old, next);
+        if (retention == Retention.FILLED || retention == Retention.CONTINUES) {
+            assertThat(edited(old, next)).isEqualTo(SampleRun.fromScratch(fresh));
+        } else if (!next.equals(fresh)) {
+            assertThat(SampleRun.fromScratch(next)).isEqualTo(SampleRun.fromScratch(fresh));
         }
     }
 
@@ -139,5 +186,33 @@ class RecordedEditsTest {
         assertThat(edited(postgres, flink)).isEqualTo(SampleRun.fromScratch(flink));
         assertThat(Retention.of(runtime, flink, plan(tables + view.replace("SUM(m)", "SUM(CAST(m AS INT))"))))
                 .isLessThan(Retention.FILLED);
+    }
+
+    @Test
+    void storedNodesFollowTheDeclarationsOfTheirTables() throws Exception {
+        Sample sample = Stream.concat(samples(true), samples(false))
+                .map(Named::getPayload)
+                .filter(each -> each.name().equals("flink-38"))
+                .findFirst()
+                .orElseThrow();
+        PlannedScript old = sample.plan();
+        PlannedScript fresh = plan(sample.sql().replace("g STRING, ", ""));
+        PlannedScript narrow = runtime.grafts().after(old, fresh);
+        assertThat(Retention.of(runtime, old, narrow)).isEqualTo(Retention.CONTINUES);
+        checkRows(old, narrow, fresh);
+
+        PlannedScript renamed = runtime.grafts()
+                .after(
+                        old,
+                        plan(sample.sql()
+                                .replace("items (id", "goods (code")
+                                .replace("KEY (id", "KEY (code")
+                                .replace("SELECT id", "SELECT code AS id")
+                                .replace("i.id) AS c FROM items", "i.code) AS c FROM goods")));
+        assertThat(Retention.of(runtime, old, renamed)).as("another table").isEqualTo(Retention.NONE);
+        SourceRenaming copy =
+                new SourceRenaming("millrace.served.items", "millrace.served.goods", Map.of("id", "code"));
+        assertThat(runtime.map(old, renamed, List.of(copy)).isExact(table -> false))
+                .isTrue();
     }
 }

@@ -21,7 +21,7 @@ import io.millrace.plan.Union;
 import io.millrace.plan.Values;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.changelog.Recursions;
-import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.spec.Columns;
 import io.millrace.plan.spec.Distribution;
 import io.millrace.plan.spec.Input;

@@ -12,7 +12,7 @@ import io.millrace.operators.aggregate.Calls;
 import io.millrace.plan.Plan;
 import io.millrace.plan.Recursion;
 import io.millrace.plan.changelog.Recursions;
-import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.testkit.ManualClock;
 import io.millrace.testkit.TestRow;

@@ -38,7 +38,7 @@ import java.util.function.Function;
 import org.apache.flink.types.RowKind;
 
 /** What the operators of a plan put out, each by what comes in: from the sources on, without asking the planner's opinion. */
-final class ChangesOfNodes {
+public final class ChangesOfNodes {
     private static final List<String> FIRES_AGAIN =
             List.of("table.exec.emit.early-fire.enabled", "table.exec.emit.late-fire.enabled");
 
@@ -47,22 +47,22 @@ final class ChangesOfNodes {
     private final Map<Integer, Changes> changes = new HashMap<>();
 
     /** @param settings those of the script */
-    ChangesOfNodes(Function<TableSourceScan, Set<RowKind>> sources, Map<String, String> settings) {
+    public ChangesOfNodes(Function<TableSourceScan, Set<RowKind>> sources, Map<String, String> settings) {
         this.sources = sources;
         this.settings = settings;
     }
 
-    Changes of(int node) {
+    public Changes of(int node) {
         return Objects.requireNonNull(changes.get(node), "node");
     }
 
     /** What comes in by an input of a node. */
-    Changes input(PlanNode node, int input) {
+    public Changes input(PlanNode node, int input) {
         return of(node.inputs().get(input).sourceId());
     }
 
     /** Takes up a node; its inputs have been. */
-    void add(PlanNode node) {
+    public void add(PlanNode node) {
         changes.put(node.id(), derive(node));
     }
 
@@ -125,12 +125,12 @@ final class ChangesOfNodes {
     }
 
     /** Whether an option is on for a node. */
-    boolean isOn(PlanNode node, String option) {
+    public boolean isOn(PlanNode node, String option) {
         return Boolean.parseBoolean(node.configuration().getOrDefault(option, settings.getOrDefault(option, "false")));
     }
 
     /** Whether a node puts out changes of the kinds that come in. */
-    static boolean handsOn(PlanNode node) {
+    public static boolean handsOn(PlanNode node) {
         return !(node instanceof Join
                 || node instanceof MultiJoin
                 || node instanceof GroupAggregate

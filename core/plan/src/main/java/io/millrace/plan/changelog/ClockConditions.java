@@ -76,7 +76,7 @@ public record ClockConditions(List<Expression> others, List<Expression> rising, 
         return condition == null ? List.of() : List.of(condition);
     }
 
-    static @Nullable Expression and(List<Expression> conjuncts) {
+    public static @Nullable Expression and(List<Expression> conjuncts) {
         if (conjuncts.size() < 2) {
             return conjuncts.isEmpty() ? null : conjuncts.get(0);
         }

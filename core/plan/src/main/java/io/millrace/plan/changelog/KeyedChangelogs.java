@@ -98,7 +98,7 @@ public final class KeyedChangelogs {
     }
 
     /** The last of the added nodes takes the id of the scan, so that the scan's readers stay as they are. */
-    static Plan normalized(Plan plan) {
+    public static Plan normalized(Plan plan) {
         List<PlanNode> nodes = new ArrayList<>();
         int free = plan.freeId();
         for (PlanNode node : plan.nodes()) {

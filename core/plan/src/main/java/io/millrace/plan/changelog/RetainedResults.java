@@ -17,7 +17,7 @@ import org.apache.flink.configuration.ConfigOptions;
 
 /**
  * Decides where the results of lookups and asynchronous functions are kept in state. A second call can give another result, so the
- * retraction of a row must use the result that the row was added with. Models and vector searches take {@linkplain InsertOnlyInputs only inserts}.
+ * retraction of a row must use the result that the row was added with. Models and vector searches take only inserts.
  */
 public final class RetainedResults {
     /** The planner sets it where it makes a difference. Earlier plans lack it, because their stored state has no such results. */
@@ -31,7 +31,7 @@ public final class RetainedResults {
     }
 
     /** @param input the changes that reach the external call */
-    static boolean areNeeded(Plan plan, PlanNode call, Changes input) {
+    public static boolean areNeeded(Plan plan, PlanNode call, Changes input) {
         boolean isKeptByFlinksPlan = call instanceof LookupJoin join
                 && join.requireUpsertMaterialize()
                 && input.updateBefore()

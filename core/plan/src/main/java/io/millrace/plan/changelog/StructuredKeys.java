@@ -73,7 +73,7 @@ public final class StructuredKeys {
         } else if (node instanceof LocalWindowAggregate local) {
             keys = local.grouping();
         }
-        Stream<Integer> distinct = FlinkLimits.aggregateCalls(node).stream()
+        Stream<Integer> distinct = Aggregations.callsOf(node).stream()
                 .filter(call -> isEverywhere && call.distinct())
                 .flatMap(call -> call.arguments().stream());
         List<Integer> structured = Stream.concat(keys.stream(), distinct)

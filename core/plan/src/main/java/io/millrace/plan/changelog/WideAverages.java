@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Beside a variance, and in an {@code OVER} window, Flink computes {@code AVG} as a sum divided by a count. For small integers that sum has
  * their type, and overflows although the average fits. This makes such sums BIGINT. Their state stays the same, so the change is not part of
- * {@link SoundPlan}, from which fingerprints are taken.
+ * {@code SoundPlan}, from which fingerprints are taken.
  */
 public final class WideAverages {
     private final PlanNode aggregate;

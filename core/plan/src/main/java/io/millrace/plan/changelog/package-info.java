@@ -1,3 +1,3 @@
-/** What changes the nodes of a plan really put out, and the plan put right where Flink's planner expects others. */
+/** The changes, keys and loops of the nodes of a plan. */
 @org.jspecify.annotations.NullMarked
 package io.millrace.plan.changelog;

@@ -25,12 +25,13 @@ import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.WatermarkAssigner;
 import io.millrace.plan.WindowAggregate;
 import io.millrace.plan.changelog.ClockConditions;
-import io.millrace.plan.changelog.RisingRows;
-import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
+import io.millrace.plan.legacy.LegacyPlans;
+import io.millrace.plan.legacy.RisingRows;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.WindowSpec;
@@ -61,13 +62,14 @@ public final class StoredFaults {
     public boolean has(PlanCorrection fault, boolean isNoted, Plan fresh) {
         return switch (fault) {
             case SUBQUERY, OFFSET, ELEMENT_ORDER, RETRACTION -> isNoted;
-            case NULL_PARAMETER -> isNoted && !SoundPlan.wouldMatchNulls(plan);
-            case NULL_JOIN -> isNoted && SoundPlan.wouldMatchNulls(plan);
+            case NULL_PARAMETER -> isNoted && !LegacyPlans.wouldMatchNulls(plan);
+            case NULL_JOIN -> isNoted && LegacyPlans.wouldMatchNulls(plan);
             case REMOVED_JOIN -> isNoted && leftJoins(plan) < leftJoins(fresh);
             case CONSTANT ->
                 isNoted && Configuration.fromMap(settings).get(OnOverflow.OPTION) == OnOverflow.OPTION.defaultValue();
             case AGGREGATE_FILTER -> plan.nodes().stream().anyMatch(this::computesExcludedArgument);
-            case GRAND_TOTAL -> SoundPlan.filtersBelowGrandTotals(plan).stream().anyMatch(this::canHold);
+            case GRAND_TOTAL ->
+                LegacyPlans.filtersBelowGrandTotals(plan).stream().anyMatch(this::canHold);
             case FALLING_ROW ->
                 plan.nodes().stream().anyMatch(RisingRows::isClaimed) && forgetfulNodes(true) != forgetfulNodes(false);
             case SESSION_FILTER ->

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.plan.Explain;
 import io.millrace.plan.Plan;
-import io.millrace.plan.changelog.FlinkLimits;
+import io.millrace.plan.engines.FlinkLimits;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.OptimizerChoice;
 import io.millrace.planner.PlannedScript;

@@ -9,10 +9,8 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.json.PlanReader;
-import io.millrace.planner.OptimizerChoice;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannerRevision;
-import io.millrace.planner.SqlError;
 import io.millrace.planner.SqlSession;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,7 +26,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Queries that earlier planners got wrong are right, and their plans name the correction. Similar queries that were right name none. */
+/** Queries that earlier planners got wrong are right, and their plans note the corrections that a stored plan does not show by itself. {@code RecordedEditsTest} has the stored plans. */
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PlanCorrectionsTest {
@@ -38,7 +36,7 @@ class PlanCorrectionsTest {
     @BeforeAll
     void start() throws Exception {
         judge = new DatabaseJudge(InputTables.ALL, EnumSet.of(NativeQuery.Cut.RANDOM));
-        session = DatabaseJudge.newSession(InputTables.ALL, OptimizerChoice.FLINK);
+        session = DatabaseJudge.newSession(InputTables.ALL);
     }
 
     @AfterAll
@@ -70,18 +68,18 @@ class PlanCorrectionsTest {
             SUBQUERY | SELECT id, (SELECT SUM(m + a.id) FROM lines l WHERE l.n = a.id) FROM accounts a
             NULL_JOIN | SELECT a.id, t.c, (SELECT MAX(m) FROM lines WHERE n = a.id) FROM accounts a JOIN \
                        (SELECT d.g, COUNT(i.id) AS c FROM (SELECT DISTINCT g FROM accounts) d LEFT JOIN items i ON i.g = d.g GROUP BY d.g) t ON t.g = a.g
-            AGGREGATE_FILTER | SELECT g, COUNT(*), SUM(12 / [[n::NULLIF(n, 0)]]) FILTER (WHERE n <> 0) FROM items GROUP BY g
-            AGGREGATE_FILTER | SELECT g, COUNT(*), COUNT(DISTINCT ARRAY[12 / [[(id - 1)::NULLIF(id - 1, 0)]] ]) FILTER (WHERE id <> 1) FROM items GROUP BY g
+            | SELECT g, COUNT(*), SUM(12 / [[n::NULLIF(n, 0)]]) FILTER (WHERE n <> 0) FROM items GROUP BY g
+            | SELECT g, COUNT(*), COUNT(DISTINCT ARRAY[12 / [[(id - 1)::NULLIF(id - 1, 0)]] ]) FILTER (WHERE id <> 1) FROM items GROUP BY g
                      | SELECT g, SUM(n * id) FILTER (WHERE n > 0), SUM(CAST(n AS BIGINT)) FILTER (WHERE n > 1) FROM items GROUP BY g
             CONSTANT | SELECT id, TRY_CAST(n * 100 AS TINYINT) FROM items WHERE n = 2
                      | SELECT id, TRY_CAST(n * 100 AS TINYINT), UPPER('a'), 1.5 * 3, DATE '2024-02-28' < DATE '2024-03-01' FROM items WHERE n = 1
-            GRAND_TOTAL | SELECT g, COUNT(*) FROM items WHERE id < 0 GROUP BY ROLLUP (g) HAVING g IS NULL
-            GRAND_TOTAL | SELECT g, b, COUNT(*) FROM items WHERE id < 0 GROUP BY CUBE (g, b) HAVING GROUPING(b) = 1
+            | SELECT g, COUNT(*) FROM items WHERE id < 0 GROUP BY ROLLUP (g) HAVING g IS NULL
+            | SELECT g, b, COUNT(*) FROM items WHERE id < 0 GROUP BY CUBE (g, b) HAVING GROUPING(b) = 1
                      | SELECT g, COUNT(*) FROM items GROUP BY ROLLUP (g) HAVING g IS NOT NULL
             REMOVED_JOIN | SELECT l.*, s.m FROM lines l LEFT JOIN items i ON l.n = i.id LEFT JOIN stock s ON l.n = s.id AND s.n > i.id
-            FALLING_ROW | SELECT MAX(m) FROM (SELECT CAST(MAX(n) AS VARCHAR) AS m FROM events GROUP BY id)
+            | SELECT MAX(m) FROM (SELECT CAST(MAX(n) AS VARCHAR) AS m FROM events GROUP BY id)
             | SELECT g, MAX(c), MIN(m) FROM (SELECT g, COUNT(*) AS c, MIN(n) AS m FROM events GROUP BY id, g) GROUP BY g
-            FALLING_ROW | SELECT id, MIN(n) AS m FROM events GROUP BY id ORDER BY m NULLS FIRST, id LIMIT 2
+            | SELECT id, MIN(n) AS m FROM events GROUP BY id ORDER BY m NULLS FIRST, id LIMIT 2
             | SELECT id, COUNT(*) AS c, MAX(n) AS m FROM events GROUP BY id ORDER BY c DESC, m DESC NULLS LAST, id LIMIT 2
             OFFSET | SELECT SUM(m), COUNT(*) FROM (SELECT m FROM lines ORDER BY m OFFSET 2 ROWS) x
             OFFSET | SELECT id, (SELECT COUNT(*) FROM (SELECT g FROM notes l WHERE l.n = a.id ORDER BY g OFFSET 1) x) FROM accounts a
@@ -148,14 +146,12 @@ class PlanCorrectionsTest {
                         .sum());
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            only the left table | SELECT i.id FROM items i LEFT JOIN lines l ON l.n IN (SELECT n FROM notes)
-            another value       | SELECT (SELECT COUNT(*) FROM lines l WHERE l.n > t.r) FROM (SELECT RAND_INTEGER(5) AS r FROM notes) t
-            """)
-    void otherSubqueriesAreRefused(String hint, String sql) {
-        assertThatThrownBy(() -> plan(sql)).isInstanceOfSatisfying(SqlError.class, error -> assertThat(error.hint())
-                .contains(hint));
+    @Test
+    void subqueriesThatEarlierPlannersRefusedAreRight() {
+        judge.assertEqual("SELECT i.id FROM items i LEFT JOIN lines l ON l.n IN (SELECT n FROM notes)", 3);
+        judge.assertEqual(
+                "SELECT (SELECT COUNT(*) FROM lines l WHERE l.n > t.r) FROM (SELECT [[RAND_INTEGER(1)::0]] AS r FROM notes) t",
+                3);
     }
 
     @Test

@@ -10,7 +10,7 @@ import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.TemporalFilter;
-import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannerOptions;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
-import io.millrace.plan.changelog.FlinkDifference;
+import io.millrace.plan.engines.FlinkDifference;
 import io.millrace.planner.Script;
 import java.io.IOException;
 import java.nio.file.Files;

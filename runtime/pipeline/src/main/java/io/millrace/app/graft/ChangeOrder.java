@@ -1,5 +1,4 @@
 package io.millrace.app.graft;
-import java.util.TreeMap;
 
 import static io.millrace.optimizer.logical.Lists.map;
 
@@ -16,13 +15,14 @@ import io.millrace.plan.Rank;
 import io.millrace.plan.RowOrdinals;
 import io.millrace.plan.Sink;
 import io.millrace.plan.Union;
-import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.spec.RankStrategy;
 import io.millrace.plan.spec.StateMetadata;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.config.ExecutionConfigOptions;
 import org.apache.flink.table.connector.ChangelogMode;
@@ -52,9 +52,14 @@ final class ChangeOrder {
             return inputs.get(0);
         } else if (node instanceof Rank it) {
             return "rank " + List.of(it.partition().size(), it.updatesByRank(), it.deletesFirst(), inputs);
+        } else if (node instanceof Join it) {
+            return "join "
+                    + List.of(
+                            it.join().joinType(),
+                            Terms.text(relations.input(it).select(it.join().leftKeys())),
+                            inputs);
         }
-        else if (node instanceof Join it) { return "join " + List.of(it.join().joinType(), Terms.text(relations.input(it).select(it.join().leftKeys())), inputs); }
-return node.getClass().getSimpleName() + relations.of(node).rows() + inputs;
+        return node.getClass().getSimpleName() + relations.of(node).rows() + inputs;
     }
 
     /** The nodes that rely on the order of a node's changes. */
@@ -99,8 +104,10 @@ return node.getClass().getSimpleName() + relations.of(node).rows() + inputs;
     static Sink restoring(Sink sink, Map<String, String> settings) {
         NodeHeader header = sink.header();
         Map<String, String> marks = new TreeMap<>(header.configuration());
-if (!sink.requireUpsertMaterialize()) { marks.put(Sink.UNIQUE_KEY, "true"); }
-long ttlMillis = Configuration.fromMap(settings)
+        if (!sink.requireUpsertMaterialize()) {
+            marks.put(Sink.UNIQUE_KEY, "true");
+        }
+        long ttlMillis = Configuration.fromMap(settings)
                 .get(ExecutionConfigOptions.IDLE_STATE_RETENTION)
                 .toMillis();
         return new Sink(

@@ -16,8 +16,9 @@ import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.changelog.Changes;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.changelog.Recursions;
-import io.millrace.plan.changelog.SoundPlan;
+import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.legacy.LegacyPlans;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -142,7 +143,7 @@ public final class Graft {
         matching(plan.nodes(), node -> node instanceof TableSourceScan && read.contains(node.id()))
                 .forEach(this::shareScan);
         Plan joined = Nodes.readBySinks(new Plan(plan.flinkVersion(), List.copyOf(nodes.values())));
-        return Nodes.finalPlan(SoundPlan.withUpdateBefore(joined, retracting, rowKinds, settings), 1);
+        return Nodes.finalPlan(LegacyPlans.withUpdateBefore(joined, retracting, rowKinds, settings), 1);
     }
 
     private boolean replaceSink(Sink sink, Predicate<String> isDerived) {

@@ -1,4 +1,4 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.legacy;
 
 import io.millrace.plan.Calc;
 import io.millrace.plan.Exchange;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * keyed by partition and rank only. Flink also passes on the keys of its input. A sink or join that upserts by such a key never
  * sees the replaced row leave, or removes a row that has only moved. Such a top-N is told to delete and insert instead.
  */
-final class RankUpsertKeys {
+public final class RankUpsertKeys {
     private final Lineage lineage;
     private final Set<Integer> deletingRanks = new HashSet<>();
 
@@ -61,7 +61,7 @@ final class RankUpsertKeys {
     }
 
     /** Whether a top-N, with only projections and filters behind it, updates a column by which a sink upserts. */
-    static boolean changesKeyOf(Plan plan, Sink sink) {
+    public static boolean changesKeyOf(Plan plan, Sink sink) {
         PlanNode node = sink;
         do {
             node = plan.node(node.inputs().get(0).sourceId());
@@ -72,7 +72,7 @@ final class RankUpsertKeys {
     }
 
     /** A top-N whose updates change a column by which a node other than such a sink upserts; null if there is none. */
-    static @Nullable Rank changingOtherKeys(Plan plan) {
+    public static @Nullable Rank changingOtherKeys(Plan plan) {
         RankUpsertKeys keys = new RankUpsertKeys(plan);
         for (PlanNode node : plan.nodes()) {
             boolean isCorrectable = node instanceof Sink sink && changesKeyOf(plan, sink);

@@ -1,4 +1,4 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.engines;
 
 import io.millrace.plan.AsyncCalc;
 import io.millrace.plan.Calc;
@@ -23,10 +23,20 @@ import io.millrace.plan.WatermarkAssigner;
 import io.millrace.plan.WindowAggregate;
 import io.millrace.plan.WindowJoin;
 import io.millrace.plan.WindowTableFunction;
+import io.millrace.plan.changelog.Aggregations;
+import io.millrace.plan.changelog.Changes;
+import io.millrace.plan.changelog.ClockConditions;
+import io.millrace.plan.changelog.RetainedResults;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.Literal;
+import io.millrace.plan.legacy.InOverNothing;
+import io.millrace.plan.legacy.LegacyPlans;
+import io.millrace.plan.legacy.RankUpsertKeys;
+import io.millrace.plan.legacy.RisingRows;
+import io.millrace.plan.legacy.ScalarSubqueries;
+import io.millrace.plan.legacy.VersionedViews;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RankStrategy;
@@ -61,7 +71,7 @@ public final class FlinkDifferences {
     public static Set<FlinkDifference> of(Plan plan, Sink sink, Function<TableSourceScan, Set<RowKind>> sources) {
         Plan own = new Plan(plan.flinkVersion(), plan.upstream(sink));
         Map<String, String> settings =
-                Map.of(SoundPlan.DECORRELATED_BY_FLINK.key(), "false", RisingRows.OPTION.key(), "true");
+                Map.of(LegacyPlans.DECORRELATED_BY_FLINK.key(), "false", RisingRows.OPTION.key(), "true");
         FlinkDifferences differences = new FlinkDifferences(SoundPlan.of(own, sources, any -> true, settings));
         differences.addCorrections(own);
         differences.sound.plan().nodes().forEach(differences::addChanges);
@@ -80,7 +90,7 @@ public final class FlinkDifferences {
         if (!own.isFinal()) {
             add(FlinkDifference.LATE_VERSION, !VersionedViews.leaveOut(own).equals(own));
             add(FlinkDifference.IN_NOTHING, !InOverNothing.isFalse(own).equals(own));
-            add(FlinkDifference.NO_ROWS, SoundPlan.hasGrandTotal(own));
+            add(FlinkDifference.NO_ROWS, LegacyPlans.hasGrandTotal(own));
         }
         add(FlinkDifference.CHANGED_RANK, RankUpsertKeys.changingOtherKeys(own) != null);
         for (PlanNode planned : own.nodes()) {
@@ -134,7 +144,7 @@ public final class FlinkDifferences {
                 FlinkDifference.LATE_VERSION,
                 node instanceof TemporalJoin && inputs.get(1).deletes());
         add(FlinkDifference.REPEATED_CALL, changes && RetainedResults.isExternalCall(node));
-        for (AggregateCall call : FlinkLimits.aggregateCalls(node)) {
+        for (AggregateCall call : Aggregations.callsOf(node)) {
             add(
                     FlinkDifference.FLOAT_SUM,
                     (changes || node instanceof OverAggregate)
@@ -144,7 +154,7 @@ public final class FlinkDifferences {
     }
 
     private void addFunctions(PlanNode node) {
-        for (AggregateCall call : FlinkLimits.aggregateCalls(node)) {
+        for (AggregateCall call : Aggregations.callsOf(node)) {
             add(FlinkDifference.OVERFLOW, isSum(call) && call.type().is(LogicalTypeFamily.EXACT_NUMERIC));
             add(FlinkDifference.TIES, call.isBuiltIn("RANK", "DENSE_RANK", "LAG"));
             add(

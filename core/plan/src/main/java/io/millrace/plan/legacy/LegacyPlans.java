@@ -1,4 +1,4 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.legacy;
 
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.GlobalGroupAggregate;
@@ -16,6 +16,9 @@ import io.millrace.plan.SinkMarker;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.TemporalJoin;
+import io.millrace.plan.changelog.Changes;
+import io.millrace.plan.changelog.KeyedChangelogs;
+import io.millrace.plan.changelog.RetainedResults;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RankRange;
@@ -36,14 +39,14 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.types.RowKind;
 
 /**
- * A plan in which every node is ready for the changes that really come in. Flink's planner says of some nodes that they only
+ * Corrects the rows of a plan, and makes every node ready for the changes that really come in. Flink's planner says of some nodes that they only
  * insert, or never delete, though they do; whoever is behind them then counts rows that are gone. So the changes are worked
  * out anew from the sources on, and nodes that were told otherwise are told right. A plan without such a node stays as it is.
  */
-public final class SoundPlan {
+public final class LegacyPlans {
     /**
      * Whether Flink's decorrelation may have made joins of the plan that {@link AnswersForNull} corrects. Only stored plans of earlier releases need
-     * that. A join that a user wrote can have the same shape, so the planner sets this to false wherever it makes a difference.
+     * that. A join that a user wrote can have the same shape, so later planners set this to false wherever it made a difference.
      */
     public static final ConfigOption<Boolean> DECORRELATED_BY_FLINK = ConfigOptions.key(
                     "millrace.internal.decorrelated-by-flink")
@@ -51,19 +54,17 @@ public final class SoundPlan {
             .defaultValue(true);
 
     private final PlanEditor plan;
-    private final boolean isFinal;
+
     private final Predicate<Sink> takesUpdates;
 
-    private SoundPlan(PlanEditor plan, Predicate<Sink> takesUpdates) {
+    private LegacyPlans(PlanEditor plan, Predicate<Sink> takesUpdates) {
         this.plan = plan;
         this.takesUpdates = takesUpdates;
-        this.isFinal = plan.toPlan().isFinal();
+
         do {
             plan.begin();
             for (PlanNode node : plan.nodes()) {
-                if (!isFinal) {
-                    plan.set(sound(plan.node(node.id())));
-                }
+                plan.set(sound(plan.node(node.id())));
                 plan.changes().add(plan.node(node.id()));
             }
         } while (plan.isChanged());
@@ -76,15 +77,14 @@ public final class SoundPlan {
      * @param takesUpdates whether a table takes more than inserts; asked only where the planner did not see that it has to
      * @param settings those of the script
      */
-    public static SoundPlan of(
+    public static Plan corrected(
             Plan plan,
             Function<TableSourceScan, Set<RowKind>> sources,
             Predicate<Sink> takesUpdates,
             Map<String, String> settings) {
-        Plan sound =
-                plan.isFinal() ? plan : soundRows(plan, !"false".equals(settings.get(DECORRELATED_BY_FLINK.key())));
+        Plan sound = soundRows(plan, !"false".equals(settings.get(DECORRELATED_BY_FLINK.key())));
         sound = KeyedChangelogs.isOn(settings) ? KeyedChangelogs.normalized(sound) : sound;
-        return new SoundPlan(new PlanEditor(sound, sources, settings), takesUpdates);
+        return new LegacyPlans(new PlanEditor(sound, sources, settings), takesUpdates).plan.toPlan();
     }
 
     /** Whether a plan has the grand total of a {@code ROLLUP}, whose aggregates are NULL over no rows whatever their types say. */
@@ -92,13 +92,7 @@ public final class SoundPlan {
         return !GrandTotals.aside(plan).equals(plan);
     }
 
-    /** Whether {@link #DECORRELATED_BY_FLINK} makes a difference. */
-    public static boolean looksDecorrelated(Plan plan) {
-        Plan expanded = expanded(plan);
-        return !AnswersForNull.kept(expanded).equals(expanded);
-    }
-
-    /** Whether it makes a difference for keys that can be NULL on both sides. */
+    /** Whether {@link #DECORRELATED_BY_FLINK} makes a difference for keys that can be NULL on both sides. */
     public static boolean wouldMatchNulls(Plan plan) {
         return AnswersForNull.matchesNulls(expanded(plan));
     }
@@ -116,7 +110,7 @@ public final class SoundPlan {
     private static Plan soundRows(Plan plan, boolean isDecorrelatedByFlink) {
         Plan sound = expanded(plan);
         sound = InOverNothing.isFalse(isDecorrelatedByFlink ? AnswersForNull.kept(sound) : sound);
-        return Recursions.asNodes(RankUpsertKeys.honored(ScalarSubqueries.leftToWhoAsks(GrandTotals.aside(sound))));
+        return RecursionCalls.asNodes(RankUpsertKeys.honored(ScalarSubqueries.leftToWhoAsks(GrandTotals.aside(sound))));
     }
 
     /** A plan in which these nodes emit the row before each update. */
@@ -131,25 +125,14 @@ public final class SoundPlan {
         return editor.toPlan();
     }
 
-    public Plan plan() {
-        return plan.toPlan();
-    }
-
-    /** The changes that come in by an input of a node. */
-    public Changes input(PlanNode node, int input) {
+    private Changes input(PlanNode node, int input) {
         return plan.changes().input(node, input);
     }
 
-    /** The changes that a node puts out. */
-    public Changes output(PlanNode node) {
-        return plan.changes().of(node.id());
-    }
-
-    /** See {@link RetainedResults}. */
-    public boolean retainsResults(PlanNode node) {
+    private boolean retainsResults(PlanNode node) {
         return RetainedResults.isExternalCall(node)
-                && (isFinal || plan.isOn(node, RetainedResults.OPTION.key()))
-                && RetainedResults.areNeeded(plan(), node, input(node, 0));
+                && plan.isOn(node, RetainedResults.OPTION.key())
+                && RetainedResults.areNeeded(plan.toPlan(), node, input(node, 0));
     }
 
     private PlanNode sound(PlanNode node) {

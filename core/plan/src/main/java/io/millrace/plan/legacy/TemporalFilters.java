@@ -1,4 +1,4 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.legacy;
 
 import io.millrace.plan.Calc;
 import io.millrace.plan.ChangelogNormalize;
@@ -25,6 +25,8 @@ import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.TemporalFilter;
 import io.millrace.plan.Union;
 import io.millrace.plan.WatermarkAssigner;
+import io.millrace.plan.changelog.ClockConditions;
+import io.millrace.plan.changelog.UniqueKeys;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;

@@ -1,4 +1,4 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.legacy;
 
 import io.millrace.plan.Calc;
 import io.millrace.plan.Exchange;
@@ -54,7 +54,7 @@ final class GrandTotals {
                                 .toList());
     }
 
-    /** See {@link SoundPlan#filtersBelowGrandTotals}. */
+    /** See {@link LegacyPlans#filtersBelowGrandTotals}. */
     static List<Expression> filtersBelow(Plan plan) {
         List<Expression> filters = new ArrayList<>();
         for (PlanNode node : plan.nodes()) {

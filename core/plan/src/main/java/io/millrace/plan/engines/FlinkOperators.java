@@ -1,4 +1,4 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.engines;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -20,6 +20,7 @@ import io.millrace.plan.SinkMarker;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.Union;
 import io.millrace.plan.WatermarkAssigner;
+import io.millrace.plan.changelog.Aggregations;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
@@ -92,7 +93,7 @@ public final class FlinkOperators {
     }
 
     private void adaptNode(PlanNode node, ObjectNode written) {
-        List<AggregateCall> calls = FlinkLimits.aggregateCalls(node);
+        List<AggregateCall> calls = Aggregations.callsOf(node);
         for (int i = 0; i < calls.size(); i++) {
             if (calls.get(i).isBuiltIn("FOUND_VALUES")) {
                 ((ObjectNode) written.path("aggCalls").get(i)).put("internalName", "$ARRAY_AGG$1");
@@ -166,7 +167,7 @@ public final class FlinkOperators {
     /** Between two phases, Flink has the values of {@code DISTINCT} in a type that only its optimizer derives. The keys come first in both phases. */
     private void mergeDistinctPhases(PlanNode global, ObjectNode written) {
         PlanNode local = input(input(global));
-        if (FlinkLimits.aggregateCalls(local).stream().noneMatch(AggregateCall::distinct)) {
+        if (Aggregations.callsOf(local).stream().noneMatch(AggregateCall::distinct)) {
             return;
         }
         ObjectNode first = json.node(local.id());

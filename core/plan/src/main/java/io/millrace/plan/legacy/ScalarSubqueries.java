@@ -1,4 +1,4 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.legacy;
 
 import io.millrace.plan.Calc;
 import io.millrace.plan.Exchange;
@@ -30,9 +30,9 @@ import org.apache.flink.table.types.logical.RowType;
  * answers with the rows that do. More than one row is an error of a row that asks, not of the subquery. So the aggregate gives
  * what it has found as an array, a column that is open, and who reads the value takes it out: {@link #ONLY_VALUE}.
  */
-final class ScalarSubqueries {
+public final class ScalarSubqueries {
     /** Flink's aggregate. */
-    static final String SINGLE_VALUE = "SINGLE_VALUE";
+    public static final String SINGLE_VALUE = "SINGLE_VALUE";
     /** An aggregate that gives an array: empty, of the value, or of more than one element if there were several rows. */
     private static final FunctionIdentifier FOUND_VALUES = FunctionIdentifier.BuiltIn.of("FOUND_VALUES");
     /** A function that gives the element of such an array, and fails if there are more. */

@@ -1,4 +1,4 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.legacy;
 
 import io.millrace.plan.Calc;
 import io.millrace.plan.Deduplicate;
@@ -16,11 +16,11 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
  * Views that keep the newest row of each key, read by nothing but temporal joins. The join orders versions by their time
  * itself, so it takes all rows, also those that come after a newer one; the view need not keep any.
  */
-final class VersionedViews {
+public final class VersionedViews {
     private VersionedViews() {}
 
     /** The plan with such views left out. */
-    static Plan leaveOut(Plan plan) {
+    public static Plan leaveOut(Plan plan) {
         List<PlanNode> nodes = plan.nodes().stream()
                 .map(node -> isVersionedView(plan, node) ? (PlanNode) new Union(node.header()) : node)
                 .toList();

@@ -1,4 +1,4 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.legacy;
 
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.IntervalJoin;

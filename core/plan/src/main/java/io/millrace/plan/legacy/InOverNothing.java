@@ -1,4 +1,4 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.legacy;
 
 import io.millrace.plan.Calc;
 import io.millrace.plan.GlobalGroupAggregate;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * {@code a} is null. The planner counts the rows by {@code k}, and asks whether there are 0; but who has none is joined with null
  * instead. So such a null counts as 0.
  */
-final class InOverNothing {
+public final class InOverNothing {
     /** What the planner calls the number of rows, and of those that are not null. */
     private static final String ROWS = "c";
 
@@ -32,7 +32,7 @@ final class InOverNothing {
         this.lineage = new Lineage(plan);
     }
 
-    static Plan isFalse(Plan plan) {
+    public static Plan isFalse(Plan plan) {
         InOverNothing subqueries = new InOverNothing(plan);
         List<PlanNode> nodes = plan.nodes().stream()
                 .map(node -> node instanceof Calc calc ? subqueries.counted(calc) : node)

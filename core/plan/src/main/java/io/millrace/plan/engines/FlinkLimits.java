@@ -1,13 +1,10 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.engines;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.plan.Calc;
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.GroupAggregate;
-import io.millrace.plan.GroupWindowAggregate;
-import io.millrace.plan.LocalGroupAggregate;
-import io.millrace.plan.LocalWindowAggregate;
 import io.millrace.plan.LookupJoin;
 import io.millrace.plan.OverAggregate;
 import io.millrace.plan.Plan;
@@ -19,10 +16,12 @@ import io.millrace.plan.Sink;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.TemporalJoin;
 import io.millrace.plan.WatermarkAssigner;
-import io.millrace.plan.WindowAggregate;
+import io.millrace.plan.changelog.Aggregations;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.InputColumns;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.legacy.RankUpsertKeys;
+import io.millrace.plan.legacy.RecursionCalls;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.ExtraAggregate;
 import java.util.ArrayList;
@@ -49,7 +48,7 @@ public final class FlinkLimits {
      * @param isServed the sinks that have to equal their query; others keep Flink's behavior
      */
     public static List<String> of(Plan plan, Predicate<Sink> isServed) {
-        if (plan.nodes().stream().anyMatch(node -> node instanceof Recursion || Recursions.isRecursion(node))) {
+        if (plan.nodes().stream().anyMatch(node -> node instanceof Recursion || RecursionCalls.isRecursion(node))) {
             return List.of("Flink has no WITH RECURSIVE");
         }
         List<String> limits = new ArrayList<>();
@@ -97,7 +96,7 @@ public final class FlinkLimits {
     }
 
     private static Stream<String> missingFunctions(PlanNode node) {
-        Stream<String> functions = aggregateCalls(node).stream()
+        Stream<String> functions = Aggregations.callsOf(node).stream()
                 .filter(call ->
                         ExtraAggregate.of(call).isPresent() || call.isBuiltIn("NTILE", "PERCENT_RANK", "CUME_DIST"))
                 .map(call -> "Flink has no " + call.displayName()
@@ -111,28 +110,9 @@ public final class FlinkLimits {
                 : functions;
     }
 
-    static List<AggregateCall> aggregateCalls(PlanNode node) {
-        if (node instanceof GroupAggregate aggregate) {
-            return aggregate.aggregateCalls();
-        } else if (node instanceof LocalGroupAggregate aggregate) {
-            return aggregate.aggregateCalls();
-        } else if (node instanceof LocalWindowAggregate aggregate) {
-            return aggregate.aggregateCalls();
-        } else if (node instanceof WindowAggregate aggregate) {
-            return aggregate.aggregateCalls();
-        } else if (node instanceof GroupWindowAggregate aggregate) {
-            return aggregate.aggregateCalls();
-        } else if (node instanceof OverAggregate over) {
-            return over.groups().stream()
-                    .flatMap(group -> group.aggregateCalls().stream())
-                    .toList();
-        }
-        return List.of();
-    }
-
     /** Whether a window has only one of these functions, and its rows are filtered by that. */
     static boolean isTopN(Plan plan, OverAggregate over, String... functions) {
-        List<AggregateCall> calls = aggregateCalls(over);
+        List<AggregateCall> calls = Aggregations.callsOf(over);
         BitSet filtered = new BitSet();
         for (Plan.Edge edge : plan.readers(over)) {
             if (plan.node(edge.target()) instanceof Calc calc && calc.condition() != null) {

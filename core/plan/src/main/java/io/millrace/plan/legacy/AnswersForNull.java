@@ -1,11 +1,11 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.legacy;
 
 import io.millrace.plan.GlobalGroupAggregate;
 import io.millrace.plan.GroupAggregate;
 import io.millrace.plan.Join;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
-import io.millrace.plan.changelog.Lineage.Place;
+import io.millrace.plan.legacy.Lineage.Place;
 import io.millrace.plan.spec.Input;
 import io.millrace.plan.spec.JoinSpec;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.engines;
 
 import java.util.List;
 

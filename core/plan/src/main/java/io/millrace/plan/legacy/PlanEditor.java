@@ -1,4 +1,4 @@
-package io.millrace.plan.changelog;
+package io.millrace.plan.legacy;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
@@ -15,6 +15,8 @@ import io.millrace.plan.Rank;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.TemporalJoin;
 import io.millrace.plan.Union;
+import io.millrace.plan.changelog.Changes;
+import io.millrace.plan.changelog.ChangesOfNodes;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.Distribution;
 import io.millrace.plan.spec.Input;
@@ -128,7 +130,7 @@ final class PlanEditor {
                     aggregate.needRetraction(),
                     aggregate.indexOfCountStar()));
         } else if (node instanceof Rank rank) {
-            set(SoundPlan.rank(rank, rank.strategy(), true));
+            set(LegacyPlans.rank(rank, rank.strategy(), true));
         } else if (node instanceof Deduplicate deduplicate) {
             set(new Deduplicate(
                     deduplicate.header(),
@@ -196,7 +198,7 @@ final class PlanEditor {
                     && !rank.orderBy().isEmpty()
                     && isEventTime(rank, rank.orderBy().get(0));
             if (canWait) {
-                set(SoundPlan.rank(rank, new RankStrategy.AwaitTime(), false));
+                set(LegacyPlans.rank(rank, new RankStrategy.AwaitTime(), false));
             }
             return canWait;
         }
