@@ -168,3 +168,6 @@ SELECT name FROM (SELECT * FROM t ORDER BY id DESC) x WHERE k > 1 LIMIT 3 -- vie
 SELECT k, percentile_disc(ARRAY[0.25, 0.5]) WITHIN GROUP (ORDER BY n), float8(count(*)), float4(k), int2(k), int4(k), int8(k), text(k) FROM t GROUP BY k -- view only
 SELECT id, unnest(tags), rank() OVER (ORDER BY k), (k, n) IS DISTINCT FROM (1, NULL) AS differs FROM t -- view only
 WITH RECURSIVE a AS (SELECT k FROM b), b AS (SELECT k FROM t) SELECT k FROM a -- view only
+SELECT id, (r).k, r IS NULL AS empty, r IS NOT NULL AS filled, num_nulls(r) FROM (SELECT t.id, x AS r FROM t LEFT JOIN (SELECT k, n FROM u) x ON x.n IS NOT DISTINCT FROM t.n) y -- view only
+SELECT k, ((array_agg(t ORDER BY id DESC))[1]).name FROM t GROUP BY k -- view only
+SELECT x::text, count(*) OVER (ORDER BY x RANGE BETWEEN 'inf' PRECEDING AND 'inf' PRECEDING) AS a, count(*) OVER (ORDER BY x DESC RANGE BETWEEN 'inf' PRECEDING AND 'inf' FOLLOWING) AS b FROM (SELECT ratio * 'inf' FROM t UNION ALL SELECT ratio FROM u) v (x) -- view only

@@ -7,11 +7,13 @@ import java.io.InputStream;
 import java.net.URL;
 import java.net.URLConnection;
 import java.net.URLStreamHandler;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 
 /**
  * A class loader that reads the provider lists of each service once. Flink runs {@link java.util.ServiceLoader} for every use of a table
@@ -19,6 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class ServiceCache extends ClassLoader {
     private static final String SERVICES = "META-INF/services/";
+    /** The search for any connector creates all factories, and these would unpack Flink's planner. They are left out. */
+    private static final Pattern PLANNER_FACTORY =
+            Pattern.compile("(?m)^org\\.apache\\.flink\\.table\\.planner\\.loader\\..*");
 
     static {
         registerAsParallelCapable();
@@ -50,7 +55,10 @@ final class ServiceCache extends ClassLoader {
             URLConnection connection = file.openConnection();
             connection.setUseCaches(false);
             try (InputStream content = connection.getInputStream()) {
-                content.transferTo(all);
+                all.writeBytes(PLANNER_FACTORY
+                        .matcher(new String(content.readAllBytes(), StandardCharsets.UTF_8))
+                        .replaceAll("")
+                        .getBytes(StandardCharsets.UTF_8));
             }
             all.write('\n');
         }

@@ -80,7 +80,9 @@ public final class FlinkEnvironment extends TableEnvironmentImpl {
                 functions,
                 new LazyPlanner(
                         () -> FactoryUtil.discoverFactory(
-                                        loader, ExecutorFactory.class, ExecutorFactory.DEFAULT_IDENTIFIER)
+                                        FlinkEnvironment.class.getClassLoader(),
+                                        ExecutorFactory.class,
+                                        ExecutorFactory.DEFAULT_IDENTIFIER)
                                 .create(settings),
                         executor -> {
                             config.setRootConfiguration(executor.getConfiguration());

@@ -1,4 +1,5 @@
 package io.millrace.operators.frame;
+import io.millrace.plan.expression.SearchRanges.Bound;
 
 
 import io.millrace.data.ErrorCode;
@@ -281,6 +282,9 @@ final class WindowCalls {
             return new RangeOffset(group.orderBy().get(0), rows, order, offset(bounded), bounded.isPreceding());
         } else if (bound instanceof WindowBound.Calendar calendar) {
             return new CalendarOffset(group.orderBy().get(0), rows, order, calendar);
+        } else if (bound instanceof WindowBound.Infinite infinite) {
+            SortField key = group.orderBy().get(0);
+            return new InfiniteOffset(rows.column(key.index()), key.isAscending(), order, infinite.isPreceding());
         }
         return bound instanceof WindowBound.CurrentRow ? order::compareSlots : null;
     }

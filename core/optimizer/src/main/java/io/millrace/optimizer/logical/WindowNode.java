@@ -32,7 +32,9 @@ public record WindowNode(
         private static boolean isPlain(WindowBound bound) {
             return bound instanceof WindowBound.Bounded bounded
                     ? bounded.offset().type().isAnyOf(LogicalTypeFamily.INTEGER_NUMERIC, LogicalTypeFamily.INTERVAL)
-                    : !(bound instanceof WindowBound.Groups || bound instanceof WindowBound.Calendar);
+                    : !(bound instanceof WindowBound.Groups
+                            || bound instanceof WindowBound.Calendar
+                            || bound instanceof WindowBound.Infinite);
         }
     }
 

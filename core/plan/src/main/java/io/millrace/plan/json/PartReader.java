@@ -257,6 +257,7 @@ final class PartReader {
             case "CURRENT_ROW" -> new WindowBound.CurrentRow();
             case "UNBOUNDED_PRECEDING" -> new WindowBound.UnboundedPreceding();
             case "UNBOUNDED_FOLLOWING" -> new WindowBound.UnboundedFollowing();
+            case "INFINITE" -> new WindowBound.Infinite(json.bool("isPreceding"));
             case "GROUPS" ->
                 new WindowBound.Groups(
                         json.bool("isPreceding"), json.get("count").integer());

@@ -182,6 +182,8 @@ final class PartWriter {
             return Members.ofKind("BOUNDED_WINDOW")
                     .put(it.isPreceding() ? "isPreceding" : "isFollowing", true)
                     .put("offset", it.offset());
+        } else if (bound instanceof WindowBound.Infinite it) {
+            return Members.ofKind("INFINITE").put("isPreceding", it.isPreceding());
         } else if (bound instanceof WindowBound.Groups it) {
             return Members.ofKind("GROUPS").put("isPreceding", it.isPreceding()).put("count", it.count());
         } else if (bound instanceof WindowBound.Calendar it) {

@@ -31,4 +31,7 @@ public sealed interface WindowBound {
      * @param zone whose calendar applies; empty for a timestamp without one
      */
     record Calendar(boolean isPreceding, String interval, String zone) implements WindowBound {}
+
+    /** An infinite distance in a range of numbers. Unlike an unbounded frame, it does not reach NULL and NaN. */
+    record Infinite(boolean isPreceding) implements WindowBound {}
 }

@@ -5,11 +5,13 @@ import static io.millrace.optimizer.logical.Scalars.builtIn;
 
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.FunctionIdentifier;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
+import org.apache.flink.table.types.logical.RowType;
 
 /** Calls of the engine's own operators, which both dialects share. The operands have the types that the operator takes. */
 final class BuiltIns {
@@ -23,7 +25,7 @@ final class BuiltIns {
                     case "||", "|", "PATTERN_CONCAT" -> "BINARY";
                     case "IS FALSE" -> "POSTFIX";
                     case "FINAL", "SKIP TO FIRST", "SKIP TO LAST" -> "PREFIX";
-                    case "LIKE", "ITEM", "ARRAY", "PATTERN_QUANTIFIER", "PATTERN_PERMUTE" -> "SPECIAL";
+                    case "LIKE", "ITEM", "ARRAY", "ROW", "PATTERN_QUANTIFIER", "PATTERN_PERMUTE" -> "SPECIAL";
                     case "LOCALTIMESTAMP", "CURRENT_DATE" -> "FUNCTION_ID";
                     case "COUNT" -> "FUNCTION_STAR";
                     default -> null;
@@ -62,5 +64,14 @@ final class BuiltIns {
     /** NULL unless the condition is true. */
     static Value onlyIf(Value condition, Value value) {
         return choice(condition, value, Literals.of(null, value.type()));
+    }
+
+    static Value field(Value row, int index) {
+        RowType.RowField field = ((RowType) row.expression().type()).getFields().get(index);
+        return Value.of(new FieldAccess(
+                row.expression(),
+                index,
+                field.getName(),
+                row.isNullable() ? field.getType().copy(true) : field.getType()));
     }
 }

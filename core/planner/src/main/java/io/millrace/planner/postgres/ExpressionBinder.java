@@ -8,7 +8,6 @@ import static io.millrace.optimizer.logical.Scalars.references;
 import static io.millrace.optimizer.logical.Scalars.sizeOf;
 
 import io.millrace.data.NearestName;
-import io.millrace.plan.expression.FieldAccess;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.syntax.Expr;
@@ -21,7 +20,6 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.flink.table.functions.FunctionKind;
-import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
@@ -177,6 +175,8 @@ final class ExpressionBinder {
             return special;
         } else if (expr instanceof Expr.Literal literal) {
             return Literals.of(literal);
+        } else if (rows().isRow(expr)) {
+            return rows().record(expr);
         } else if (expr instanceof Expr.Name name) {
             return scope.resolve(name);
         } else if (expr instanceof Expr.Cast cast) {
@@ -243,18 +243,13 @@ final class ExpressionBinder {
         } else if (row.getFieldIndex(name) < 0) {
             throw new Invalid("Field '" + name + "' does not exist", Binding.hintFor(name, row.getFieldNames()));
         }
-        int index = row.getFieldIndex(name);
-        LogicalType type = struct.expression().type().getChildren().get(index);
-        return Value.of(
-                new FieldAccess(struct.expression(), index, name, struct.isNullable() ? type.copy(true) : type));
+        return BuiltIns.field(struct, row.getFieldIndex(name));
     }
 
     private Value operator(Expr.Operator operator) {
         String symbol = operator.symbol();
         List<Expr> children = operator.children();
-        if (symbol.equals("row")) {
-            throw RowValues.misplaced(operator.at());
-        } else if ((symbol.equals("is null") || symbol.equals("is not null")) && rows().isRow(children.get(0))) {
+        if ((symbol.equals("is null") || symbol.equals("is not null")) && rows().isRow(children.get(0))) {
             return rows().test(symbol, children.get(0));
         } else if (symbol.equals("=>")) {
             throw Invalid.unsupported("A named argument", "Give the arguments in their order.");

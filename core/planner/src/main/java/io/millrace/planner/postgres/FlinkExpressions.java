@@ -65,7 +65,7 @@ final class FlinkExpressions {
         return switch (name) {
             case "CAST" -> typed(list, call.type());
             case "ARRAY" -> typed("ARRAY[" + list + "]", call.type());
-            case "GREATEST", "LEAST" -> typed(name + "(" + list + ")", call.type());
+            case "GREATEST", "ROW", "LEAST" -> typed(name + "(" + list + ")", call.type());
             case "ITEM" -> "(" + operands.get(0) + ")[" + operands.get(1) + "]";
             case "CASE" ->
                 IntStream.range(0, operands.size())

@@ -44,9 +44,7 @@ final class Frames {
                 case ROWS -> bounded(isPreceding, Literals.integer(count(value)));
                 case GROUPS -> new WindowBound.Groups(isPreceding, (int) Math.min(Integer.MAX_VALUE, count(value)));
                 case RANGE ->
-                    key.kind().isNumber()
-                            ? bounded(isPreceding, number(value, key))
-                            : interval(isPreceding, value, key);
+                    key.kind().isNumber() ? number(isPreceding, value, key) : interval(isPreceding, value, key);
             };
         });
     }
@@ -61,17 +59,20 @@ final class Frames {
         return count;
     }
 
-    private Value number(Value offset, Type key) {
+    private WindowBound number(boolean isPreceding, Value offset, Type key) {
         if (offset.kind().isInteger() || key.kind().isInteger()) {
-            return Literals.integer(count(casts.implicit(offset, Kind.INT8)));
+            return bounded(isPreceding, Literals.integer(count(casts.implicit(offset, Kind.INT8))));
         }
-        Value number = casts.implicit(offset, key.kind().isFloat() ? Kind.FLOAT8 : Kind.NUMERIC);
-        double size = ((Number) requireNonNull(number.value())).doubleValue();
+        double size =
+                (Double) requireNonNull(casts.implicit(offset, Kind.FLOAT8).value());
         requireNotNegative(size);
-        if (Double.isInfinite(size)) {
-            throw Invalid.unsupported("An infinite offset", "Write UNBOUNDED.");
-        }
-        return size == 0 ? Literals.integer(0) : number;
+        return Double.isInfinite(size)
+                ? new WindowBound.Infinite(isPreceding)
+                : bounded(
+                        isPreceding,
+                        size == 0
+                                ? Literals.integer(0)
+                                : casts.implicit(offset, key.kind().isFloat() ? Kind.FLOAT8 : Kind.NUMERIC));
     }
 
     private WindowBound interval(boolean isPreceding, Value offset, Type key) {

@@ -1,4 +1,5 @@
 package io.millrace.planner.postgres;
+import static io.millrace.optimizer.logical.Lists.concat;
 
 
 import static io.millrace.optimizer.logical.Lists.map;
@@ -28,8 +29,8 @@ final class GenericFunctions {
         add("nullif", 2, 2, this::nullif);
         add("greatest", 1, MANY, a -> extreme("GREATEST", a));
         add("least", 1, MANY, a -> extreme("LEAST", a));
-        add("num_nulls", 1, MANY, a -> count("is null", a));
-        add("num_nonnulls", 1, MANY, a -> count("is not null", a));
+        add("num_nulls", 1, MANY, a -> count("IS NULL", a));
+        add("num_nonnulls", 1, MANY, a -> count("IS NOT NULL", a));
         add("concat", 1, MANY, this::concat);
         add(
                 "concat_ws",
@@ -209,7 +210,7 @@ final class GenericFunctions {
 
     private Value count(String test, List<Value> arguments) {
         return arguments.stream()
-                .map(each -> operators.apply(test, List.of(each)).castTo(Type.INT4))
+                .map(each -> BuiltIns.test(test, casts.resolved(each)).castTo(Type.INT4))
                 .reduce((sum, next) -> BuiltIns.strict("+", Type.INT4, sum, next))
                 .orElseThrow();
     }

@@ -3,6 +3,7 @@ package io.millrace.planner.postgres;
 import static io.millrace.optimizer.logical.Lists.concat;
 import static io.millrace.optimizer.logical.Lists.distinct;
 import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.range;
 import static io.millrace.optimizer.logical.Scalars.and;
 import static io.millrace.optimizer.logical.Scalars.operand;
 import static io.millrace.optimizer.logical.Scalars.operator;
@@ -36,7 +37,19 @@ final class Operators {
         return switch (symbol) {
             case "and", "or" -> connected(symbol, operands);
             case "not" -> not(left);
-            case "is null", "is not null" -> BuiltIns.test(symbol.toUpperCase(Locale.ROOT), casts.resolved(left));
+            case "is null", "is not null" ->
+                connected(
+                        "and",
+                        map(
+                                left.type().isRecord()
+                                        ? map(
+                                                range(left.type()
+                                                        .flink()
+                                                        .getChildren()
+                                                        .size()),
+                                                i -> BuiltIns.field(left, i))
+                                        : List.of(casts.resolved(left)),
+                                part -> BuiltIns.test(symbol.toUpperCase(Locale.ROOT), part)));
             case "is true", "is false" ->
                 BuiltIns.test(symbol.toUpperCase(Locale.ROOT), casts.implicit(left, Kind.BOOL));
             case "is distinct from" -> distinct(left, right);

@@ -1,5 +1,6 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.planner.postgres.Value.kernel;
 
@@ -7,6 +8,7 @@ import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
@@ -14,7 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Rows as values: {@code t}, {@code t.*} and {@code ROW(…)}. A row has no type here, so the expression that takes one is computed from its fields. */
+/** Rows as values: {@code t}, {@code t.*} and {@code ROW(…)}. An expression that takes one is computed from its fields where it can be. */
 final class RowValues {
     private static final Set<String> TO_JSON =
             Set.of("row_to_json", "to_json", "json_agg", "json_object_agg", "json_build_object", "json_build_array");
@@ -81,6 +83,21 @@ final class RowValues {
         return row.unlessNull(kernel("jsonRow", Type.TEXT, names, values));
     }
 
+    /** The row as one value, for a column or an array. */
+    Value record(Expr expr) {
+        Row row = new Row(fields(expr, this::record), marker(expr));
+        if (row.fields.isEmpty()) {
+            throw misplaced(expr.at());
+        }
+        List<Value> values =
+                map(row.fields, field -> field.value().castTo(field.value().type()));
+        return row.unlessNull(BuiltIns.of(
+                "ROW",
+                Type.record(FlinkText.unique(map(row.fields, Field::name)), map(values, Value::type)),
+                false,
+                values));
+    }
+
     Value text(Expr expr) {
         Row row = new Row(fields(expr, this::text), marker(expr));
         return row.unlessNull(kernel(
@@ -92,7 +109,7 @@ final class RowValues {
     /** {@code IS NULL} or {@code IS NOT NULL}, which must hold for all fields. */
     Value test(String symbol, Expr expr) {
         List<Value> tests = fields(expr, this::presence).stream()
-                .map(field -> binding.operators.apply(symbol, List.of(field.value())))
+                .map(field -> BuiltIns.test(symbol.toUpperCase(Locale.ROOT), field.value()))
                 .toList();
         return tests.isEmpty() ? Literals.bool(true) : binding.operators.connected("and", tests);
     }

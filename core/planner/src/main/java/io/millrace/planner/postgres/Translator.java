@@ -96,8 +96,8 @@ public final class Translator {
 
     /** Readers of a table would order an interval as text. */
     static void requireStorable(String column, Type type, Span at) {
-        if (type.kind() == Kind.ARRAY) {
-            requireStorable(column, type.element(), at);
+        if (type.kind() == Kind.ARRAY || type.isRecord()) {
+            type.flink().getChildren().forEach(part -> requireStorable(column, Type.of(part), at));
         } else if (type.kind() == Kind.INTERVAL) {
             throw at.error(
                     "Column '" + column + "' is an interval, which a table cannot store",

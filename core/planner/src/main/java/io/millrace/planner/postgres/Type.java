@@ -1,5 +1,7 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.zip;
+
 import io.millrace.data.NearestName;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.util.List;
@@ -36,6 +38,9 @@ record Type(Kind kind, LogicalType flink) {
 
     /** The digits after the point of a {@code numeric} whose scale PostgreSQL lets vary. Twenty remain before it, so any bigint fits. */
     static final int FREE_SCALE = 18;
+
+    /** The comment of each field. */
+    private static final String RECORD_FIELD = "of a record";
 
     private static final List<Kind> STORED_AS_TEXT =
             List.of(Kind.TEXT, Kind.JSONB, Kind.JSON, Kind.UUID, Kind.INTERVAL, Kind.XML);
@@ -181,6 +186,20 @@ record Type(Kind kind, LogicalType flink) {
         if (!condition) {
             throw name.at().unsupported("This form of the type " + name.name(), hint);
         }
+    }
+
+    /** That of a table's row or of {@code ROW(…)}. */
+    static Type record(List<String> names, List<Type> fields) {
+        return of(
+                new RowType(zip(names, fields, (name, type) -> new RowType.RowField(name, type.flink, RECORD_FIELD))));
+    }
+
+    /** Unlike a struct, a record IS NULL also if all its fields are. */
+    boolean isRecord() {
+        return flink instanceof RowType row
+                && row.getFields().stream().allMatch(field -> field.getDescription()
+                        .filter(RECORD_FIELD::equals)
+                        .isPresent());
     }
 
     Type array() {

@@ -211,7 +211,7 @@ class PostgresDialectTest {
             score        | one column for each input                   | SELECT * FROM ML_PREDICT(t, MODEL score, DESCRIPTOR(id, n))
             ASOF JOIN    | exactly one inequality                      | SELECT 1 FROM t ASOF JOIN rates r ON t.id = r.id
             rate > 1     | Filter a side                               | SELECT 1 FROM t ASOF JOIN rates r ON t.ts > r.ts AND rate > 1
-            rates        | convert it with to_jsonb                    | SELECT rates FROM rates
+            rates        | convert it with to_jsonb                    | SELECT rates = rates FROM rates
             t.id         | no table 't'                                | SELECT t.id FROM (t JOIN rates USING (id)) j
             ROWS 1 FOLLOWING | starts after its end                    | SELECT sum(id) OVER (ROWS 1 FOLLOWING) FROM t
             -1           | zero or more                                | SELECT sum(id) OVER (ORDER BY id GROUPS -1 PRECEDING) FROM t

@@ -10,10 +10,12 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.flink.types.Row;
 import org.jspecify.annotations.Nullable;
 
 /** The engine's values and types beside PostgreSQL's, which come as JSON. */
@@ -118,6 +120,11 @@ final class PostgresValues {
             return expected.size() == array.length
                     && IntStream.range(0, array.length)
                             .allMatch(i -> agree(array[i], flinkType, expected.get(i), tolerance));
+        } else if (value instanceof Row row) {
+            List<JsonNode> fields = expected.valueStream().toList();
+            return fields.size() == row.getArity()
+                    && IntStream.range(0, fields.size())
+                            .allMatch(i -> agree(row.getField(i), flinkType, fields.get(i), tolerance));
         } else if (value instanceof Float real) {
             return real == (float) expected.asDouble()
                     || Math.abs(real - expected.asDouble()) <= 1e-6 * Math.abs(real)
