@@ -13,9 +13,11 @@ import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.optimizer.logical.ProjectNode;
+import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.SetOperationNode;
 import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.optimizer.logical.TimeWindowNode;
+import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
@@ -49,6 +51,9 @@ public final class FormerFaults {
                 if (node instanceof JoinNode join && readsRemovableJoin(join)) {
                     found.add(PlanCorrection.REMOVED_JOIN);
                 }
+                if (node instanceof FilterNode filter && skipsFirstRows(filter)) {
+                    found.add(PlanCorrection.OFFSET);
+                }
                 if (node instanceof AggregateNode groups && filtersSessions(groups.input(), Set.of())) {
                     found.add(PlanCorrection.SESSION_FILTER);
                 }
@@ -80,6 +85,14 @@ public final class FormerFaults {
         return node instanceof SharedNode shared
                 ? matching(shared.assignments(), each -> !each.isIdentity())
                 : List.of();
+    }
+
+    private static boolean skipsFirstRows(FilterNode filter) {
+        return filter.input() instanceof WindowNode numbers
+                && numbers.partition().isEmpty()
+                && numbers.calls().get(0).calls("ROW_NUMBER")
+                && Scalars.operator(filter.condition()).equals(">")
+                && !Scalars.operand(filter.condition(), 1).equals(Scalars.bigint(0));
     }
 
     private static boolean looksDecorrelated(JoinNode join) {

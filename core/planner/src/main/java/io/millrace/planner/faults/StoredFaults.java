@@ -18,9 +18,11 @@ import io.millrace.plan.LocalGroupAggregate;
 import io.millrace.plan.LocalWindowAggregate;
 import io.millrace.plan.Match;
 import io.millrace.plan.OnOverflow;
+import io.millrace.plan.OverAggregate;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.PlanNode;
+import io.millrace.plan.Rank;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.WatermarkAssigner;
 import io.millrace.plan.WindowAggregate;
@@ -43,6 +45,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.types.RowKind;
 
 /** Reads the evidence for faults from a plan of Flink's optimizer. */
@@ -61,7 +64,8 @@ public final class StoredFaults {
      */
     public boolean has(PlanCorrection fault, boolean isNoted, Plan fresh) {
         return switch (fault) {
-            case SUBQUERY, OFFSET, ELEMENT_ORDER, RETRACTION -> isNoted;
+            case OFFSET -> isNoted && rankings(plan) < rankings(fresh);
+            case SUBQUERY, ELEMENT_ORDER, RETRACTION -> isNoted;
             case NULL_PARAMETER -> isNoted && !LegacyPlans.wouldMatchNulls(plan);
             case NULL_JOIN -> isNoted && LegacyPlans.wouldMatchNulls(plan);
             case REMOVED_JOIN -> isNoted && leftJoins(plan) < leftJoins(fresh);
@@ -92,6 +96,10 @@ public final class StoredFaults {
                 .count();
     }
 
+    private static long rankings(Plan plan) {
+        return all(plan, Rank.class).count() + all(plan, OverAggregate.class).count();
+    }
+
     private static long stepsBack(Plan plan) {
         return all(plan, Match.class)
                 .flatMap(match -> match.definitions().values().stream())
@@ -114,7 +122,9 @@ public final class StoredFaults {
         for (AggregateCall call : matching(calls, AggregateCall::hasFilter)) {
             for (int column : call.arguments()) {
                 Expression argument = inputValue(node, column);
-                if (Effects.canFail(argument)
+                if (hasCall(
+                                argument,
+                                part -> Effects.canFail(part) && !part.type().is(LogicalTypeFamily.CHARACTER_STRING))
                         && !hasCall(argument, part -> part.calls("CASE"))
                         && readsAny(argument, references(inputValue(node, call.filterArgument())))
                         && calls.stream()
