@@ -302,6 +302,23 @@ class RunCommandTest {
         assertThat(onFlink.err()).contains("flink: 100 rows in, ");
     }
 
+    @Test
+    void flinkReadsOnlyThePartitionsThatAFilterAccepts() throws Exception {
+        Files.writeString(Files.createDirectories(folder.resolve("in/part=1")).resolve("rows.csv"), "no number\n");
+        Files.writeString(Files.createDirectories(folder.resolve("in/part=2")).resolve("rows.csv"), "7\n");
+        String file = file("""
+                CREATE TABLE parts (n INT, part INT) PARTITIONED BY (part)
+                  WITH ('connector' = 'filesystem', 'path' = '${DIR}/in', 'format' = 'csv');
+                CREATE TABLE copied (n INT) WITH ('connector' = 'filesystem', 'path' = '${DIR}/out', 'format' = 'csv');
+                INSERT INTO copied SELECT n FROM parts WHERE part + 1 > 2 AND n > 0;
+                """);
+
+        CommandRun run = CommandRun.of("run", file, "--engine", "flink", "-D", "DIR=" + folder);
+
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(rows(folder.resolve("out"))).singleElement().asString().endsWith("7");
+    }
+
     /** Every line behind the directory of its file. */
     private static List<String> rows(Path output) throws Exception {
         try (Stream<Path> files = Files.walk(output)) {

@@ -83,12 +83,7 @@ public final class PlainTables {
                 type.getFields(),
                 field -> new RowType.RowField(field.getName(), TimeAttributes.regular(field.getType()))));
         return Optional.of(new BoundOperation(flink, type, plan -> {
-            ScanNode.Source source = new ScanNode.Source(
-                    plan.tables().describe(table),
-                    stored,
-                    List.of(),
-                    connector,
-                    table.getCatalog().orElse(null));
+            ScanNode.Source source = new ScanNode.Source(plan.tables().describe(table), stored, List.of(), connector);
             return plan.tables()
                     .read(source, () -> scan(plan.context(), source, schema.getWatermarkSpecs()), type.getFieldNames());
         }));

@@ -24,6 +24,15 @@ public final class FlinkJobs implements AutoCloseable {
             .withRandomPorts()
             .build());
 
+    /** The product would not start this plan on Flink. */
+    public static final class RefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        RefusedException(String limits) {
+            super(limits);
+        }
+    }
+
     public FlinkJobs() throws Exception {
         cluster.start();
     }
@@ -37,14 +46,14 @@ public final class FlinkJobs implements AutoCloseable {
                         .build());
     }
 
-    /** Adapts a plan as the product does; throws {@link UnsupportedOperationException} if the product refuses it. */
+    /** Adapts a plan as the product does; throws {@link RefusedException} if the product refuses it. */
     public static CompiledPlan load(TableEnvironment environment, String planJson) {
         String adapted = FlinkOperators.adapt(
                 planJson, environment.getConfig().getConfiguration().toMap(), FlinkJobs.class.getClassLoader());
         Plan plan = PlanReader.read(adapted);
         List<String> limits = FlinkLimits.of(plan, sink -> false);
         if (!limits.isEmpty()) {
-            throw new UnsupportedOperationException(limits.toString());
+            throw new RefusedException(limits.toString());
         }
         CompiledPlanJson json = CompiledPlanJson.parseExact(adapted);
         FlinkLimits.correctTopN(plan, json, sink -> false);

@@ -91,7 +91,7 @@ class ProgramsOnFlinkTest {
         if (program.sources().size() > 1) {
             // Which rows are late would depend on which source is faster.
             json = json.replace("ON_EVENT", "ON_PERIODIC");
-            environment.getConfig().set(PipelineOptions.AUTO_WATERMARK_INTERVAL, Duration.ZERO);
+            environment.getConfig().set(PipelineOptions.AUTO_WATERMARK_INTERVAL, Duration.ofDays(100 * 365));
         }
         // In a job, the plan alone describes its tables.
         Stream.concat(program.sources().stream(), program.sinks().stream())

@@ -1,5 +1,6 @@
 package io.millrace.engine.graph;
 
+import static io.millrace.plan.expression.Comparisons.MIRRORED;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.plan.changelog.ClockConditions;
@@ -11,7 +12,6 @@ import io.millrace.plan.expression.SearchRanges;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,8 +28,7 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
  */
 final class CanonicalCalls {
     private static final LogicalType BOOLEAN = new BooleanType();
-    private static final Map<String, String> MIRRORED =
-            Map.of("=", "=", "<>", "<>", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
+
     private static final Set<String> TESTS = Set.of("AND", "OR", "NOT", "IS NULL", "IS NOT NULL", "IS TRUE", "SEARCH");
 
     private final CanonicalText text;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Joins each left row with the rows that a lookup finds when it arrives.
  *
- * @param right a scan, or a projection of one
+ * @param right a scan, or projections and filters of one
  */
 public record LookupJoinNode(
         JoinType type,

@@ -1,6 +1,7 @@
 package io.millrace.optimizer.logical;
 
 import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.plan.expression.Comparisons.MIRRORED;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.plan.expression.Call;
@@ -26,9 +27,6 @@ import org.apache.flink.table.types.logical.LogicalType;
 public final class Scalars {
     public static final Literal TRUE = new Literal(true, new BooleanType(false));
     public static final Literal FALSE = new Literal(false, new BooleanType(false));
-
-    private static final Map<String, String> MIRRORED =
-            Map.of("=", "=", "<>", "<>", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
 
     private Scalars() {}
 

@@ -5,12 +5,10 @@ import static java.util.Objects.requireNonNull;
 
 import io.millrace.plan.spec.CatalogTable;
 import java.util.List;
-import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.connector.source.ScanTableSource;
 import org.apache.flink.table.types.logical.RowType;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads some columns of a table.
@@ -22,14 +20,8 @@ public record ScanNode(Source source, List<Column> columns, List<Integer> positi
     /**
      * @param rowType the physical columns, followed by one for each metadata key
      * @param connector is only asked what it can do, and never changed
-     * @param catalog lists the partitions if the connector does not
      */
-    public record Source(
-            CatalogTable table,
-            RowType rowType,
-            List<String> metadataKeys,
-            DynamicTableSource connector,
-            @Nullable Catalog catalog) {
+    public record Source(CatalogTable table, RowType rowType, List<String> metadataKeys, DynamicTableSource connector) {
         public ChangelogMode changes() {
             return connector instanceof ScanTableSource scanned
                     ? scanned.getChangelogMode()

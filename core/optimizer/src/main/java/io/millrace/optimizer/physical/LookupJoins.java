@@ -13,6 +13,7 @@ import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.Equality;
+import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.Keys;
 import io.millrace.optimizer.logical.LogicalNode;
@@ -42,7 +43,8 @@ final class LookupJoins {
     }
 
     RowStream join(LookupJoinNode node) {
-        ProjectNode right = flattened(node.right());
+        List<Expression> filters = new ArrayList<>();
+        ProjectNode right = flattened(node.right(), filters);
         ScanNode scan = (ScanNode) right.input();
         Scans.Projection table = new Scans(lowering).projection(scan);
         RowStream given = lowering.lower(node.left(), Goal.PLAIN);
@@ -70,7 +72,7 @@ final class LookupJoins {
         Expression preFilter = Calcs.condition(and(before), left.columns());
         List<Column> columns = JoinNode.joined(node.type(), left.columns(), right.columns());
         Expression condition = Calcs.condition(and(without(rest, before)), columns);
-        List<Expression> projection = right.columns().equals(table.columns())
+        List<Expression> projection = filters.isEmpty() && right.columns().equals(table.columns())
                 ? List.of()
                 : map(
                         right.expressions(),
@@ -103,7 +105,7 @@ final class LookupJoins {
                                 Drafts.rowType(table.columns()),
                                 keys,
                                 projection,
-                                null,
+                                Calcs.condition(and(filters), table.columns()),
                                 findsOneRow,
                                 false,
                                 async,
@@ -114,11 +116,17 @@ final class LookupJoins {
         return lowering.calcs.select(joined, node.columns(), node.columns());
     }
 
-    private static ProjectNode flattened(LogicalNode node) {
+    /** @param filters gets the conditions on the rows of the scan, innermost first */
+    private static ProjectNode flattened(LogicalNode node, List<Expression> filters) {
+        if (node instanceof FilterNode filter) {
+            ProjectNode rows = flattened(filter.input(), filters);
+            filters.add(rows.inline(filter.condition()));
+            return rows;
+        }
         if (!(node instanceof ProjectNode project)) {
             return new ProjectNode(node, Assignment.identities(node.columns()));
         }
-        ProjectNode lower = flattened(project.input());
+        ProjectNode lower = flattened(project.input(), filters);
         return new ProjectNode(lower.input(), map(project.assignments(), each -> each.rewrite(lower::inline)));
     }
 

@@ -8,10 +8,8 @@ import io.millrace.plan.NodeHeader;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanException;
 import io.millrace.plan.PlanNode;
-import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.Distribution;
 import io.millrace.plan.spec.Input;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,11 +52,6 @@ public final class PlanReader {
                             + e.getLocation().getLineNr() + ")",
                     e);
         }
-    }
-
-    /** Reads one expression in the form that plans have. */
-    public static Expression readExpression(String json, ClassLoader classLoader) throws IOException {
-        return new ExpressionReader(new TypeReader(classLoader)).read(new Json(MAPPER.readTree(json), "expression"));
     }
 
     private Plan read(Json plan) {

@@ -2,10 +2,10 @@ package io.millrace.rewrite.calcite;
 
 import static io.millrace.optimizer.logical.Lists.concat;
 import static io.millrace.optimizer.logical.Lists.map;
-import static io.millrace.optimizer.logical.Lists.zip;
 import static io.millrace.optimizer.logical.Scalars.TRUE;
 import static io.millrace.optimizer.logical.Scalars.bigint;
 
+import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
@@ -61,8 +61,6 @@ import org.apache.flink.table.planner.plan.utils.WindowUtil;
 import org.apache.flink.table.planner.utils.ShortcutUtils;
 import org.apache.flink.table.runtime.functions.table.UnnestRowsFunctionBase;
 import org.apache.flink.table.types.logical.LogicalType;
-import org.apache.flink.table.types.logical.RowType;
-import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +74,7 @@ final class FunctionImport {
         this.context = trees.context;
     }
 
-    Imported unnest(Uncollect node, Imported input) {
+    Relation unnest(Uncollect node, Relation input) {
         if (input.columns().size() != 1) {
             throw new PlanningException(
                     PlanningException.Clause.TABLE_FUNCTION,
@@ -90,28 +88,16 @@ final class FunctionImport {
             rows = project.input();
         }
         LogicalType element = UnnestRowsFunctionBase.getUnnestedType(collection.type(), node.withOrdinality);
-        RowType type = LogicalTypeUtils.toRowType(element);
-        boolean hasNullRows = collection.type().getChildren().get(0).isNullable()
-                && LogicalTypeChecks.isCompositeType(
-                        collection.type().getChildren().get(0));
-        List<Column> results = zip(
+        return Relation.unnest(
+                context,
+                rows,
+                collection,
+                LogicalTypeUtils.toRowType(element),
                 node.getRowType().getFieldNames(),
-                type.getChildren(),
-                (name, field) -> context.column(name, hasNullRows ? field.copy(true) : field));
-        FunctionIdentifier function =
-                FunctionIdentifier.BuiltIn.of(node.withOrdinality ? "UNNEST_ROWS_WITH_ORDINALITY" : "UNNEST_ROWS");
-        return new Imported(
-                new TableFunctionNode(
-                        JoinType.INNER,
-                        rows,
-                        new TableFunctionNode.Routine(function, type),
-                        List.of(collection),
-                        results,
-                        TRUE),
-                results);
+                node.withOrdinality);
     }
 
-    Imported call(TableFunctionScan node, @Nullable Scope outer) {
+    Relation call(TableFunctionScan node, @Nullable Scope outer) {
         RexCall call = (RexCall) node.getCall();
         FunctionDefinition definition = ShortcutUtils.unwrapFunctionDefinition(call);
         if (WindowUtil.isWindowTableFunctionCall(call)) {
@@ -128,22 +114,22 @@ final class FunctionImport {
         FunctionIdentifier function = trees.scalars.function(call.getOperator());
         Optional<RecursionFunction> working = RecursionFunction.of(function);
         if (working.isPresent()) {
-            return new Imported(new WorkingTableNode(working.get().table(), results));
+            return new Relation(new WorkingTableNode(working.get().table(), results));
         }
         boolean isSearch = call.getOperator() instanceof SqlVectorSearchTableFunction;
-        RowExpressions expressions = new RowExpressions(trees, node, new Imported(ValuesNode.ONE_ROW), outer, true);
+        RowExpressions expressions = new RowExpressions(trees, node, new Relation(ValuesNode.ONE_ROW), outer, true);
         List<Expression> arguments =
                 map(isSearch ? call.getOperands().subList(2, 4) : call.getOperands(), expressions::convert);
         TableFunctionNode.Target target = isSearch
                 ? search(node)
                 : new TableFunctionNode.Routine(
                         function, LogicalTypeUtils.toRowType(trees.scalars.type(call.getType())));
-        return new Imported(
+        return new Relation(
                 new TableFunctionNode(JoinType.INNER, expressions.rows(), target, arguments, results, TRUE), results);
     }
 
     /** Flink's validator knows {@code WITH RECURSIVE} as an aggregate and a function over its value; see {@link RecursionFunction}. */
-    Optional<Imported> recursion(Correlate node, @Nullable Scope outer) {
+    Optional<Relation> recursion(Correlate node, @Nullable Scope outer) {
         if (!(JoinImport.belowProjections(node.getLeft()) instanceof Aggregate terms
                 && terms.getAggCallList().size() == 1)) {
             return Optional.empty();
@@ -151,7 +137,7 @@ final class FunctionImport {
         return RecursionFunction.of(
                         trees.scalars.function(terms.getAggCallList().get(0).getAggregation()))
                 .map(function -> {
-                    Imported input = trees.visit(terms.getInput(), outer);
+                    Relation input = trees.visit(terms.getInput(), outer);
                     LogicalNode rows = new RecursionNode(
                             input.node(),
                             function.table(),
@@ -165,7 +151,7 @@ final class FunctionImport {
                 });
     }
 
-    private Imported prediction(TableFunctionScan node, Imported input) {
+    private Relation prediction(TableFunctionScan node, Relation input) {
         RexCall call = (RexCall) node.getCall();
         RexModelCall model = (RexModelCall) call.getOperands().get(1);
         ResolvedCatalogModel declared = model.getContextResolvedModel().getResolvedModel();
@@ -199,7 +185,7 @@ final class FunctionImport {
         List<RelDataTypeField> fields = node.getRowType().getFieldList();
         List<Column> results =
                 trees.scalars.columns(fields.subList(input.columns().size(), fields.size()));
-        return new Imported(
+        return new Relation(
                 new TableFunctionNode(
                         JoinType.INNER, input.node(), target, map(features, Column::reference), results, TRUE),
                 concat(input.columns(), results));

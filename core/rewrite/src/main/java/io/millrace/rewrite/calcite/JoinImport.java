@@ -5,8 +5,12 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Scalars.TRUE;
 
+import io.millrace.optimizer.build.JoinCondition;
+import io.millrace.optimizer.build.LookupTable;
+import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.DependentJoinNode;
+import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.LookupJoinNode;
@@ -17,7 +21,6 @@ import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RetryOptions;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,13 +68,13 @@ final class JoinImport {
         return node instanceof Project project ? belowProjections(project.getInput()) : node;
     }
 
-    Imported join(Join node) {
+    Relation join(Join node) {
         JoinType type = JoinType.valueOf(node.getJoinType().name());
-        Imported left = trees.visit(node.getLeft(), outer);
-        Imported right = trees.visit(node.getRight(), outer);
+        Relation left = trees.visit(node.getLeft(), outer);
+        Relation right = trees.visit(node.getRight(), outer);
         List<Column> both = concat(left.columns(), right.columns());
         Function<LogicalNode, RowExpressions> over =
-                rows -> new RowExpressions(trees, node, new Imported(rows, both), outer, false);
+                rows -> new RowExpressions(trees, node, new Relation(rows, both), outer, false);
         Map<Integer, Long> ttlMillis = StateTtlHint.getStateTtlFromHintOnBiRel(node.getHints());
         LogicalNode joined;
         if (!Expressions.hasSubquery(node.getCondition())) {
@@ -84,62 +87,43 @@ final class JoinImport {
             joined = isCall
                     ? new DependentJoinNode(type, left.node(), right.node(), condition)
                     : new JoinNode(type, left.node(), right.node(), condition, ttlMillis);
-        } else if (type == JoinType.INNER) {
-            RowExpressions pairs = over.apply(new JoinNode(type, left.node(), right.node(), TRUE, ttlMillis));
-            pairs.filter(node.getCondition());
-            joined = pairs.rows();
         } else {
-            joined = outerJoin(
-                    new JoinNode(type, left.node(), right.node(), TRUE, ttlMillis), node.getCondition(), over);
+            joined = new On(node.getCondition(), over)
+                    .addTo(new JoinNode(type, left.node(), right.node(), TRUE, ttlMillis));
         }
-        return new Imported(joined, JoinNode.joined(type, left.columns(), right.columns()));
+        return new Relation(joined, JoinNode.joined(type, left.columns(), right.columns()));
     }
 
-    /** The subqueries in {@code ON} are computed on the input that they refer to. If that is both, the padded input becomes a lateral one. */
-    private static LogicalNode outerJoin(JoinNode join, RexNode on, Function<LogicalNode, RowExpressions> over) {
-        RowExpressions onLeft = over.apply(join.left());
-        Expression condition = onLeft.convert(on);
-        if (Collections.disjoint(onLeft.rows().outerIds(), join.right().ids())) {
-            return join.with(onLeft.rows(), join.right(), condition);
+    private record On(RexNode condition, Function<LogicalNode, RowExpressions> over) implements JoinCondition {
+        @Override
+        public FilterNode computedOver(LogicalNode rows) {
+            RowExpressions expressions = over.apply(rows);
+            Expression test = expressions.convert(condition);
+            return new FilterNode(expressions.rows(), test);
         }
-        if (join.type() == JoinType.RIGHT) {
-            return new DependentJoinNode(JoinType.LEFT, join.right(), filtered(join.left(), on, over), TRUE);
+
+        @Override
+        public LogicalNode appliedTo(LogicalNode rows) {
+            RowExpressions expressions = over.apply(rows);
+            expressions.filter(condition);
+            return expressions.rows();
         }
-        RowExpressions onRight = over.apply(join.right());
-        condition = onRight.convert(on);
-        if (Collections.disjoint(onRight.rows().outerIds(), join.left().ids())) {
-            return join.with(join.left(), onRight.rows(), condition);
-        }
-        if (join.type() == JoinType.LEFT) {
-            return new DependentJoinNode(JoinType.LEFT, join.left(), filtered(join.right(), on, over), TRUE);
-        }
-        throw new PlanningException(
-                PlanningException.Clause.JOIN,
-                "The subqueries in the ON of a FULL JOIN can refer to only one of its tables",
-                "Compute them before the join, in derived tables.");
     }
 
-    private static LogicalNode filtered(
-            LogicalNode rows, RexNode condition, Function<LogicalNode, RowExpressions> over) {
-        RowExpressions expressions = over.apply(rows);
-        expressions.filter(condition);
-        return expressions.rows();
-    }
-
-    Imported lateral(Correlate node) {
-        Optional<Imported> recursion = trees.functions.recursion(node, outer);
+    Relation lateral(Correlate node) {
+        Optional<Relation> recursion = trees.functions.recursion(node, outer);
         if (recursion.isPresent()) {
             return recursion.get();
         }
         JoinType type = JoinType.valueOf(node.getJoinType().name());
-        Imported left = trees.visit(node.getLeft(), outer);
+        Relation left = trees.visit(node.getLeft(), outer);
         Scope scope = trees.scope(outer, node, true, left.columns());
         RelNode table = node.getRight() instanceof Filter filter ? filter.getInput() : node.getRight();
         if (table instanceof LogicalSnapshot snapshot) {
             return temporal(node, snapshot, left, scope);
         }
-        Imported right = trees.visit(node.getRight(), scope);
-        return new Imported(
+        Relation right = trees.visit(node.getRight(), scope);
+        return new Relation(
                 new DependentJoinNode(type, left.node(), right.node(), TRUE),
                 JoinNode.joined(type, left.columns(), right.columns()));
     }
@@ -151,7 +135,7 @@ final class JoinImport {
                 "Name a column with a WATERMARK, or one that is defined AS PROCTIME().");
     }
 
-    private Imported temporal(Correlate node, LogicalSnapshot snapshot, Imported left, Scope scope) {
+    private Relation temporal(Correlate node, LogicalSnapshot snapshot, Relation left, Scope scope) {
         if (!(snapshot.getPeriod() instanceof RexFieldAccess time
                 && time.getReferenceExpr() instanceof RexCorrelVariable
                 && FlinkTypeFactory.isTimeIndicatorType(time.getType()))) {
@@ -164,7 +148,7 @@ final class JoinImport {
                         && TableImport.table(scan).tableSource() instanceof LookupTableSource
                 ? TableImport.table(scan)
                 : null;
-        Imported right =
+        Relation right =
                 lookedUp == null ? trees.visit(snapshot.getInput(), outer) : trees.tables.stored(snapshot.getInput());
         Expression condition = TRUE;
         if (node.getRight() instanceof Filter filter) {
@@ -180,19 +164,25 @@ final class JoinImport {
                 .filter(each -> JoinStrategy.isLookupHint(each.hintName))
                 .findFirst()
                 .orElse(null);
-        LogicalNode joined = lookedUp != null
-                ? new LookupJoinNode(type, left.node(), right.node(), condition, lookups(lookedUp, hint), retries(hint))
+        LookupTable table = null;
+        if (lookedUp != null) {
+            table = new LookupTable(right.node(), lookups(lookedUp, hint));
+        } else if (isProctime && belowProjections(snapshot.getInput()) instanceof BoundLeaf) {
+            table = trees.plan.tables().asLookups(right.node()).orElse(null);
+        }
+        LogicalNode joined = table != null
+                ? new LookupJoinNode(type, left.node(), table.rows(), condition, table.lookups(), retries(hint))
                 : new TemporalJoinNode(
                         type,
                         left.node(),
                         right.node(),
                         condition,
                         isProctime ? List.of() : List.of(trees.outerColumn(time, scope), versionTime(snapshot, right)));
-        return new Imported(joined, JoinNode.joined(type, left.columns(), right.columns()));
+        return new Relation(joined, JoinNode.joined(type, left.columns(), right.columns()));
     }
 
     /** A temporal table function stands for the latest row of each key of its table, and {@code WHERE} has the condition of the join. */
-    Optional<Imported> temporalFunction(Filter where) {
+    Optional<Relation> temporalFunction(Filter where) {
         if (!(where.getInput() instanceof Correlate join
                 && join.getJoinType() == JoinRelType.INNER
                 && join.getRight() instanceof TableFunctionScan scan
@@ -201,8 +191,8 @@ final class JoinImport {
                 && !Expressions.hasSubquery(where.getCondition()))) {
             return Optional.empty();
         }
-        Imported left = trees.visit(join.getLeft(), outer);
-        Imported history = trees.visit(
+        Relation left = trees.visit(join.getLeft(), outer);
+        Relation history = trees.visit(
                 trees.planner
                         .createRelBuilder()
                         .queryOperation(function.getUnderlyingHistoryTable())
@@ -211,7 +201,7 @@ final class JoinImport {
         Column key = history.columns().get(((FieldReferenceExpression) function.getPrimaryKey()).getFieldIndex());
         Column version =
                 history.columns().get(((FieldReferenceExpression) function.getTimeAttribute()).getFieldIndex());
-        Imported both = new Imported(left.node(), concat(left.columns(), history.columns()));
+        Relation both = new Relation(left.node(), concat(left.columns(), history.columns()));
         return Optional.of(both.with(new TemporalJoinNode(
                 JoinType.INNER,
                 left.node(),
@@ -222,7 +212,7 @@ final class JoinImport {
                         : List.of(left.columns().get(time.getField().getIndex()), version))));
     }
 
-    private static Column versionTime(LogicalSnapshot snapshot, Imported table) {
+    private static Column versionTime(LogicalSnapshot snapshot, Relation table) {
         List<RelDataTypeField> times = matching(
                 snapshot.getRowType().getFieldList(),
                 field -> FlinkTypeFactory.isRowtimeIndicatorType(field.getType())

@@ -6,6 +6,7 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Lists.range;
 
+import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.OrdinalsNode;
 import io.millrace.optimizer.logical.PlanningException;
@@ -58,12 +59,12 @@ final class ProcessFunctionImport {
         });
     }
 
-    Imported over(List<Imported> inputs) {
+    Relation over(List<Relation> inputs) {
         List<Column> columns = trees.scalars.columns(node.getRowType().getFieldList());
         if (function.equals(new FunctionIdentifier.InlineFunction(RowOrdinals.FUNCTION))) {
             List<Column> row = inputs.get(0).at(parameters.get(0).table().partitionKeys());
             Column ordinal = columns.get(row.size());
-            return new Imported(new OrdinalsNode(inputs.get(0).node(), distinct(row), ordinal), append(row, ordinal));
+            return new Relation(new OrdinalsNode(inputs.get(0).node(), distinct(row), ordinal), append(row, ordinal));
         }
         int maxTables = trees.context.settings().get(OptimizerConfigOptions.TABLE_OPTIMIZER_PTF_MAX_TABLES);
         require(
@@ -79,8 +80,8 @@ final class ProcessFunctionImport {
         }
         ProcessFunctionNode.Invocation invocation = new ProcessFunctionNode.Invocation(
                 (Call) trees.scalars.positional(call), uid(), parameters, this::changes, keys);
-        return new Imported(new ProcessFunctionNode(
-                map(inputs, Imported::node), map(inputs, Imported::columns), invocation, columns, (RowType)
+        return new Relation(new ProcessFunctionNode(
+                map(inputs, Relation::node), map(inputs, Relation::columns), invocation, columns, (RowType)
                         trees.scalars.declaredType(node.getRowType())));
     }
 

@@ -11,6 +11,7 @@ import static io.millrace.optimizer.logical.Scalars.cast;
 import static io.millrace.optimizer.logical.Scalars.predicate;
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.build.Subqueries;
 import io.millrace.optimizer.logical.Aggregation;
 import io.millrace.optimizer.logical.Assignment;
@@ -60,7 +61,7 @@ final class RowExpressions {
     private final Map<RexWindow, List<Aggregation>> windows = new LinkedHashMap<>();
 
     /** @param declaresVariables see {@link Scope} */
-    RowExpressions(TreeImport trees, RelNode owner, Imported input, @Nullable Scope outer, boolean declaresVariables) {
+    RowExpressions(TreeImport trees, RelNode owner, Relation input, @Nullable Scope outer, boolean declaresVariables) {
         this.trees = trees;
         this.context = trees.context;
         this.fields = input.columns();
@@ -78,7 +79,7 @@ final class RowExpressions {
             List<Column> partition = distinct(map(window.partitionKeys, column));
             List<SortKey> order = map(
                     window.orderKeys,
-                    key -> Imported.sortKey(column.apply(key.left), key.getDirection(), key.getNullDirection()));
+                    key -> TreeImport.sortKey(column.apply(key.left), key.getDirection(), key.getNullDirection()));
             WindowNode.Frame frame =
                     new WindowNode.Frame(window.isRows(), bound(window.getLowerBound()), bound(window.getUpperBound()));
             return input -> new WindowNode(input, partition, order, frame, each.getValue());
@@ -114,7 +115,7 @@ final class RowExpressions {
         subqueries.filter(and(map(matching(parts, part -> !Expressions.hasSubquery(part)), this::convert)));
         for (RexNode part : matching(parts, Expressions::hasSubquery)) {
             if (Expressions.withoutNot(part) instanceof RexSubQuery subquery && isQuantified(subquery)) {
-                Imported query = trees.visit(subquery.rel, scope);
+                Relation query = trees.visit(subquery.rel, scope);
                 Expression test = test(subquery, query);
                 if (part.isA(SqlKind.NOT)) {
                     subqueries.requireNone(query.node(), test);
@@ -133,7 +134,7 @@ final class RowExpressions {
     }
 
     private Expression subquery(RexSubQuery subquery) {
-        Imported query = trees.visit(subquery.rel, scope);
+        Relation query = trees.visit(subquery.rel, scope);
         if (subquery.isA(SqlKind.SCALAR_QUERY)) {
             return subqueries.scalar(query.node(), query.columns().get(0));
         } else if (isQuantified(subquery)) {
@@ -147,7 +148,7 @@ final class RowExpressions {
                 : TreeImport.collectedQuery();
     }
 
-    private Expression test(RexSubQuery subquery, Imported query) {
+    private Expression test(RexSubQuery subquery, Relation query) {
         String comparison = subquery.getOperator() instanceof SqlQuantifyOperator some
                 ? RelOptUtil.op(some.comparisonKind, some).getName()
                 : "=";

@@ -68,38 +68,34 @@ final class TableImport {
     }
 
     /** @param node a scan, or the watermark over it and its computed columns */
-    Imported read(RelNode node) {
+    Relation read(RelNode node) {
         TableSourceTable table =
                 table((TableScan) (node instanceof TableScan ? node : JoinImport.belowProjections(node.getInput(0))));
-        Relation rows = trees.plan
+        return trees.plan
                 .tables()
-                .read(
-                        source(table),
-                        () -> stored(node).relation(),
-                        node.getRowType().getFieldNames());
-        return new Imported(rows.node(), rows.columns());
+                .read(source(table), () -> stored(node), node.getRowType().getFieldNames());
     }
 
     /** The rows as the connector gives them, with their computed columns. */
-    Imported stored(RelNode node) {
+    Relation stored(RelNode node) {
         if (node instanceof Project project) {
             return trees.project(project, stored(project.getInput()), null, true);
         } else if (node instanceof LogicalWatermarkAssigner assigner) {
             // A computed column can repeat another one, but only one of them is the event time.
-            Imported input = stored(assigner.getInput());
+            Relation input = stored(assigner.getInput());
             Column declared = input.columns().get(assigner.rowtimeFieldIndex());
             Assignment time = trees.context.assign(declared.name(), declared.reference());
             List<Assignment> fields = new ArrayList<>(Assignment.identities(input.columns()));
             fields.set(assigner.rowtimeFieldIndex(), time);
-            Imported rows =
-                    new Imported(new ProjectNode(input.node(), distinct(fields)), map(fields, Assignment::column));
+            Relation rows =
+                    new Relation(new ProjectNode(input.node(), distinct(fields)), map(fields, Assignment::column));
             return rows.with(new WatermarkNode(
                     rows.node(),
                     time.column(),
                     new RowExpressions(trees, node, rows, null, true).convert(assigner.watermarkExpr())));
         }
         List<Column> columns = trees.scalars.columns(node.getRowType().getFieldList());
-        return new Imported(new ScanNode(source(table((TableScan) node)), columns, range(columns.size())));
+        return new Relation(new ScanNode(source(table((TableScan) node)), columns, range(columns.size())));
     }
 
     ScanNode.Source source(TableSourceTable table) {
@@ -113,11 +109,7 @@ final class TableImport {
                 table.getRowType().getFieldList(),
                 field -> new RowType.RowField(field.getName(), trees.scalars.type(field.getType()))));
         return new ScanNode.Source(
-                trees.plan.tables().describe(table.contextResolvedTable()),
-                rowType,
-                metadata,
-                connector,
-                table.contextResolvedTable().getCatalog().orElse(null));
+                trees.plan.tables().describe(table.contextResolvedTable()), rowType, metadata, connector);
     }
 
     @SuppressWarnings("deprecation") // Nothing else has the column list of the INSERT.

@@ -5,6 +5,7 @@ import static io.millrace.optimizer.logical.Lists.distinct;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Scalars.builtIn;
 
+import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.LogicalNode;
@@ -37,7 +38,6 @@ import org.apache.flink.table.planner.plan.utils.WindowUtil;
 import org.apache.flink.table.types.logical.DayTimeIntervalType;
 import org.apache.flink.table.types.logical.LocalZonedTimestampType;
 import org.apache.flink.table.types.logical.LogicalType;
-import org.apache.flink.table.types.logical.TimestampType;
 import org.jspecify.annotations.Nullable;
 
 /** Converts window table functions, and the older windows in {@code GROUP BY}. */
@@ -51,7 +51,7 @@ final class TimeWindowImport {
         this.trees = trees;
     }
 
-    Imported tableFunction(TableFunctionScan node, Imported input) {
+    Relation tableFunction(TableFunctionScan node, Relation input) {
         ((RexCall) node.getCall())
                 .getOperands().stream()
                         .filter(operand -> SqlTypeUtil.isInterval(operand.getType()))
@@ -72,8 +72,8 @@ final class TimeWindowImport {
             partition = input.at(ImmutableIntList.of(it.getPartitionKeyIndices()));
         }
         Column time = input.columns().get(windowing.getTimeAttributeIndex());
-        TimeWindowNode.Bounds bounds = bounds(time.type());
-        return new Imported(
+        TimeWindowNode.Bounds bounds = TimeWindowNode.Bounds.of(trees.context, time.type());
+        return new Relation(
                 new TimeWindowNode(input.node(), window, time, partition, bounds, false),
                 concat(input.columns(), bounds.all()));
     }
@@ -94,15 +94,6 @@ final class TimeWindowImport {
 
     private static long millis(@Nullable Duration duration) {
         return duration == null ? 0 : duration.toMillis();
-    }
-
-    private TimeWindowNode.Bounds bounds(LogicalType timeType) {
-        LogicalType local = new TimestampType(false, 3);
-        LogicalType last = timeType instanceof TimestampType ? local : new LocalZonedTimestampType(false, 3);
-        return new TimeWindowNode.Bounds(
-                trees.context.column("window_start", local),
-                trees.context.column("window_end", local),
-                trees.context.column("window_time", last));
     }
 
     /** The rows in the windows of a call such as {@code TUMBLE(ts, INTERVAL '1' MINUTE)}. */
@@ -132,7 +123,7 @@ final class TimeWindowImport {
     }
 
     TimeWindowNode.Bounds groupBounds(LogicalType timeType) {
-        TimeWindowNode.Bounds bounds = bounds(timeType);
+        TimeWindowNode.Bounds bounds = TimeWindowNode.Bounds.of(trees.context, timeType);
         groupWindows.put(bounds.start().id(), bounds);
         return bounds;
     }

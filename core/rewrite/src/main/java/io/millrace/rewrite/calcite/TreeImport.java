@@ -5,7 +5,6 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Lists.range;
 import static io.millrace.optimizer.logical.Lists.zip;
-import static io.millrace.optimizer.logical.Scalars.FALSE;
 import static io.millrace.optimizer.logical.Scalars.TRUE;
 import static io.millrace.optimizer.logical.Scalars.anyNullable;
 import static io.millrace.optimizer.logical.Scalars.bigint;
@@ -14,7 +13,6 @@ import static io.millrace.optimizer.logical.Scalars.cast;
 import static io.millrace.optimizer.logical.Scalars.children;
 import static io.millrace.optimizer.logical.Scalars.ifElse;
 import static io.millrace.optimizer.logical.Scalars.nullOf;
-import static io.millrace.optimizer.logical.Scalars.predicate;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.optimizer.build.Grouping;
@@ -32,9 +30,7 @@ import io.millrace.optimizer.logical.SetOperationNode;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.SortNode;
 import io.millrace.optimizer.logical.TimeWindowNode;
-import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.optimizer.logical.ValuesNode;
-import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.optimizer.physical.TimeAttributes;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
@@ -53,6 +49,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rel.RelCollation;
+import org.apache.calcite.rel.RelFieldCollation;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.Aggregate;
 import org.apache.calcite.rel.core.AggregateCall;
@@ -91,7 +89,6 @@ import org.apache.flink.table.planner.plan.optimize.RelNodeBlock;
 import org.apache.flink.table.planner.plan.utils.LookupJoinUtil;
 import org.apache.flink.table.planner.plan.utils.MatchUtil;
 import org.apache.flink.table.planner.utils.JavaScalaConversionUtil;
-import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.VarCharType;
@@ -130,7 +127,7 @@ final class TreeImport implements Importer {
         if (!(root instanceof LogicalSink sink)) {
             throw unsupported(root);
         }
-        Imported rows = visit(sink.getInput(), null);
+        Relation rows = visit(sink.getInput(), null);
         return new InsertNode(
                 rows.node(),
                 rows.columns(),
@@ -141,12 +138,10 @@ final class TreeImport implements Importer {
     @Override
     public Relation query(QueryOperation query) {
         return visit(
-                        withResolvedHints(List.of(planner.createRelBuilder()
-                                        .queryOperation(query)
-                                        .build()))
-                                .get(0),
-                        null)
-                .relation();
+                withResolvedHints(List.of(
+                                planner.createRelBuilder().queryOperation(query).build()))
+                        .get(0),
+                null);
     }
 
     @Override
@@ -203,15 +198,14 @@ final class TreeImport implements Importer {
     }
 
     /** @param outer the innermost node whose subquery this is part of */
-    Imported visit(RelNode node, @Nullable Scope outer) {
+    Relation visit(RelNode node, @Nullable Scope outer) {
         if (node instanceof TableScan || node instanceof LogicalWatermarkAssigner) {
             return tables.read(node);
         } else if (node instanceof BoundLeaf leaf) {
-            Relation rows = leaf.query.rows(plan);
-            return new Imported(rows.node(), rows.columns());
+            return leaf.query.rows(plan);
         } else if (node instanceof Values values) {
             List<Column> columns = scalars.columns(node.getRowType().getFieldList());
-            return new Imported(new ValuesNode(
+            return new Relation(new ValuesNode(
                     columns,
                     map(
                             values.getTuples(),
@@ -245,19 +239,19 @@ final class TreeImport implements Importer {
         throw unsupported(node);
     }
 
-    private Imported filter(Filter node, @Nullable Scope outer) {
-        Imported input = visit(node.getInput(), outer);
+    private Relation filter(Filter node, @Nullable Scope outer) {
+        Relation input = visit(node.getInput(), outer);
         RowExpressions expressions = new RowExpressions(this, node, input, outer, true);
         expressions.filter(node.getCondition());
         return input.with(expressions.rows());
     }
 
-    Imported project(Project node, Imported given, @Nullable Scope outer, boolean declaresVariables) {
+    Relation project(Project node, Relation given, @Nullable Scope outer, boolean declaresVariables) {
         boolean hasFrom = !(given.node() instanceof ValuesNode values
                 && values.rows().size() == 1
                 && RelOptUtil.InputFinder.bits(node.getProjects(), null).isEmpty()
                 && node.getProjects().stream().noneMatch(Expressions::hasSubquery));
-        Imported input = hasFrom ? given : given.with(ValuesNode.ONE_ROW);
+        Relation input = hasFrom ? given : given.with(ValuesNode.ONE_ROW);
         RowExpressions expressions = new RowExpressions(this, node, input, outer, declaresVariables);
         List<UnaryOperator<LogicalNode>> windows = new ArrayList<>();
         List<Expression> values = map(node.getProjects(), value -> {
@@ -277,7 +271,7 @@ final class TreeImport implements Importer {
     }
 
     /** A value that is a column of the rows keeps its id. */
-    Imported select(LogicalNode rows, List<Expression> values, List<String> names) {
+    Relation select(LogicalNode rows, List<Expression> values, List<String> names) {
         Set<Integer> available = rows.ids();
         List<Assignment> fields = zip(
                 values,
@@ -286,13 +280,13 @@ final class TreeImport implements Importer {
                         ? new Assignment(new Column(reference.index(), name, value.type()), value)
                         : context.assign(name, value));
         List<Column> columns = map(fields, Assignment::column);
-        return new Imported(
+        return new Relation(
                 new ProjectNode(rows, distinct(fields)).over(rows, Column.ids(timeWindows.withBounds(columns))),
                 columns);
     }
 
-    private Imported aggregate(Aggregate node, @Nullable Scope outer) {
-        Imported input = node.getInput() instanceof Project arguments
+    private Relation aggregate(Aggregate node, @Nullable Scope outer) {
+        Relation input = node.getInput() instanceof Project arguments
                 ? project(arguments, visit(arguments.getInput(), outer), outer, false)
                 : visit(node.getInput(), outer);
         List<Column> keys = input.at(node.getGroupSet().asList());
@@ -338,7 +332,7 @@ final class TreeImport implements Importer {
                 names);
     }
 
-    private Aggregation aggregation(AggregateCall call, String name, Imported input) {
+    private Aggregation aggregation(AggregateCall call, String name, Relation input) {
         List<Expression> arguments = new ArrayList<>(map(input.at(call.getArgList()), Column::reference));
         SqlKind kind = call.getAggregation().getKind();
         if (kind == SqlKind.COUNT && arguments.size() > 1) {
@@ -377,10 +371,10 @@ final class TreeImport implements Importer {
         }));
     }
 
-    private Imported setOperation(SetOp node, @Nullable Scope outer) {
+    private Relation setOperation(SetOp node, @Nullable Scope outer) {
         List<Column> declared = scalars.columns(node.getRowType().getFieldList());
-        List<Imported> inputs = map(node.getInputs(), each -> {
-            Imported input = visit(each, outer);
+        List<Relation> inputs = map(node.getInputs(), each -> {
+            Relation input = visit(each, outer);
             return select(
                     input.node(),
                     zip(input.columns(), declared, (column, wanted) -> cast(column.reference(), wanted.type())),
@@ -392,34 +386,38 @@ final class TreeImport implements Importer {
                                 .anyMatch(input -> input.columns().get(i).type().isNullable())
                         ? declared.get(i).nullable()
                         : declared.get(i));
-        return new Imported(new SetOperationNode(
+        return new Relation(new SetOperationNode(
                 SetOperationNode.Kind.valueOf(node.kind.name()),
                 node.all,
-                map(inputs, Imported::node),
-                map(inputs, Imported::columns),
+                map(inputs, Relation::node),
+                map(inputs, Relation::columns),
                 columns));
     }
 
-    private Imported sort(Sort node, Imported input) {
-        List<SortKey> order = input.order(node.getCollation());
+    private Relation sort(Sort node, Relation input) {
+        List<SortKey> order = order(input, node.getCollation());
         long offset = node.offset == null ? 0 : count(node.offset);
-        if (node.fetch != null) {
-            long limit = count(node.fetch);
-            return input.with(
-                    limit == 0
-                            ? input.node().filter(FALSE)
-                            : new TopNNode(input.node(), List.of(), order, offset + 1, offset + limit, null));
-        } else if (offset > 0) {
-            Column number = context.column("row_number", new BigIntType(false));
-            return input.with(new WindowNode(
-                            input.node(),
-                            List.of(),
-                            order,
-                            WindowNode.Frame.ROWS_SO_FAR,
-                            List.of(Aggregation.of(number, "ROW_NUMBER")))
-                    .filter(predicate(">", number.reference(), bigint(offset))));
+        if (node.fetch != null || offset > 0) {
+            return input.limited(context, order, offset, node.fetch == null ? null : count(node.fetch));
         }
         return order.isEmpty() ? input : input.with(new SortNode(input.node(), order));
+    }
+
+    private static List<SortKey> order(Relation rows, RelCollation collation) {
+        return map(
+                collation.getFieldCollations(),
+                field -> sortKey(rows.columns().get(field.getFieldIndex()), field.direction, field.nullDirection));
+    }
+
+    /** In Flink's dialect, NULL is the smallest value. */
+    static SortKey sortKey(
+            Column column, RelFieldCollation.Direction direction, RelFieldCollation.NullDirection nulls) {
+        return new SortKey(
+                column,
+                !direction.isDescending(),
+                nulls == RelFieldCollation.NullDirection.UNSPECIFIED
+                        ? direction.isDescending()
+                        : nulls == RelFieldCollation.NullDirection.LAST);
     }
 
     /** Two of them can be added. */
@@ -429,7 +427,7 @@ final class TreeImport implements Importer {
                 .longValue();
     }
 
-    private Imported match(Match node, Imported input) {
+    private Relation match(Match node, Relation input) {
         if (node.isStrictStart() || node.isStrictEnd()) {
             throw new PlanningException(
                     PlanningException.Clause.MATCH, "A pattern cannot be anchored with ^ or $", "Remove the anchor.");
@@ -460,11 +458,11 @@ final class TreeImport implements Importer {
                             : scalars.type(field.getType())
                                     .copy(measure != null || field.getType().isNullable()));
         }));
-        return new Imported(new MatchNode(
+        return new Relation(new MatchNode(
                 input.node(),
                 input.columns(),
                 input.at(node.getPartitionKeys().asList()),
-                input.order(node.getOrderKeys()),
+                order(input, node.getOrderKeys()),
                 clauses,
                 map(
                         resultType.getFields(),

@@ -9,7 +9,6 @@ import io.millrace.plan.Explain;
 import io.millrace.plan.Plan;
 import io.millrace.plan.engines.FlinkLimits;
 import io.millrace.plan.json.PlanReader;
-import io.millrace.planner.OptimizerChoice;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Script;
 import io.millrace.planner.SqlError;
@@ -29,7 +28,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What Millrace's optimizer refuses, shows and shares, and how its plans grow. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NativePlannerTest {
-    private final SqlSession session = DatabaseJudge.newSession(InputTables.ALL, OptimizerChoice.MILLRACE);
+    private final SqlSession session = DatabaseJudge.newSession(InputTables.ALL);
+
+    @Test
+    void aViewInPostgresDialectIsLookedUp() {
+        session.execute(PostgresView.statement("CREATE VIEW low AS SELECT id, n + 1 AS m FROM stamps WHERE n < 2"));
+        String sql =
+                "SELECT m FROM (SELECT id, PROCTIME() AS p FROM notes) o JOIN low FOR SYSTEM_TIME AS OF o.p ON low.id = o.id";
+        assertThat(session.planQuery(MaintainedTable.statement(sql), true)
+                        .script()
+                        .planJson())
+                .contains("stream-exec-lookup-join");
+    }
 
     private Plan plan(String sql) {
         return PlanReader.read(

@@ -48,7 +48,7 @@ class PostgresExtensionsTest {
         }
     }
 
-    private static SqlSession session() {
+    static SqlSession session() {
         SqlSession session = DatabaseJudge.newSession(InputTables.ALL);
         session.execute(PostgresView.statement("CREATE FUNCTION count_to AS '" + CountTo.class.getName() + "'"));
         session.execute(PostgresView.statement("CREATE FUNCTION letters AS '" + Letters.class.getName() + "'"));

@@ -19,13 +19,13 @@ import org.apache.flink.types.RowKind;
 
 /** A materialized view in PostgreSQL's dialect, on the native engine. */
 final class PostgresView {
+    final PlannedScript script;
     private final PlannedTable table;
     private final List<PlannedTable.Column> columns;
     private final NativeQuery query;
 
     PostgresView(SqlSession session, String sql, List<InputTable> inputs) {
-        PlannedScript script =
-                session.planInserts(List.of(statement("CREATE OR REPLACE MATERIALIZED VIEW asked AS " + sql)));
+        script = session.planInserts(List.of(statement("CREATE OR REPLACE MATERIALIZED VIEW asked AS " + sql)));
         table = script.sinks().get(0);
         columns = table.columns().stream()
                 .filter(column -> !MaintainedTables.isHidden(column.name()))
@@ -53,10 +53,14 @@ final class PostgresView {
 
     /** What readers see after all changes. */
     List<Row> rows(List<TableData> data, NativeQuery.Cut cut, long seed) throws Exception {
+        return rows(query.run(data, cut, seed));
+    }
+
+    List<Row> rows(List<Row> changes) {
         List<String> names =
                 table.columns().stream().map(PlannedTable.Column::name).toList();
         Map<Object, Row> rows = new LinkedHashMap<>();
-        for (Row change : query.run(data, cut, seed)) {
+        for (Row change : changes) {
             Object key = table.primaryKey().isEmpty()
                     ? rows.size()
                     : Row.of(table.primaryKey().stream()

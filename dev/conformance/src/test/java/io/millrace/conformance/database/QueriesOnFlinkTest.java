@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.conformance.Failures;
 import io.millrace.conformance.FlinkJobs;
 import io.millrace.conformance.oracle.Choices;
+import io.millrace.plan.OverAggregate;
 import io.millrace.plan.Plan;
 import io.millrace.plan.Sink;
 import io.millrace.plan.engines.FlinkDifference;
@@ -25,8 +26,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.planner.factories.TestValuesTableFactory;
 import org.apache.flink.types.Row;
 import org.apache.flink.types.RowKind;
@@ -48,28 +52,37 @@ class QueriesOnFlinkTest {
             FlinkDifference.SCALAR_SUBQUERY,
             FlinkDifference.TIES);
 
+    /** Parts of the listed queries that meet differences 2, 8 and 21. */
+    private static final List<String> WRONG_ON_FLINK =
+            List.of("max(name) FROM t WHERE id < 0", "sum(price) / (SELECT", "OFFSET 2 FETCH");
+
     private final FlinkJobs cluster = new FlinkJobs();
     private final Database database = new Database(InputTables.ALL);
     private final SqlSession ours = DatabaseJudge.newSession(InputTables.ALL);
     private final SqlSession flinks = DatabaseJudge.newSession(InputTables.ALL, OptimizerChoice.FLINK);
     private final Map<String, List<Row>> streams = new HashMap<>();
+    private final List<TableData> inputs = new ArrayList<>();
 
     QueriesOnFlinkTest() throws Exception {
         DataMaker maker = new DataMaker(Choices.ofSeed(1));
         for (InputTable table : InputTables.ALL) {
             TableData data = maker.data(table, 25);
             database.load(data);
-            streams.put(
-                    table.name(),
-                    data.changes().stream()
-                            .map(change ->
-                                    Row.ofKind(change.kind(), change.values().toArray()))
-                            .toList());
+            inputs.add(data);
+            stream(data);
         }
         streams.put(
                 "stamps",
                 IntStream.range(0, LookupMaker.KEYS)
                         .mapToObj(id -> Row.of(id, id % 3, 0))
+                        .toList());
+    }
+
+    private void stream(TableData data) {
+        streams.put(
+                data.table().name(),
+                data.changes().stream()
+                        .map(change -> Row.ofKind(change.kind(), change.values().toArray()))
                         .toList());
     }
 
@@ -133,7 +146,7 @@ class QueriesOnFlinkTest {
             String finding = "Seed " + seed + (isWorse ? " is worse: " : " is wrong with both: ") + actual + "\n"
                     + expected + "\n" + Dialects.flink(sql);
             System.out.println(finding);
-            if (isWorse && !dependsOnChance(sql)) {
+            if (isWorse && !dependsOnChance(plan(ours, sql).script())) {
                 findings.add(finding);
             }
         }
@@ -142,8 +155,78 @@ class QueriesOnFlinkTest {
         assertThat(right).isPositive();
     }
 
-    private boolean dependsOnChance(String sql) {
-        Plan plan = PlanReader.read(plan(ours, sql).script().planJson());
+    /** A sample; all with {@code -Dpostgres.every=1}. */
+    @Test
+    void viewsInPostgresDialectHaveTheNativeRows() throws Exception {
+        List<TableData> data = PostgresTables.data(1);
+        List<String> pairs = PostgresTables.lines("extensions.sql");
+        List<String> findings = differences(
+                PostgresExtensionsTest.session(),
+                inputs,
+                IntStream.range(0, pairs.size() / 2)
+                        .mapToObj(i -> pairs.get(2 * i))
+                        .toList());
+        data.forEach(this::stream);
+        findings.addAll(differences(
+                PostgresView.session(PostgresTables.TABLES, "UTC"), data, PostgresTables.lines("queries.sql")));
+        assertThat(findings).isEmpty();
+    }
+
+    private List<String> differences(SqlSession session, List<TableData> data, List<String> queries) throws Exception {
+        List<String> findings = new ArrayList<>();
+        for (int i = 0; i < queries.size(); i += Integer.getInteger("postgres.every", 10)) {
+            String sql = queries.get(i);
+            if (!Pattern.compile(System.getProperty("postgres.only", ""))
+                    .matcher(sql)
+                    .find()) {
+                continue;
+            }
+            PostgresView view = new PostgresView(
+                    session, sql, data.stream().map(TableData::table).toList());
+            String expected = shown(view, view.rows(data, NativeQuery.Cut.AT_ONCE, 1));
+            String actual;
+            try {
+                actual = shown(view, view.rows(changes(view.script)));
+            } catch (FlinkJobs.RefusedException e) {
+                System.out.println("Refused: " + e.getMessage() + " " + sql);
+                continue;
+            } catch (Exception | AssertionError e) {
+                actual = Failures.reason(e);
+            }
+            if (!actual.equals(expected)) {
+                String finding = sql + "\n    " + actual + "\n    " + expected;
+                boolean isKnown = dependsOnChance(view.script)
+                        || isBeyondFlink(view.script)
+                        || WRONG_ON_FLINK.stream().anyMatch(sql::contains);
+                System.out.println((isKnown ? "Known: " : "Differs: ") + finding);
+                if (!isKnown) {
+                    findings.add(finding);
+                }
+            }
+        }
+        return findings;
+    }
+
+    /** Flink has few windows that do not follow time, never backtracks in a pattern, and cannot load a variance even from its own plan. */
+    private static boolean isBeyondFlink(PlannedScript script) {
+        return Stream.of("PATTERN_QUANTIFIER", "WELFORD").anyMatch(script.planJson()::contains)
+                || PlanReader.read(script.planJson()).nodes().stream()
+                        .anyMatch(node -> node instanceof OverAggregate over && !over.followsTime());
+    }
+
+    private static String shown(PostgresView view, List<Row> rows) {
+        return rows.stream()
+                .map(row -> IntStream.range(0, view.columns().size())
+                        .mapToObj(i -> PostgresValues.shown(row.getField(i)))
+                        .toList()
+                        .toString())
+                .sorted()
+                .toList()
+                .toString();
+    }
+
+    private static boolean dependsOnChance(PlannedScript script) {
+        Plan plan = PlanReader.read(script.planJson());
         return !Collections.disjoint(
                 BY_CHANCE, FlinkDifferences.of(plan, (Sink) plan.roots().get(0), scan -> Set.of(RowKind.values())));
     }
@@ -176,15 +259,12 @@ class QueriesOnFlinkTest {
                                     table.path("identifier").asText().replaceAll(".*\\.|`", ""))));
                 }
             }
-            if (CompiledPlanJson.optionsOf(CompiledPlanJson.sinkTable(node)) instanceof ObjectNode options) {
-                node.withObject("/dynamicTableSink/table/resolvedTable/schema")
-                        .remove("primaryKey"); // this connector takes no nullable one
-                options.removeAll().put("connector", "values").put("sink-insert-only", "false");
-            }
         }
-        FlinkJobs.load(cluster.environment(Configuration.fromMap(script.configuration())), json.toJson())
-                .execute()
-                .await(1, TimeUnit.MINUTES);
-        return TestValuesTableFactory.getRawResults(script.sinks().get(0).name());
+        TableEnvironment environment = cluster.environment(Configuration.fromMap(script.configuration()));
+        CollectingSinks.CHANGES.clear();
+        environment.loadModule("sinks", new CollectingSinks());
+        script.functions().forEach((name, type) -> environment.createTemporarySystemFunction(name, type, List.of()));
+        FlinkJobs.load(environment, json.toJson()).execute().await(1, TimeUnit.MINUTES);
+        return List.copyOf(CollectingSinks.CHANGES);
     }
 }

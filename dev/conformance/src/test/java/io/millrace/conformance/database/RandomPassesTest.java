@@ -13,7 +13,6 @@ import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.spec.JoinType;
-import io.millrace.planner.OptimizerChoice;
 import io.millrace.planner.SqlSession;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +29,7 @@ class RandomPassesTest {
     private static final int QUERIES_OF_SESSION = 200;
 
     private static SqlSession session() {
-        return DatabaseJudge.newSession(InputTables.ALL, OptimizerChoice.MILLRACE);
+        return DatabaseJudge.newSession(InputTables.ALL);
     }
 
     @Test
