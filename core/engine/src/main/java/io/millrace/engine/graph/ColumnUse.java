@@ -37,6 +37,7 @@ import org.apache.flink.table.types.logical.RowType;
  */
 final class ColumnUse {
     private final Plan plan;
+    private final Map<Integer, Needed> byNode = new HashMap<>();
 
     ColumnUse(Plan plan) {
         this.plan = plan;
@@ -127,6 +128,17 @@ final class ColumnUse {
 
     /** Columns of a node's output that nodes behind it read. */
     private Needed neededOf(PlanNode node) {
+        Needed known = byNode.get(node.id());
+        if (known == null) {
+            known = neededByReaders(node);
+            byNode.put(node.id(), known);
+        }
+        Needed copy = new Needed();
+        copy.add(known);
+        return copy;
+    }
+
+    private Needed neededByReaders(PlanNode node) {
         Needed needed = new Needed();
         boolean isRead = false;
         for (PlanNode consumer : plan.nodes()) {

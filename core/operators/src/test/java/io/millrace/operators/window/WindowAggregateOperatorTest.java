@@ -23,6 +23,7 @@ import io.millrace.plan.spec.WindowSpec;
 import io.millrace.plan.spec.WindowingStrategy;
 import io.millrace.testkit.OperatorHarness;
 import io.millrace.testkit.TestRows;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import org.apache.flink.table.types.logical.RowType;
@@ -101,6 +102,40 @@ class WindowAggregateOperatorTest {
 
     private static OperatorHarness harness(OperatorFactory factory) {
         return OperatorHarness.of(factory, OUTPUT, INPUT);
+    }
+
+    @Test
+    void aSumChangesItsTypeWithAllItsDigits() {
+        WindowingStrategy window = rowtime(new WindowSpec.Tumbling(10_000, 0));
+        RowType wide = TestRows.rowType(
+                "k STRING, s DECIMAL(38, 0), window_start TIMESTAMP(3), window_end TIMESTAMP(3), rowtime TIMESTAMP(3)");
+        OperatorFactory decimals = WindowAggregateOperator.factory(
+                new WindowAggregate(
+                        Calls.header("stream-exec-window-aggregate", wide, UTC),
+                        List.of(0),
+                        List.of(call("SUM", "DECIMAL(38, 0)", 1)),
+                        window,
+                        PROPERTIES,
+                        false),
+                TestRows.rowType("k STRING, v DECIMAL(18, 0), ts TIMESTAMP(3)"),
+                Calls.EXPRESSIONS);
+
+        // Both kinds of input are columns of longs.
+        OperatorHarness.of(decimals, wide, INPUT)
+                .convertedFrom(
+                        onePhase(window, INPUT, UTC, COUNT, SUM),
+                        List.of(1),
+                        row("a", Long.MAX_VALUE, 0),
+                        row("a", 3L, 0),
+                        row("b", null, 0),
+                        row("c", -4L, 0))
+                .rows(row("a", 2L, 1_000))
+                .endOfInput()
+                .table(
+                        row("a", new BigDecimal("9223372036854775812"), 0, 10_000, 9_999),
+                        row("b", null, 0, 10_000, 9_999),
+                        row("c", new BigDecimal(-4), 0, 10_000, 9_999))
+                .verify();
     }
 
     @ParameterizedTest

@@ -2,16 +2,17 @@ package io.millrace.conformance.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.plan.LookupJoin;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanCorrection;
-import io.millrace.plan.PlanNode;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.PlannedScript;
 import io.millrace.planner.PlannerRevision;
 import io.millrace.planner.SqlSession;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -131,19 +132,13 @@ class PlanCorrectionsTest {
             """)
     void aPlanGrowsLinearlyWithItsSubqueries(String query, String subquery) {
         String sql = query.formatted(
-                IntStream.rangeClosed(1, 8).mapToObj(subquery::formatted).collect(Collectors.joining()));
-        Plan plan = PlanReader.read(plan(sql).planJson());
-
-        assertThat(scansBelow(plan, plan.roots().get(0))).isBetween(1 + 8, 1 + 3 * 8);
-    }
-
-    /** Shared nodes count each time they are read. */
-    private static int scansBelow(Plan plan, PlanNode node) {
-        return Math.max(
-                1,
-                node.inputs().stream()
-                        .mapToInt(input -> scansBelow(plan, plan.node(input.sourceId())))
-                        .sum());
+                IntStream.rangeClosed(1, 20).mapToObj(subquery::formatted).collect(Collectors.joining()));
+        // Shared nodes are read on exponentially many paths, so nothing may follow each of them.
+        Plan plan = assertTimeoutPreemptively(
+                Duration.ofSeconds(60), () -> new MaintainedTable(session, "v", sql, InputTables.ALL)
+                        .version()
+                        .plan());
+        assertThat(plan.nodes()).hasSizeBetween(20, 20 * 20);
     }
 
     @Test

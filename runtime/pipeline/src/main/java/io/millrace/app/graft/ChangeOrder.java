@@ -15,12 +15,15 @@ import io.millrace.plan.Rank;
 import io.millrace.plan.RowOrdinals;
 import io.millrace.plan.Sink;
 import io.millrace.plan.Union;
+import io.millrace.plan.changelog.Changes;
 import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.spec.RankStrategy;
 import io.millrace.plan.spec.StateMetadata;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.flink.configuration.Configuration;
@@ -33,10 +36,32 @@ import org.apache.flink.types.RowKind;
  * out where it does.
  */
 final class ChangeOrder {
-    private ChangeOrder() {}
+    private final Relations relations;
+    private final SoundPlan changes;
+    private final Map<Integer, Integer> orders = new HashMap<>();
+
+    ChangeOrder(Relations relations, SoundPlan changes, Terms terms) {
+        this.relations = relations;
+        this.changes = changes;
+        for (PlanNode node : relations.plan().nodes()) {
+            orders.put(
+                    node.id(),
+                    node instanceof Calc || Nodes.passesRowsOn(node)
+                            ? of(Nodes.input(relations.plan(), node))
+                            : terms.number("order", describe(node)));
+        }
+    }
+
+    Changes changes(PlanNode node) {
+        return changes.output(node);
+    }
 
     /** Equal for nodes with the same rows if they keep the changes of the same keys in order. */
-    static String of(Relations relations, SoundPlan changes, PlanNode node) {
+    int of(PlanNode node) {
+        return Objects.requireNonNull(orders.get(node.id()));
+    }
+
+    private String describe(PlanNode node) {
         if (changes.output(node).isInsertOnly()) {
             return "";
         } else if (node instanceof GroupAggregate it) {
@@ -46,11 +71,8 @@ final class ChangeOrder {
         } else if (node instanceof ChangelogNormalize it) {
             return "keys " + it.uniqueKeys().size();
         }
-        List<String> inputs = map(
-                node.inputs(), input -> of(relations, changes, relations.plan().node(input.sourceId())));
-        if (node instanceof Calc || Nodes.passesRowsOn(node)) {
-            return inputs.get(0);
-        } else if (node instanceof Rank it) {
+        List<Integer> inputs = map(node.inputs(), input -> of(relations.plan().node(input.sourceId())));
+        if (node instanceof Rank it) {
             return "rank " + List.of(it.partition().size(), it.updatesByRank(), it.deletesFirst(), inputs);
         } else if (node instanceof Join it) {
             return "join "
@@ -63,10 +85,14 @@ final class ChangeOrder {
     }
 
     /** The nodes that rely on the order of a node's changes. */
-    static Set<PlanNode> dependents(SoundPlan changes, PlanNode node) {
+    Set<PlanNode> dependents(PlanNode node) {
         Plan plan = changes.plan();
         Set<PlanNode> found = new HashSet<>();
-        for (Plan.Edge edge : plan.readers(node)) {
+        Set<Integer> unordered = new HashSet<>(Set.of(node.id()));
+        for (Plan.Edge edge : plan.edges()) {
+            if (!unordered.contains(edge.source())) {
+                continue;
+            }
             PlanNode reader = plan.node(edge.target());
             if (reader instanceof Calc
                     || reader instanceof Expand
@@ -75,8 +101,9 @@ final class ChangeOrder {
                     || (reader instanceof Rank rank && rank.strategy() instanceof RankStrategy.Retract)
                     || (reader instanceof Join join
                             && (edge.inputIndex() == 0 ? join.leftUpsertKeys() : join.rightUpsertKeys()).isEmpty())) {
-                found.addAll(dependents(changes, reader));
-            } else if (!takesAnyOrder(reader) || !changes.output(node).updateBefore()) {
+                unordered.add(reader.id());
+            } else if (!takesAnyOrder(reader)
+                    || !changes.input(reader, edge.inputIndex()).updateBefore()) {
                 found.add(reader);
             }
         }

@@ -45,8 +45,8 @@ public final class Graft {
     private final Relations stored;
     private final Function<TableSourceScan, Set<RowKind>> rowKinds;
     private final Map<String, String> settings;
-    private final SoundPlan freshChanges;
-    private final SoundPlan storedChanges;
+    private final ChangeOrder freshOrder;
+    private final ChangeOrder storedOrder;
     private final List<Offer> offers = new ArrayList<>();
     private final List<StoredSink> sinks = new ArrayList<>();
 
@@ -75,12 +75,16 @@ public final class Graft {
         this.fresh = new Relations(Nodes.finalPlan(fresh, 1), terms);
         this.stored = new Relations(
                 Nodes.finalPlan(rebinding.apply(stored), this.fresh.plan().freeId()), terms);
-        this.freshChanges = SoundPlan.of(this.fresh.plan(), rowKinds, sink -> true, this.settings);
-        this.storedChanges = SoundPlan.of(this.stored.plan(), rowKinds, sink -> true, this.settings);
+        this.freshOrder = order(this.fresh);
+        this.storedOrder = order(this.stored);
         if (replanned != null) {
             addTables(new Relations(Nodes.finalPlan(rebinding.apply(replanned), 1), terms));
         }
         addStoredNodes();
+    }
+
+    private ChangeOrder order(Relations relations) {
+        return new ChangeOrder(relations, SoundPlan.of(relations.plan(), rowKinds, sink -> true, settings), terms);
     }
 
     /** The stored plan, reading the tables of the fresh one. */
@@ -199,11 +203,10 @@ public final class Graft {
 
     /** False if the readers of the fresh node cannot take the changes of the stored one. */
     private boolean connect(PlanNode node, PlanNode source, Calc adapter) {
-        Changes expected = freshChanges.output(node);
-        Changes actual = storedChanges.output(source);
-        boolean isInOrder = actual.isInsertOnly()
-                || ChangeOrder.of(fresh, freshChanges, node).equals(ChangeOrder.of(stored, storedChanges, source));
-        Set<PlanNode> dependents = isInOrder ? Set.of() : ChangeOrder.dependents(freshChanges, node);
+        Changes expected = freshOrder.changes(node);
+        Changes actual = storedOrder.changes(source);
+        boolean isInOrder = actual.isInsertOnly() || freshOrder.of(node) == storedOrder.of(source);
+        Set<PlanNode> dependents = isInOrder ? Set.of() : freshOrder.dependents(node);
         if ((expected.isInsertOnly() && !actual.isInsertOnly())
                 || !dependents.stream().allMatch(ChangeOrder::canRestore)) {
             return false;

@@ -47,7 +47,9 @@ class OperatorResultsTest {
         assertThat(factories).last().satisfies(factory -> {
             assertThat(!factory.stateDescription().isEmpty()).as("has state").isEqualTo(hasState);
             assertThat(factory.emitsResult()).as("emits its result").isEqualTo(emits);
-            assertThat(factory.acceptsResults()).as("accepts results").isEqualTo(accepts);
         });
+        assertThat(factories.stream().allMatch(OperatorFactory::acceptsResults))
+                .as("accepts results")
+                .isEqualTo(accepts);
     }
 }

@@ -24,7 +24,10 @@ import io.millrace.testkit.MemorySource;
 import io.millrace.testkit.TestRow;
 import io.millrace.testkit.TestRows;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -35,6 +38,8 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * State that earlier releases have written is taken up, whatever has changed since. Each folder {@code state-N} among the
- * resources was left by a pipeline that had read the first half of the events, one for each version of a format.
+ * resources was left by a pipeline that had read the first half of the events, one for each version of a format. It has its plan too.
  *
  * <p>{@code -Dstate.sample=FOLDER} writes such a folder with the program as it is.
  */
@@ -54,10 +59,12 @@ class StoredStateTest {
     private static final RowType ORDERS =
             TestRows.rowType("id BIGINT, shop STRING, amount INT, price DECIMAL(10, 2), at TIMESTAMP(3)");
     private static final RowType RATES = TestRows.rowType("shop STRING, rate INT, since TIMESTAMP(3)");
+    private static final String PLAN = "compiled-plan.json.gz";
     private static final int EVENTS = 600;
     private static final LocalDateTime START = LocalDateTime.of(2026, 3, 1, 8, 0);
 
     private final PlannedScript script = plan();
+    private String planJson = script.planJson();
     private final Map<String, MemorySink> sinks = new TreeMap<>();
 
     @TempDir
@@ -87,6 +94,9 @@ class StoredStateTest {
         }
         assertThat(samples).isNotEmpty();
         for (Path sample : samples) {
+            try (InputStream in = new GZIPInputStream(Files.newInputStream(sample.resolve(PLAN)))) {
+                planJson = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            }
             sinks.clear();
             run(EVENTS / 2, null, true);
             Path state = temp.resolve(sample.getFileName());
@@ -102,6 +112,9 @@ class StoredStateTest {
         Path state = temp.resolve("state");
         run(EVENTS / 2, state, true);
         copy(Objects.requireNonNull(left), Path.of(folder));
+        try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(Path.of(folder, PLAN)))) {
+            out.write(planJson.getBytes(StandardCharsets.UTF_8));
+        }
     }
 
     /**
@@ -187,7 +200,7 @@ class StoredStateTest {
                     return sink;
                 }));
         return GraphCompiler.compile(
-                PlanReader.read(script.planJson()),
+                PlanReader.read(planJson),
                 connectors,
                 Configuration.fromMap(script.configuration()),
                 FunctionClasses.of(getClass().getClassLoader()));
