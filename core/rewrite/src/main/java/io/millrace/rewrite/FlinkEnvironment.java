@@ -47,6 +47,7 @@ public final class FlinkEnvironment extends TableEnvironmentImpl {
     }
 
     /** @param afterLoading is called when the planner has been loaded */
+    @SuppressWarnings("deprecation") // Nothing else finds the listeners of catalogs.
     public static FlinkEnvironment of(Configuration settings, ClassLoader parent, Runnable afterLoading) {
         MutableURLClassLoader loader = FlinkUserCodeClassLoaders.create(new URL[0], parent, settings);
         TableConfig config = TableConfig.getDefault();

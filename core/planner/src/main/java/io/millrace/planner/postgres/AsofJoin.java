@@ -4,11 +4,11 @@ import static io.millrace.optimizer.logical.Lists.append;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Scalars.readsOnly;
 
+import io.millrace.plan.expression.Comparisons;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Source;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /**
  * {@code ASOF JOIN} as a regular join. Each right row gets the value of its successor, and matches the left rows from its own value up to that
@@ -16,8 +16,6 @@ import java.util.Map;
  */
 final class AsofJoin {
     private static final String NOT_DISTINCT = "IS NOT DISTINCT FROM";
-    private static final Map<String, String> MIRRORED =
-            Map.of("=", "=", NOT_DISTINCT, NOT_DISTINCT, "<", ">", "<=", ">=", ">", "<", ">=", "<=");
 
     private final Binding binding;
     private final Scope leftScope;
@@ -86,7 +84,7 @@ final class AsofJoin {
         boolean isNullSafe =
                 symbol(expr).equals("not") && symbol(expr.children().get(0)).equals("is distinct from");
         String symbol = isNullSafe ? NOT_DISTINCT : symbol(expr);
-        String mirrored = MIRRORED.get(symbol);
+        String mirrored = isNullSafe ? symbol : symbol.equals("<>") ? null : Comparisons.MIRRORED.get(symbol);
         List<Expr> operands = (isNullSafe ? expr.children().get(0) : expr).children();
         if (mirrored != null && areLeftAndRight(operands.get(0), operands.get(1))) {
             add(expressions.bind(operands.get(0)), symbol, expressions.bind(operands.get(1)));
