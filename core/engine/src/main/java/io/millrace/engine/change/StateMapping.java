@@ -305,7 +305,7 @@ public final class StateMapping {
                         .sum()
                 + to.graph().sinks().stream()
                         .map(GraphNode.SinkNode::table)
-                        .mapToInt(table ->
+                        .mapToLong(table ->
                                 isUnchanged(table) ? 2 : hasSameRows(table) || formerName(table) != null ? 1 : 0)
                         .sum();
     }
