@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.Script;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.Script;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;

@@ -41,7 +41,8 @@ class UpgradeTest {
     @TempDir
     private Path folder;
 
-@TempDir private Path draft;
+    @TempDir
+    private Path draft;
 
     /** The events of the keyed sink that have been verified. */
     private final List<String> delivered = new ArrayList<>();
@@ -89,7 +90,8 @@ class UpgradeTest {
             resumes(up);
             exportsTheCommitLog(up);
             rightViewsKeepTheirHistory(up);
-            wrongViewsAreRebuiltOrReported(up); editsKeepTheStoredOperators(up);
+            wrongViewsAreRebuiltOrReported(up);
+            editsKeepTheStoredOperators(up);
             addsNewSalesToOldTotals(up);
             editsTheEditableTable(up);
             rollsBackAndForward(up);
@@ -130,20 +132,20 @@ class UpgradeTest {
     }
 
     /** This release plans the subquery differently, and its first events are gone. */
-private void editsKeepTheStoredOperators(RunningFolder up) throws Exception {
-Path file = folder.resolve("clients.sql");
-Files.writeString(file, Files.readString(file).replace("largest_sale", "best_sale"));
-up.awaitRows("best_sale", "1 3", "2 10", "3 7");
-String edited = Files.readString(file).replace("id, (SELECT max", "id, id * 2 AS twice, (SELECT max");
-Files.writeString(draft.resolve("clients.sql"), edited);
-assertThat(command("plan", "--from", draft.toString())).contains("best_sale: changes; no decision is needed");
-Files.writeString(file, edited);
-up.awaitRows("best_sale", "1 2 3", "2 4 10", "3 6 7");
-up.post("/api/topics/sale", Map.of("client", 1, "units", 4));
-up.awaitRows("best_sale", "1 2 4", "2 4 10", "3 6 7");
-}
+    private void editsKeepTheStoredOperators(RunningFolder up) throws Exception {
+        Path file = folder.resolve("clients.sql");
+        Files.writeString(file, Files.readString(file).replace("largest_sale", "best_sale"));
+        up.awaitRows("best_sale", "1 3", "2 10", "3 7");
+        String edited = Files.readString(file).replace("id, (SELECT max", "id, id * 2 AS twice, (SELECT max");
+        Files.writeString(draft.resolve("clients.sql"), edited);
+        assertThat(command("plan", "--from", draft.toString())).contains("best_sale: changes; no decision is needed");
+        Files.writeString(file, edited);
+        up.awaitRows("best_sale", "1 2 3", "2 4 10", "3 6 7");
+        up.post("/api/topics/sale", Map.of("client", 1, "units", 4));
+        up.awaitRows("best_sale", "1 2 4", "2 4 10", "3 6 7");
+    }
 
-private void wrongViewsAreRebuiltOrReported(RunningFolder up) throws Exception {
+    private void wrongViewsAreRebuiltOrReported(RunningFolder up) throws Exception {
         up.awaitRows("kept_units", "1 5", "2 10", "3 null");
         up.awaitRows("expired_units", "1 23", "2 23", "3 23");
         RunningFolder.until(

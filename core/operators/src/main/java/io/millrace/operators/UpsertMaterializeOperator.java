@@ -81,7 +81,8 @@ public final class UpsertMaterializeOperator implements Spillable {
                         "all rows of each primary key, in the order they came",
                         () -> new UpsertMaterializeOperator(inputType, primaryKey, identity, replaces, ttlMillis))
                 .spilling()
-                .emittingResult(ttlMillis == 0 && emitsLastRow).acceptingResults(ttlMillis == 0 && node.configuration().containsKey(Sink.UNIQUE_KEY));
+                .emittingResult(ttlMillis == 0 && emitsLastRow)
+                .acceptingResults(ttlMillis == 0 && node.configuration().containsKey(Sink.UNIQUE_KEY));
     }
 
     @Override

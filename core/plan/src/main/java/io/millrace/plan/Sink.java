@@ -24,8 +24,8 @@ public record Sink(
         @Nullable List<Integer> inputUpsertKey,
         @Nullable String conflictBehavior)
         implements PlanNode {
-/** In the configuration of a sink that keeps rows only to restore their order: no two rows of the result have the same key. */
-public static final String UNIQUE_KEY = "millrace.unique-key";
+    /** In the configuration of a sink that keeps rows only to restore their order: no two rows of the result have the same key. */
+    public static final String UNIQUE_KEY = "millrace.unique-key";
 
     public Sink withInputChangelogMode(ChangelogMode mode) {
         return new Sink(

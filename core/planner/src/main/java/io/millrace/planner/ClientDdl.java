@@ -2,6 +2,18 @@ package io.millrace.planner;
 
 import io.millrace.data.SecretOptions;
 import io.millrace.planner.collect.CollectTableFactory;
+import io.millrace.planner.flinksql.InlineFunctions;
+import io.millrace.planner.text.EditableSyntax;
+import io.millrace.planner.text.FileName;
+import io.millrace.planner.text.MaterializedSyntax;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SourceText;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,14 @@
 package io.millrace.planner;
 
+import io.millrace.planner.flinksql.InlineFunctions;
+import io.millrace.planner.flinksql.KernelModule;
 import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlLexer;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
 import io.millrace.rewrite.FlinkEnvironment;
 import java.util.Optional;
 

@@ -12,6 +12,7 @@ import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanWriter;
 import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.faults.FormerFaults;
+import io.millrace.planner.result.AppliedCorrections;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.PlanBuilder;
 import io.millrace.rewrite.Rewrites;

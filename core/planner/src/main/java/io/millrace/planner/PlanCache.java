@@ -3,6 +3,7 @@ package io.millrace.planner;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

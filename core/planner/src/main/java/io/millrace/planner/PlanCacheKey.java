@@ -1,5 +1,8 @@
 package io.millrace.planner;
 
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlStatement;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

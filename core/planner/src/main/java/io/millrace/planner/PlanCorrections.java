@@ -8,6 +8,8 @@ import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.legacy.LegacyPlans;
 import io.millrace.planner.faults.StoredFaults;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannerRevision;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;

@@ -1,6 +1,14 @@
 package io.millrace.planner;
 
 import io.millrace.data.MillraceException;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.tables.ColumnlessTable;
+import io.millrace.planner.tables.FileTables;
+import io.millrace.planner.text.FileName;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import io.millrace.planner.tables.FileTables;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -7,6 +7,46 @@ import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.planner.analysis.PlanAnalysis;
+import io.millrace.planner.analysis.PlanWarnings;
+import io.millrace.planner.analysis.PlannedTables;
+import io.millrace.planner.analysis.RepeatedEvents;
+import io.millrace.planner.analysis.RowIdentity;
+import io.millrace.planner.analysis.SecretNames;
+import io.millrace.planner.analysis.TemporaryFunctions;
+import io.millrace.planner.errors.ErrorTranslation;
+import io.millrace.planner.errors.Names;
+import io.millrace.planner.flinksql.AggregateSyntax;
+import io.millrace.planner.flinksql.ExtraAggregateModule;
+import io.millrace.planner.flinksql.InlineFunctions;
+import io.millrace.planner.flinksql.IntegerAverages;
+import io.millrace.planner.flinksql.PrevSyntax;
+import io.millrace.planner.flinksql.RecursionModule;
+import io.millrace.planner.flinksql.RecursiveSyntax;
+import io.millrace.planner.flinksql.StatementText;
+import io.millrace.planner.flinksql.SyntaxTraps;
+import io.millrace.planner.result.AppliedCorrections;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.result.PlannerRevision;
+import io.millrace.planner.tables.FileTables;
+import io.millrace.planner.tables.NamedFiles;
+import io.millrace.planner.tables.ServedCatalog;
+import io.millrace.planner.tables.TableDeclarations;
+import io.millrace.planner.tables.TransactionPrefix;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.EditableSyntax;
+import io.millrace.planner.text.FileName;
+import io.millrace.planner.text.MaterializedSyntax;
+import io.millrace.planner.text.QueryText;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.SqlWarning;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
 import io.millrace.rewrite.FlinkEnvironment;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -180,7 +220,7 @@ final class PlanningEnvironment {
             } else if (ServedCatalog.covers(statement)) {
                 declareServed(statement, textOfDefinition(statement));
             } else if (EditableSyntax.isEditable(statement)
-                    && qualified(List.of("")).startsWith(ErrorTranslation.DEFAULT_PATH)
+                    && qualified(List.of("")).startsWith(Definitions.DEFAULT_PATH)
                     && StatementNames.subject(statement).isPresent()) {
                 execute(EditableSyntax.asTemplate(statement));
             } else {
@@ -247,7 +287,7 @@ final class PlanningEnvironment {
 
     private boolean isEditable(StatementNames.Mention use) {
         return editable.containsKey(use.name())
-                && qualified(List.of(use.name().text())).startsWith(ErrorTranslation.DEFAULT_PATH);
+                && qualified(List.of(use.name().text())).startsWith(Definitions.DEFAULT_PATH);
     }
 
     private void redefine(SqlStatement table, boolean isServed) {

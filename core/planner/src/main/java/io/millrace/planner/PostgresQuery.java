@@ -8,12 +8,15 @@ import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.SortNode;
 import io.millrace.optimizer.physical.TimeAttributes;
 import io.millrace.plan.spec.SortField;
+import io.millrace.planner.flinksql.ViewOrder;
 import io.millrace.planner.postgres.Binder;
 import io.millrace.planner.postgres.BoundQuery;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.catalog.PlainTable;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Statement;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.OuterOrder;
 import io.millrace.rewrite.PlanBuilder;
@@ -64,7 +67,7 @@ final class PostgresQuery {
     BoundQuery bind(FlinkCatalog.Resolved names, PlanBuilder plan) {
         return PostgresStatements.placed(statement, () -> new Binder(
                         new FlinkCatalog(session, names, plan),
-                        span -> cause -> PostgresStatements.error(
+                        span -> cause -> SqlError.of(
                                 statement.source(), span.error(String.valueOf(cause.getMessage()), cause.hint())))
                 .bind(syntax));
     }

@@ -8,6 +8,14 @@ import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.StatementParser;
 import io.millrace.planner.postgres.syntax.Token;
+import io.millrace.planner.text.SourceText;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlLexer;
+import io.millrace.planner.text.SqlPosition;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +68,7 @@ final class PostgresStatements {
         try {
             return step.get();
         } catch (Refusal e) {
-            throw error(statement.source(), e);
+            throw SqlError.of(statement.source(), e);
         } catch (StackOverflowError e) {
             throw SqlError.in(
                     statement,
@@ -68,15 +76,6 @@ final class PostgresStatements {
                     "This statement is nested too deeply",
                     "Move a part into a view of its own.");
         }
-    }
-
-    static SqlError error(SourceText source, Refusal refusal) {
-        String hint = refusal.hint();
-        return SqlError.at(
-                source.file(),
-                source.position(refusal.at().start(), refusal.at().end()),
-                String.valueOf(refusal.getMessage()),
-                hint == null || hint.isEmpty() ? null : hint);
     }
 
     /** What Flink reports about a word, name or string is shown where the user first wrote it; anything else at the statement. */

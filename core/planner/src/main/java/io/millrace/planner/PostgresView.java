@@ -6,6 +6,8 @@ import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.planner.postgres.BoundQuery;
 import io.millrace.planner.postgres.catalog.LostOrder;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.PlanBuilder;
 import java.util.Map;

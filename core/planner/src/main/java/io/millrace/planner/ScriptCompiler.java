@@ -1,6 +1,16 @@
 package io.millrace.planner;
 
 import io.millrace.data.NearestName;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.EditableSyntax;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SourceText;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlPosition;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

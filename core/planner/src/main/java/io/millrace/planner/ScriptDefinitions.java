@@ -1,9 +1,15 @@
 package io.millrace.planner;
 
 import io.millrace.data.MillraceException;
-import io.millrace.planner.Definitions.Definition;
-import io.millrace.planner.StatementNames.Mention;
-import io.millrace.planner.StatementNames.Name;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
+import io.millrace.planner.text.StatementNames.Mention;
+import io.millrace.planner.text.StatementNames.Name;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -6,7 +6,21 @@ import io.millrace.data.SecretOptions;
 import io.millrace.data.Secrets;
 import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.planner.analysis.PlannedTables;
 import io.millrace.planner.collect.CollectTableFactory;
+import io.millrace.planner.errors.Names;
+import io.millrace.planner.flinksql.StatementText;
+import io.millrace.planner.result.PlannedQuery;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.result.SqlResult;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.FileName;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlLexer;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementKind;
 import io.millrace.rewrite.FlinkEnvironment;
 import io.millrace.rewrite.OuterOrder;
 import io.millrace.rewrite.Rewrites;
@@ -355,7 +369,7 @@ public final class SqlSession {
         try {
             return Stream.of(environment.flink().getParser().getCompletionHints(text, cursor))
                     // A default path is never typed.
-                    .map(hint -> hint.replace(ErrorTranslation.DEFAULT_PATH, ""))
+                    .map(hint -> hint.replace(Definitions.DEFAULT_PATH, ""))
                     .toList();
         } catch (RuntimeException | AssertionError e) {
             // The text before the cursor is half a statement, and Calcite's advisor gives up on some of these; on one

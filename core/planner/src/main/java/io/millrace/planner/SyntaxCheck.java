@@ -1,5 +1,12 @@
 package io.millrace.planner;
 
+import io.millrace.planner.flinksql.InlineFunctions;
+import io.millrace.planner.tables.ColumnlessTable;
+import io.millrace.planner.text.MaterializedSyntax;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementKind;
 import java.util.List;
 import org.apache.flink.table.api.SqlParserException;
 

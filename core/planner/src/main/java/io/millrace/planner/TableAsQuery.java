@@ -8,7 +8,21 @@ import io.millrace.plan.Sort;
 import io.millrace.plan.changelog.ConstantColumns;
 import io.millrace.plan.changelog.UniqueKeys;
 import io.millrace.plan.expression.Literal;
+import io.millrace.planner.analysis.PlanAnalysis;
+import io.millrace.planner.analysis.RowIdentity;
 import io.millrace.planner.collect.CollectTableFactory;
+import io.millrace.planner.flinksql.StatementText;
+import io.millrace.planner.flinksql.ViewOrder;
+import io.millrace.planner.result.MaintainedTables;
+import io.millrace.planner.tables.ServedCatalog;
+import io.millrace.planner.tables.TableDeclarations;
+import io.millrace.planner.tables.TransactionPrefix;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.MaterializedSyntax;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.SqlWarning;
 import io.millrace.rewrite.BoundOperation;
 import io.millrace.rewrite.FlinkEnvironment;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +65,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableAsQuery {
     private static final String CONNECTOR = "connector";
-    static final String SERVED = "served";
+
     private static final ObjectIdentifier TRIAL =
             ObjectIdentifier.of("default_catalog", "default_database", "table_as_query");
 
@@ -111,7 +125,7 @@ final class TableAsQuery {
         if (syntax == null && connector != null) {
             flink.executeInternal(create);
             return new Insert(flink.insert(identifier, query.getQueryOperation(), null), null);
-        } else if (connector != null && !connector.equals(SERVED)) {
+        } else if (connector != null && !connector.equals(Definitions.SERVED)) {
             throw SqlError.in(
                     statement,
                     statement.optionValue(CONNECTOR).orElse(statement.tokens().get(0)),
@@ -300,7 +314,7 @@ final class TableAsQuery {
             schema.primaryKey(key);
         }
         Map<String, String> options = new HashMap<>(declared.getOptions());
-        options.put(CONNECTOR, SERVED);
+        options.put(CONNECTOR, Definitions.SERVED);
         if (!defaultOrder.isEmpty()) {
             options.putIfAbsent(ViewOrder.OPTION, defaultOrder);
         }

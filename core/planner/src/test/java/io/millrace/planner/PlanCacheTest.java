@@ -2,6 +2,9 @@ package io.millrace.planner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlFile;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

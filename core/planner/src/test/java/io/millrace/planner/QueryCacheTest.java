@@ -2,6 +2,10 @@ package io.millrace.planner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.planner.result.PlannedQuery;
+import io.millrace.planner.tables.FileTables;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlStatement;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

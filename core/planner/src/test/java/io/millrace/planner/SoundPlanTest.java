@@ -12,6 +12,7 @@ import io.millrace.plan.Rank;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.engines.SoundPlan;
 import io.millrace.plan.json.PlanReader;
+import io.millrace.planner.text.Script;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

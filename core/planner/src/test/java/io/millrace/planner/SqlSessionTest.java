@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.plan.SinkMarker;
+import io.millrace.planner.result.PlannedQuery;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.result.SqlResult;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -78,6 +78,17 @@ class ArchitectureTest {
     }
 
     @Test
+    void noPackageOfThePlannerHasMoreThanFortyFiles() {
+        Map<String, Long> files = Product.CLASSES.stream()
+                .filter(type -> type.isTopLevelClass()
+                        && type.getName().matches("io\\.millrace\\.(planner|optimizer|rewrite)\\..*"))
+                .collect(Collectors.groupingBy(type -> type.getPackageName(), Collectors.counting()));
+        assertThat(files)
+                .isNotEmpty()
+                .allSatisfy((name, count) -> assertThat(count).as(name).isLessThanOrEqualTo(40));
+    }
+
+    @Test
     void packagesHaveNoCycles() {
         slices().matching("io.millrace.(**)").should().beFreeOfCycles().check(Product.CLASSES);
     }

@@ -138,7 +138,7 @@ class SharedMechanismsTest {
     /** Otherwise a new connector would have to be added to a list in another module. */
     @Test
     void theRuntimeAsksConnectorsInsteadOfComparingTheirNames() throws IOException {
-        assertThat(callers("io.millrace.planner.PlannedTable", "connector"))
+        assertThat(callers("io.millrace.planner.result.PlannedTable", "connector"))
                 .containsOnly(
                         "TableTraits",
                         "PlannedTable", // served tables are a concept of the planner

@@ -5,7 +5,7 @@ import io.millrace.base.WorkFolder;
 import io.millrace.data.MillraceException;
 import io.millrace.flink.job.PlanFunctions;
 import io.millrace.plan.engines.FlinkOperators;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import io.millrace.base.WorkFolder;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.JobPipeline;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

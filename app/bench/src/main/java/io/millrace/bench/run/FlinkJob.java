@@ -1,7 +1,7 @@
 package io.millrace.bench.run;
 
 import io.millrace.flink.FlinkRun;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.time.Duration;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.millrace.bench.run;
 
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlFile;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

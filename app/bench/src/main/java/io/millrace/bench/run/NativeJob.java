@@ -18,7 +18,7 @@ import io.millrace.engine.run.StateSettings;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.Plan;
 import io.millrace.plan.json.PlanReader;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.flink.configuration.Configuration;

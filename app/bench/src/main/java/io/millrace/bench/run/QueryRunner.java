@@ -6,7 +6,7 @@ import io.millrace.base.FileTrees;
 import io.millrace.bench.nexmark.EventInput;
 import io.millrace.bench.nexmark.NexmarkQuery;
 import io.millrace.bench.nexmark.SideInput;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

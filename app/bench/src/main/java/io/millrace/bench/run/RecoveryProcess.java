@@ -5,7 +5,7 @@ import io.millrace.base.AtomicFile;
 import io.millrace.base.Json;
 import io.millrace.bench.keys.Hold;
 import io.millrace.engine.recovery.StateKeeper;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;

@@ -10,7 +10,7 @@ import io.millrace.bench.run.Looks;
 import io.millrace.bench.run.NativeJob;
 import io.millrace.bench.run.ProcessUsage;
 import io.millrace.engine.recovery.StateKeeper;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.spill.MemoryBudget;
 import java.io.IOException;
 import java.nio.file.Path;

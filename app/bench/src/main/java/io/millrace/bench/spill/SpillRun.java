@@ -1,11 +1,11 @@
 package io.millrace.bench.spill;
 
 import io.millrace.bench.run.BenchEngine;
-import io.millrace.planner.PlannedScript;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlFile;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlFile;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

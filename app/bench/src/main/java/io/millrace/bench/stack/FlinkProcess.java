@@ -5,7 +5,7 @@ import io.millrace.bench.run.BenchEngine;
 import io.millrace.bench.run.FlinkJob;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
-import io.millrace.planner.Script;
+import io.millrace.planner.text.Script;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

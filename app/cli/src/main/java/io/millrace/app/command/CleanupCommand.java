@@ -6,7 +6,7 @@ import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.connect.feed.ResourceOwner.Resource;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

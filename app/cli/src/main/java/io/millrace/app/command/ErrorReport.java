@@ -5,7 +5,7 @@ import io.millrace.backbone.BrokerException;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
-import io.millrace.planner.SqlError;
+import io.millrace.planner.text.SqlError;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,7 +2,7 @@ package io.millrace.app.command;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.SqlDialect;
+import io.millrace.planner.text.SqlDialect;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

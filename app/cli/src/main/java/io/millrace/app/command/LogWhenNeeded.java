@@ -7,7 +7,7 @@ import io.millrace.app.pipeline.Terminal;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.millrace.app.command;
 import io.millrace.app.check.OfflineProject;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
-import io.millrace.planner.SqlDialect;
+import io.millrace.planner.text.SqlDialect;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

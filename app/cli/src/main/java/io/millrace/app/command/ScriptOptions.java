@@ -2,9 +2,9 @@ package io.millrace.app.command;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlFile;
 import io.millrace.planner.catalog.StandaloneScript;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlFile;
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
 import java.nio.file.AccessDeniedException;

@@ -3,7 +3,7 @@ package io.millrace.app.command;
 import io.millrace.app.settings.Settings;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.SqlDialect;
+import io.millrace.planner.text.SqlDialect;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

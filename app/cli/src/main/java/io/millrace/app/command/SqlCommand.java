@@ -9,7 +9,7 @@ import io.millrace.app.sql.StatementRunner;
 import io.millrace.app.sql.StatementsOfStream;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.SqlFile;
+import io.millrace.planner.text.SqlFile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

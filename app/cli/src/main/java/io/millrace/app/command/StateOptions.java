@@ -14,7 +14,7 @@ import io.millrace.dataflow.ChangedInputException;
 import io.millrace.engine.graph.NodeCoverage;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.Resumed;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Supplier;

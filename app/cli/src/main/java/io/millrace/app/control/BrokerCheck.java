@@ -13,7 +13,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.RightsProbe;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.EnumSet;

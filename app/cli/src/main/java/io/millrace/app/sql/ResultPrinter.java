@@ -3,7 +3,7 @@ package io.millrace.app.sql;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.planner.PlannedQuery;
+import io.millrace.planner.result.PlannedQuery;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.millrace.app.sql;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.planner.SqlResult;
+import io.millrace.planner.result.SqlResult;
 import java.io.PrintStream;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.millrace.app.sql;
 
-import io.millrace.planner.PlannedQuery;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedQuery;
+import io.millrace.planner.result.PlannedTable;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.millrace.app.sql;
 
-import io.millrace.planner.PlannedQuery;
+import io.millrace.planner.result.PlannedQuery;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.millrace.app.edits;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.engine.change.RefillPlan;
 import io.millrace.engine.change.StateMapping;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import java.util.Map;
 import java.util.stream.Collectors;
 

@@ -1,5 +1,4 @@
 package io.millrace.app.edits;
-import java.util.Collections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,19 +11,19 @@ import io.millrace.engine.graph.Graph;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.StateSettings;
-import io.millrace.planner.MaintainedTables;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.MaintainedTables;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.MemoryConnectors;
 import io.millrace.testkit.MemorySink;
 import io.millrace.testkit.MemorySource;
 import io.millrace.testkit.TestRow;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +43,8 @@ final class SampleRun {
 
     private final Map<String, MemorySink> sinks = new TreeMap<>();
     private final List<MemorySource> sources = new ArrayList<>();
-    private long events; private boolean hasExpired;
+    private long events;
+    private boolean hasExpired;
 
     /** The visible rows of each table. */
     static Map<String, List<String>> fromScratch(PlannedScript script) throws Exception {
@@ -68,7 +68,8 @@ final class SampleRun {
                 }
             }
         }
-        run.hasExpired = true; run.run(next, CHANGES, folder.resolve("new"));
+        run.hasExpired = true;
+        run.run(next, CHANGES, folder.resolve("new"));
         return run.tables(next);
     }
 
@@ -113,8 +114,10 @@ final class SampleRun {
     private MemorySource source(SourceRequest request, Set<RowKind> kinds, int changes) {
         List<TestRow> rows = new ArrayList<>();
         for (int i = 0; i < changes; i++) {
-            if (hasExpired && i == CHANGES / 2) { Collections.fill(rows, rows.get(0)); }
-int step = kinds.size() == 1 || i < KEYS ? 0 : (i / KEYS) % (3 + i % KEYS);
+            if (hasExpired && i == CHANGES / 2) {
+                Collections.fill(rows, rows.get(0));
+            }
+            int step = kinds.size() == 1 || i < KEYS ? 0 : (i / KEYS) % (3 + i % KEYS);
             if (step == 2 + i % KEYS && !request.table().name().equals("rates")) { // a deletion has no time of its own
                 rows.add(row(request, RowKind.DELETE, i - KEYS));
                 continue;

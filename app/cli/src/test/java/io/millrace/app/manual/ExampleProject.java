@@ -2,9 +2,9 @@ package io.millrace.app.manual;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.millrace.planner.Definitions;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.text.Definitions;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.testkit.Await;
 import java.io.IOException;

@@ -1,6 +1,4 @@
 package io.millrace.operators.frame;
-import io.millrace.plan.expression.SearchRanges.Bound;
-
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;

@@ -1,7 +1,7 @@
 package io.millrace.planner.catalog;
 
-import io.millrace.planner.SqlStatement;
-import io.millrace.planner.StatementNames;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementNames;
 import java.util.List;
 
 /**

@@ -1,12 +1,12 @@
 package io.millrace.planner.catalog;
 
-import io.millrace.planner.Definitions;
-import io.millrace.planner.Definitions.Definition;
-import io.millrace.planner.SqlError;
-import io.millrace.planner.SqlStatement;
-import io.millrace.planner.SqlToken;
-import io.millrace.planner.StatementKind;
-import io.millrace.planner.StatementNames;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

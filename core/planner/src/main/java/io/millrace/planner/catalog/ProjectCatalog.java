@@ -2,15 +2,15 @@ package io.millrace.planner.catalog;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.Definitions;
-import io.millrace.planner.Definitions.Definition;
-import io.millrace.planner.EditableSyntax;
-import io.millrace.planner.SqlError;
-import io.millrace.planner.SqlFile;
-import io.millrace.planner.SqlStatement;
-import io.millrace.planner.StatementKind;
-import io.millrace.planner.StatementNames;
-import io.millrace.planner.StatementNames.Mention;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.EditableSyntax;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
+import io.millrace.planner.text.StatementNames.Mention;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -75,7 +75,7 @@ public final class ProjectCatalog {
      *
      * @param file the name of the file that had its statements when it last ran
      * @param tables the names of those that it was the last to write
-     * @param sql see {@link io.millrace.planner.PlannedScript#sql}
+     * @param sql see {@link io.millrace.planner.result.PlannedScript#sql}
      */
     public record StoredVersion(String pipeline, boolean isCurrent, String file, Set<String> tables, String sql) {}
 

@@ -1,9 +1,9 @@
 package io.millrace.planner.catalog;
 
 import io.millrace.data.MillraceException;
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlFile;
-import io.millrace.planner.SqlStatement;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlStatement;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,14 +1,14 @@
 package io.millrace.planner.catalog;
 
-import io.millrace.planner.Definitions;
-import io.millrace.planner.Definitions.Definition;
-import io.millrace.planner.SqlError;
-import io.millrace.planner.SqlFile;
-import io.millrace.planner.SqlStatement;
-import io.millrace.planner.StatementKind;
-import io.millrace.planner.StatementNames;
-import io.millrace.planner.StatementNames.Mention;
-import io.millrace.planner.StatementNames.Name;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
+import io.millrace.planner.text.StatementNames.Mention;
+import io.millrace.planner.text.StatementNames.Name;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,11 +1,11 @@
 package io.millrace.planner.catalog;
 
-import io.millrace.planner.Definitions;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlError;
-import io.millrace.planner.SqlFile;
-import io.millrace.planner.SqlStatement;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlStatement;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -7,6 +7,12 @@ import static io.millrace.optimizer.logical.Scalars.readsOnly;
 import io.millrace.plan.expression.Comparisons;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Source;
+import io.millrace.planner.postgres.value.BuiltIns;
+import io.millrace.planner.postgres.value.Invalid;
+import io.millrace.planner.postgres.value.Literals;
+import io.millrace.planner.postgres.value.Operators;
+import io.millrace.planner.postgres.value.Type;
+import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -13,6 +13,7 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -5,6 +5,8 @@ import static io.millrace.optimizer.logical.Lists.zip;
 import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.planner.postgres.catalog.LostOrder;
+import io.millrace.planner.postgres.value.FlinkText;
+import io.millrace.planner.postgres.value.Literals;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.apache.flink.table.types.logical.RowType;

@@ -6,6 +6,7 @@ import io.millrace.optimizer.logical.Column;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Span;
+import io.millrace.planner.postgres.value.Value;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

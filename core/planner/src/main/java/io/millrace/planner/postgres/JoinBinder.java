@@ -13,6 +13,8 @@ import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.planner.postgres.syntax.Source;
+import io.millrace.planner.postgres.value.Invalid;
+import io.millrace.planner.postgres.value.Value;
 import java.util.Collections;
 import java.util.List;
 

@@ -1,6 +1,7 @@
 package io.millrace.planner.postgres;
 
 import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.value.Value;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

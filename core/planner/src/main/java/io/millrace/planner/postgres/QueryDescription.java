@@ -15,6 +15,7 @@ import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.StatementParser;
+import io.millrace.planner.postgres.value.Invalid;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collection;

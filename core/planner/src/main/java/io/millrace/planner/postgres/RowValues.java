@@ -2,11 +2,20 @@ package io.millrace.planner.postgres;
 
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.zip;
-import static io.millrace.planner.postgres.Value.kernel;
+import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
+import io.millrace.planner.postgres.value.BuiltIns;
+import io.millrace.planner.postgres.value.Casts;
+import io.millrace.planner.postgres.value.FlinkText;
+import io.millrace.planner.postgres.value.GenericFunctions;
+import io.millrace.planner.postgres.value.Kind;
+import io.millrace.planner.postgres.value.Literals;
+import io.millrace.planner.postgres.value.Operators;
+import io.millrace.planner.postgres.value.Type;
+import io.millrace.planner.postgres.value.Value;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;

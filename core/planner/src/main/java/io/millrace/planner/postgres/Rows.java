@@ -17,6 +17,7 @@ import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
+import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

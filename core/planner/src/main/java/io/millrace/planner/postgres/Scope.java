@@ -7,6 +7,7 @@ import static io.millrace.optimizer.logical.Scalars.readsAny;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
+import io.millrace.planner.postgres.value.Value;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

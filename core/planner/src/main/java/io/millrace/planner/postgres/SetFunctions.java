@@ -1,8 +1,16 @@
 package io.millrace.planner.postgres;
 
-import static io.millrace.planner.postgres.Value.kernel;
+import static io.millrace.planner.postgres.value.Value.kernel;
 
 import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.value.Casts;
+import io.millrace.planner.postgres.value.Functions;
+import io.millrace.planner.postgres.value.Kind;
+import io.millrace.planner.postgres.value.Literals;
+import io.millrace.planner.postgres.value.Operators;
+import io.millrace.planner.postgres.value.Overload;
+import io.millrace.planner.postgres.value.Type;
+import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -13,6 +13,7 @@ import io.millrace.plan.spec.JoinType;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Source;
+import io.millrace.planner.postgres.value.Invalid;
 import java.util.List;
 import java.util.Set;
 import org.apache.flink.table.functions.FunctionKind;

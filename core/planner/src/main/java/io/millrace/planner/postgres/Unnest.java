@@ -8,6 +8,8 @@ import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.ValuesNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
+import io.millrace.planner.postgres.value.Type;
+import io.millrace.planner.postgres.value.Value;
 import java.util.List;
 import org.apache.flink.table.runtime.functions.table.UnnestRowsFunctionBase;
 import org.apache.flink.table.types.logical.RowType;

@@ -9,6 +9,7 @@ import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.plan.spec.WindowBound;
+import io.millrace.planner.postgres.value.Value;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,14 +3,14 @@ package io.millrace.planner.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlError;
-import io.millrace.planner.SqlFile;
-import io.millrace.planner.SqlStatement;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlStatement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -241,9 +241,9 @@ class ProjectCatalogTest {
         write("a.sql", SOURCE + SINK + COPY);
         PlannedScript planned = plan("a");
 
-        assertThat(Script.of("a.sql", "-- a comment\n" + SOURCE + SINK + COPY).isSourceOf(planned))
+        assertThat(planned.isMadeFrom(Script.of("a.sql", "-- a comment\n" + SOURCE + SINK + COPY)))
                 .isTrue();
-        assertThat(Script.of("a.sql", SOURCE + SINK + COPY + COPY).isSourceOf(planned))
+        assertThat(planned.isMadeFrom(Script.of("a.sql", SOURCE + SINK + COPY + COPY)))
                 .isFalse();
     }
 

@@ -1,6 +1,5 @@
 package io.millrace.conformance.database;
 
-
 import io.millrace.conformance.oracle.Choices;
 import io.millrace.plan.Explain;
 import io.millrace.planner.SqlSession;

@@ -1,13 +1,13 @@
 package io.millrace.conformance.database;
 
 import io.millrace.engine.change.GraphVersion;
-import io.millrace.planner.MaintainedTables;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
-import io.millrace.planner.Script;
 import io.millrace.planner.SqlSession;
-import io.millrace.planner.SqlStatement;
-import io.millrace.planner.SqlWarning;
+import io.millrace.planner.result.MaintainedTables;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlWarning;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,9 +3,9 @@ package io.millrace.conformance.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.conformance.oracle.Choices;
-import io.millrace.planner.Script;
 import io.millrace.planner.SqlSession;
-import io.millrace.planner.SqlStatement;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlStatement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

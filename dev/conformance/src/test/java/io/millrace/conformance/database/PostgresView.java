@@ -1,14 +1,14 @@
 package io.millrace.conformance.database;
 
-import io.millrace.planner.MaintainedTables;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
 import io.millrace.planner.PlannerOptions;
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlDialect;
-import io.millrace.planner.SqlFile;
 import io.millrace.planner.SqlSession;
-import io.millrace.planner.SqlStatement;
+import io.millrace.planner.result.MaintainedTables;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlStatement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

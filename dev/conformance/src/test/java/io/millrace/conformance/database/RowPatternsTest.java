@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.conformance.database.NativeQuery.Cut;
 import io.millrace.planner.PlannerOptions;
-import io.millrace.planner.Script;
 import io.millrace.planner.SqlSession;
-import io.millrace.planner.SqlStatement;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlStatement;
 import java.time.LocalDateTime;
 import java.util.List;
 import java.util.stream.Collectors;

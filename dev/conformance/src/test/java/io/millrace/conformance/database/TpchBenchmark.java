@@ -2,7 +2,7 @@ package io.millrace.conformance.database;
 
 import io.millrace.planner.OptimizerChoice;
 import io.millrace.planner.SqlSession;
-import io.millrace.planner.SqlStatement;
+import io.millrace.planner.text.SqlStatement;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

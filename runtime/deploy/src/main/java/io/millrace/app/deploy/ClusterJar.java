@@ -18,7 +18,7 @@ import io.millrace.flink.job.TrackedTableFactory;
 import io.millrace.plan.expression.ConstantEvaluator;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.postgres.Kernel;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.nio.file.spi.FileSystemProvider;
 import java.util.Collection;

@@ -4,7 +4,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.flink.OperatorRecords;
 import io.millrace.flink.cluster.FlinkCluster;
 import io.millrace.flink.cluster.JobView;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.pipeline.PipelineStatus.State;

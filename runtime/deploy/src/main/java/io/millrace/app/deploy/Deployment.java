@@ -2,7 +2,7 @@ package io.millrace.app.deploy;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.millrace.app.job.JobStart;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

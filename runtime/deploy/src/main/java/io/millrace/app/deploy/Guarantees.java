@@ -2,9 +2,9 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.flink.KafkaDelivery;
 import io.millrace.app.pipeline.TableTraits;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
-import io.millrace.planner.RepeatedEvents;
+import io.millrace.planner.analysis.RepeatedEvents;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

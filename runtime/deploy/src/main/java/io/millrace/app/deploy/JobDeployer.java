@@ -9,7 +9,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.JobStatus;
 import io.millrace.flink.cluster.FlinkCluster;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.ChangePlan;
 import java.io.IOException;
 import java.net.URI;

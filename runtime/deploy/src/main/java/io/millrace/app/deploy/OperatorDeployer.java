@@ -8,7 +8,7 @@ import io.millrace.base.AtomicFile;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.job.JobStatus;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.millrace.app.deploy;
 import io.millrace.app.flink.KafkaScan;
 import io.millrace.connect.kafka.SourceTopics;
 import io.millrace.connect.kafka.TopicPosition;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

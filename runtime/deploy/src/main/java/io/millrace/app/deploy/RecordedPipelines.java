@@ -2,7 +2,7 @@ package io.millrace.app.deploy;
 
 import io.millrace.app.job.JobSpec;
 import io.millrace.app.service.RemotePipelines;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.HashMap;

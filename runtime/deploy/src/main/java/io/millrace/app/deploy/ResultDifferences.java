@@ -9,7 +9,7 @@ import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.engines.FlinkDifference;
 import io.millrace.plan.engines.FlinkDifferences;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.dataflow.Steps;
 import io.millrace.engine.job.JobPlan;
 import io.millrace.engine.job.StateExport;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;

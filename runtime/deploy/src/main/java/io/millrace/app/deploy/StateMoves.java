@@ -16,7 +16,7 @@ import io.millrace.engine.job.StateImport;
 import io.millrace.engine.recovery.SettledState;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.run.DataflowPosition;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.millrace.data.BrokerLogins;
 import io.millrace.dataflow.Lineage;
 import io.millrace.engine.job.JobPipeline;
 import io.millrace.engine.job.JobPlan;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlFile;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlFile;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.plan.engines.FlinkDifference;
-import io.millrace.planner.Script;
+import io.millrace.planner.text.Script;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlFile;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

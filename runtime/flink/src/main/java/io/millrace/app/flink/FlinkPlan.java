@@ -21,7 +21,7 @@ import io.millrace.plan.engines.FlinkOperators;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.spec.CatalogTable;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

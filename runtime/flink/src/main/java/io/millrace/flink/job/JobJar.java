@@ -1,7 +1,7 @@
 package io.millrace.flink.job;
 
 import io.millrace.base.AtomicFile;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

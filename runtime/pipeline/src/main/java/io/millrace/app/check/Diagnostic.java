@@ -1,8 +1,8 @@
 package io.millrace.app.check;
 
 import io.millrace.data.MillraceException;
-import io.millrace.planner.SqlError;
-import io.millrace.planner.SqlPosition;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlPosition;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.regex.Matcher;

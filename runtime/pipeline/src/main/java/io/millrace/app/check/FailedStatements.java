@@ -1,12 +1,12 @@
 package io.millrace.app.check;
 
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlFile;
-import io.millrace.planner.SqlPosition;
-import io.millrace.planner.SqlStatement;
-import io.millrace.planner.SqlToken;
-import io.millrace.planner.StatementNames;
 import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlPosition;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementNames;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

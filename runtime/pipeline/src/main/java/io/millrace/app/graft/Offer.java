@@ -29,7 +29,9 @@ record Offer(String rows, Selection selection, Set<String> work) {
     static Offer of(Relations stored, PlanNode node) {
         Selection selection = Selection.of(node, stored.of(node).columns()).lowered(stored.plan());
         return new Offer(
-                stored.of(node).rows(), selection, stored.of(selection.node()).withWorkOf(selection.condition()).work());
+                stored.of(node).rows(),
+                selection,
+                stored.of(selection.node()).withWorkOf(selection.condition()).work());
     }
 
     /**
@@ -44,7 +46,10 @@ record Offer(String rows, Selection selection, Set<String> work) {
         String rows = replanned.of(sink).rows();
         List<Offer> offers = new ArrayList<>();
         while (true) {
-            offers.add(new Offer(rows, theirs, replanned.of(ours.node()).withWorkOf(ours.condition()).work()));
+            offers.add(new Offer(
+                    rows,
+                    theirs,
+                    replanned.of(ours.node()).withWorkOf(ours.condition()).work()));
             Optional<Selection> groups = beforeHaving(theirs, ours, replanned.of(ours.node()));
             if (groups.isPresent()) {
                 rows = replanned.of(ours.node()).rows();

@@ -1,15 +1,15 @@
 package io.millrace.app.graft;
-import io.millrace.optimizer.logical.Effects;
-import org.jspecify.annotations.Nullable;
 
 import static io.millrace.optimizer.logical.Lists.concat;
 import static io.millrace.optimizer.logical.Lists.map;
 
+import io.millrace.optimizer.logical.Effects;
 import io.millrace.plan.expression.Expression;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node computes, in {@link Terms}. Unlike a fingerprint it says nothing about state, so it does not depend on the order of inner joins,
@@ -52,10 +52,11 @@ record Relation(
     }
 
     /** The order of tests that can fail counts as work. */
-Relation withWorkOf(@Nullable Expression condition) {
-return condition != null && Effects.canFail(condition) ? withWork(Set.of(Terms.text(term(condition)))) : this; }
+    Relation withWorkOf(@Nullable Expression condition) {
+        return condition != null && Effects.canFail(condition) ? withWork(Set.of(Terms.text(term(condition)))) : this;
+    }
 
-Relation where(Collection<String> more) {
+    Relation where(Collection<String> more) {
         return new Relation(factors, union(conditions, more), columns, origins, work);
     }
 

@@ -1,12 +1,4 @@
 package io.millrace.app.graft;
-import io.millrace.plan.LookupJoin;
-import io.millrace.plan.spec.LookupKey;
-import io.millrace.operators.lateral.Operands;
-import io.millrace.plan.TemporalJoin;
-import io.millrace.plan.Correlate;
-import io.millrace.plan.IntervalJoin;
-import org.apache.flink.table.types.logical.LogicalType;
-import io.millrace.plan.expression.Call;
 
 import static io.millrace.optimizer.logical.Lists.append;
 import static io.millrace.optimizer.logical.Lists.concat;
@@ -14,16 +6,20 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.range;
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.operators.lateral.Operands;
 import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.plan.Calc;
 import io.millrace.plan.ChangelogNormalize;
+import io.millrace.plan.Correlate;
 import io.millrace.plan.Deduplicate;
 import io.millrace.plan.Exchange;
 import io.millrace.plan.GlobalGroupAggregate;
 import io.millrace.plan.GroupAggregate;
+import io.millrace.plan.IntervalJoin;
 import io.millrace.plan.Join;
 import io.millrace.plan.LocalGroupAggregate;
+import io.millrace.plan.LookupJoin;
 import io.millrace.plan.Match;
 import io.millrace.plan.Plan;
 import io.millrace.plan.PlanNode;
@@ -31,7 +27,9 @@ import io.millrace.plan.Rank;
 import io.millrace.plan.RowOrdinals;
 import io.millrace.plan.Sink;
 import io.millrace.plan.TableSourceScan;
+import io.millrace.plan.TemporalJoin;
 import io.millrace.plan.WatermarkAssigner;
+import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.spec.Ability;
@@ -39,6 +37,7 @@ import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.JoinSpec;
 import io.millrace.plan.spec.JoinType;
+import io.millrace.plan.spec.LookupKey;
 import io.millrace.plan.spec.RankRange;
 import io.millrace.plan.spec.RankStrategy;
 import io.millrace.plan.spec.StateMetadata;
@@ -52,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.apache.flink.table.types.logical.BigIntType;
+import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
@@ -100,10 +100,24 @@ final class Relations {
                                     input(node).rows(),
                                     columns)));
         } else if (node instanceof Join join) {
-            return join(node, join.join(), expiry(node)); }
-else if (node instanceof TemporalJoin it) { return timedJoin(node, it.join(), it.leftTimeAttributeIndex(), it.rightTimeAttributeIndex()); }
-else if (node instanceof IntervalJoin it) { return timedJoin(node, it.join(), it.leftTimeIndex(), it.rightTimeIndex(), it.isEventTime(), it.leftLowerBoundMillis(), it.leftUpperBoundMillis()); }
-else if (node instanceof Correlate it && it.condition() == null) { return correlate(it); } else if (node instanceof LookupJoin it && it.table().abilities().stream().allMatch(Relations::keepsRowsAndNames)) { return lookup(it); } else if (node instanceof WatermarkAssigner assigner) {
+            return join(node, join.join(), expiry(node));
+        } else if (node instanceof TemporalJoin it) {
+            return timedJoin(node, it.join(), it.leftTimeAttributeIndex(), it.rightTimeAttributeIndex());
+        } else if (node instanceof IntervalJoin it) {
+            return timedJoin(
+                    node,
+                    it.join(),
+                    it.leftTimeIndex(),
+                    it.rightTimeIndex(),
+                    it.isEventTime(),
+                    it.leftLowerBoundMillis(),
+                    it.leftUpperBoundMillis());
+        } else if (node instanceof Correlate it && it.condition() == null) {
+            return correlate(it);
+        } else if (node instanceof LookupJoin it
+                && it.table().abilities().stream().allMatch(Relations::keepsRowsAndNames)) {
+            return lookup(it);
+        } else if (node instanceof WatermarkAssigner assigner) {
             return some(
                     node,
                     input(node).term(assigner.watermark()),
@@ -229,39 +243,73 @@ else if (node instanceof Correlate it && it.condition() == null) { return correl
     }
 
     private Relation correlate(Correlate node) {
-Relation input = input(node);
-Call call = node.functionCall();
-int rows = terms.number(input.rows(), node.joinType(), call.function(), map(Operands.overInput(call), input::term));
-List<LogicalType> types = node.outputType().getChildren().subList(input.columns().size(), node.outputType().getFieldCount());
-return input.times(origin(rows, map(range(types.size()), i -> terms.symbol(types.get(i), rows, i)))).withRows(rows);
-}
+        Relation input = input(node);
+        Call call = node.functionCall();
+        int rows = terms.number(
+                input.rows(), node.joinType(), call.function(), map(Operands.overInput(call), input::term));
+        List<LogicalType> types = node.outputType()
+                .getChildren()
+                .subList(input.columns().size(), node.outputType().getFieldCount());
+        return input.times(origin(rows, map(range(types.size()), i -> terms.symbol(types.get(i), rows, i))))
+                .withRows(rows);
+    }
 
-private static boolean keepsRowsAndNames(Ability ability) {
-return ability instanceof Ability.ProjectPushDown project ? project.projectedFields().stream().allMatch(path -> path.size() == 1)
-  : ability instanceof Ability.FilterPushDown filter && filter.predicates().isEmpty(); }
+    private static boolean keepsRowsAndNames(Ability ability) {
+        return ability instanceof Ability.ProjectPushDown project
+                ? project.projectedFields().stream().allMatch(path -> path.size() == 1)
+                : ability instanceof Ability.FilterPushDown filter
+                        && filter.predicates().isEmpty();
+    }
 
-private Relation lookup(LookupJoin node) {
-Relation input = input(node);
-Map<String, Object> keys = new HashMap<>();
-node.lookupKeys().forEach((column, key) -> keys.put(node.tableOutputType().getFieldNames().get(column), key instanceof LookupKey.Field field ? input.columns().get(field.index()) : key));
-CatalogTable table = node.table().table();
-int call = terms.number(input.rows(), filter(input, node.preFilterCondition()).rows(), table.displayName(), table, keys, node.asyncOptions(), node.retryOptions());
-Relation found = filter(origin(call, map(node.tableOutputType().getFields(), field -> terms.symbol(field.getType(), call, field.getName()))), node.filter());
-Relation right = node.projection().isEmpty() ? found : project(found, node.projection());
-int rows = terms.number(node.joinType(), filter(input.times(right), node.joinCondition()).rows());
-Relation both = input.times(renamed(right, rows)).withRows(rows);
-return both.withColumns(both.columns().subList(0, node.outputType().getFieldCount()));
-}
+    private Relation lookup(LookupJoin node) {
+        Relation input = input(node);
+        Map<String, Object> keys = new HashMap<>();
+        node.lookupKeys()
+                .forEach((column, key) -> keys.put(
+                        node.tableOutputType().getFieldNames().get(column),
+                        key instanceof LookupKey.Field field ? input.columns().get(field.index()) : key));
+        CatalogTable table = node.table().table();
+        int call = terms.number(
+                input.rows(),
+                filter(input, node.preFilterCondition()).rows(),
+                table.displayName(),
+                table,
+                keys,
+                node.asyncOptions(),
+                node.retryOptions());
+        Relation found = filter(
+                origin(
+                        call,
+                        map(
+                                node.tableOutputType().getFields(),
+                                field -> terms.symbol(field.getType(), call, field.getName()))),
+                node.filter());
+        Relation right = node.projection().isEmpty() ? found : project(found, node.projection());
+        int rows = terms.number(
+                node.joinType(),
+                filter(input.times(right), node.joinCondition()).rows());
+        Relation both = input.times(renamed(right, rows)).withRows(rows);
+        return both.withColumns(both.columns().subList(0, node.outputType().getFieldCount()));
+    }
 
-private Relation right(PlanNode join) { return of(plan.node(join.inputs().get(1).sourceId())); }
+    private Relation right(PlanNode join) {
+        return of(plan.node(join.inputs().get(1).sourceId()));
+    }
 
-/** @param rightTime negative for the current row */
-private Relation timedJoin(PlanNode node, JoinSpec spec, int leftTime, int rightTime, Object... bounds) {
-return join(node, spec, List.of(node.getClass(), input(node).columns().get(leftTime), rightTime < 0 ? "" : right(node).columns().get(rightTime), List.of(bounds)));
-}
+    /** @param rightTime negative for the current row */
+    private Relation timedJoin(PlanNode node, JoinSpec spec, int leftTime, int rightTime, Object... bounds) {
+        return join(
+                node,
+                spec,
+                List.of(
+                        node.getClass(),
+                        input(node).columns().get(leftTime),
+                        rightTime < 0 ? "" : right(node).columns().get(rightTime),
+                        List.of(bounds)));
+    }
 
-/** @param limits what else decides which rows meet */
-private Relation join(PlanNode node, JoinSpec spec, List<?> limits) {
+    /** @param limits what else decides which rows meet */
+    private Relation join(PlanNode node, JoinSpec spec, List<?> limits) {
         JoinType type = spec.joinType();
         Relation left = input(node);
         Relation right = right(node);

@@ -10,7 +10,7 @@ import io.millrace.plan.Sink;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.SinkTable;
 import io.millrace.plan.spec.TableColumn;
-import io.millrace.planner.MaintainedTables;
+import io.millrace.planner.result.MaintainedTables;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -12,7 +12,7 @@ import io.millrace.connect.kafka.ServedConnector;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.DeadLetters;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

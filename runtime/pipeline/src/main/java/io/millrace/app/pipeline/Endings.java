@@ -1,6 +1,6 @@
 package io.millrace.app.pipeline;
 
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 
 /** Whether a query ends by itself. */
 public final class Endings {

@@ -2,9 +2,9 @@ package io.millrace.app.pipeline;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.FunctionCode;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.Script;
+import io.millrace.planner.result.FunctionCode;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.Script;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.engine.recovery.StateFolder;
-import io.millrace.planner.MaintainedTables;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.MaintainedTables;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,10 +1,10 @@
 package io.millrace.app.pipeline;
 
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlDialect;
-import io.millrace.planner.SqlStatement;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlStatement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

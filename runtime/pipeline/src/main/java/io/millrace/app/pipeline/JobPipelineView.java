@@ -9,7 +9,7 @@ import io.millrace.engine.run.SplitCounters;
 import io.millrace.expression.user.FunctionClasses;
 import io.millrace.plan.Plan;
 import io.millrace.plan.json.PlanReader;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.HashMap;
 import java.util.List;

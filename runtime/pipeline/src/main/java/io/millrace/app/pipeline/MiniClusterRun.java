@@ -8,7 +8,7 @@ import io.millrace.flink.FlinkRun;
 import io.millrace.flink.InputCommit;
 import io.millrace.flink.JobGauges;
 import io.millrace.flink.OperatorRecords;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.engine.delivery.Destination;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.plan.ObjectiveOption;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.alert.AlertRule;
 import io.millrace.serve.alert.Declaration;
 import io.millrace.serve.notify.Receiver;

@@ -10,7 +10,7 @@ import io.millrace.engine.recovery.Transition;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.Follower;
 import io.millrace.engine.run.StateSettings;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -2,8 +2,8 @@ package io.millrace.app.pipeline;
 
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.DeadLetters;
-import io.millrace.planner.ExpressionPlaces;
-import io.millrace.planner.SqlFile;
+import io.millrace.planner.text.ExpressionPlaces;
+import io.millrace.planner.text.SqlFile;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.millrace.app.pipeline;
 
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.PlanCorrections;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannerRevision;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannerRevision;
 import java.util.List;
 import java.util.Optional;
 

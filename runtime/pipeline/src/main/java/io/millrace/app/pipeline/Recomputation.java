@@ -18,7 +18,7 @@ import io.millrace.engine.run.Outputs;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.ShadowMemory;
 import io.millrace.engine.run.StateSettings;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.spill.SpillingMap;
 import io.millrace.verify.RowMatcher;
 import io.millrace.verify.RowPace;

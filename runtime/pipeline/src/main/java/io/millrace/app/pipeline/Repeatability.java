@@ -34,7 +34,7 @@ import io.millrace.plan.json.PlanReader;
 import io.millrace.plan.postgres.Kernel;
 import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.plan.spec.RecursionFunction;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

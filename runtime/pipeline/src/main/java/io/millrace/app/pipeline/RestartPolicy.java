@@ -1,7 +1,7 @@
 package io.millrace.app.pipeline;
 
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 
 /**
  * What happens to a pipeline when its process restarts or its SQL changes.

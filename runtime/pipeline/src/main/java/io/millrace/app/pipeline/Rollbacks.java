@@ -1,9 +1,9 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.data.MillraceException;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.SqlLexer;
-import io.millrace.planner.SqlToken;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.SqlLexer;
+import io.millrace.planner.text.SqlToken;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;

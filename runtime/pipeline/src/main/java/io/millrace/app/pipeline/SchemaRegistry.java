@@ -1,6 +1,6 @@
 package io.millrace.app.pipeline;
 
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.registry.http.RegistryOptions;
 import io.millrace.registry.http.RegistryServer;
 import io.millrace.serve.http.HttpAddress;

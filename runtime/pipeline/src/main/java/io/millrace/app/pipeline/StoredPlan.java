@@ -9,9 +9,10 @@ import io.millrace.base.Json;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
-import io.millrace.planner.FunctionCode;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.analysis.RepeatedEvents;
+import io.millrace.planner.result.FunctionCode;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
 import java.nio.file.Files;
@@ -95,7 +96,7 @@ record StoredPlan(PlannedScript script, boolean isWhole) {
                 script.functions(),
                 other.files(),
                 other.sql(),
-                other.warningsWith(script),
+                RepeatedEvents.warningsWith(other, script),
                 script.code() != null || present == null ? script.code() : new FunctionCode(present.digests(), true),
                 script.revision());
     }

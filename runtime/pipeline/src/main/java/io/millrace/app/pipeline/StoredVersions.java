@@ -1,7 +1,7 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.data.MillraceException;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

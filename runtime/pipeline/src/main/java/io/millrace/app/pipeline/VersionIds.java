@@ -1,8 +1,8 @@
 package io.millrace.app.pipeline;
 
 import io.millrace.kafka.ServedIndex;
-import io.millrace.planner.FunctionCode;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.FunctionCode;
+import io.millrace.planner.result.PlannedScript;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package io.millrace.app.sqltest;
 
-import io.millrace.planner.SqlPosition;
+import io.millrace.planner.text.SqlPosition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.millrace.app.sqltest;
 
 import io.millrace.app.sqltest.syntax.Literal;
 import io.millrace.app.sqltest.syntax.Literal.Kind;
-import io.millrace.planner.SqlError;
+import io.millrace.planner.text.SqlError;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

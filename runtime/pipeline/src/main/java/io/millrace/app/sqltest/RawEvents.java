@@ -9,7 +9,7 @@ import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceRequest;
-import io.millrace.planner.SqlError;
+import io.millrace.planner.text.SqlError;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.millrace.app.sqltest;
 import io.millrace.app.sqltest.syntax.Name;
 import io.millrace.data.NearestName;
 import io.millrace.kafka.ServedFormat;
-import io.millrace.planner.SqlError;
+import io.millrace.planner.text.SqlError;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,9 +2,9 @@ package io.millrace.app.sqltest;
 
 import io.millrace.app.sqltest.syntax.TestCase;
 import io.millrace.dataflow.Connectors;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
-import io.millrace.planner.SqlError;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.SqlError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

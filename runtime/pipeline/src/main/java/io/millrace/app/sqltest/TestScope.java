@@ -4,7 +4,7 @@ import io.millrace.app.sqltest.syntax.Name;
 import io.millrace.app.sqltest.syntax.Step;
 import io.millrace.app.sqltest.syntax.TestCase;
 import io.millrace.data.NearestName;
-import io.millrace.planner.SqlError;
+import io.millrace.planner.text.SqlError;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

@@ -2,9 +2,9 @@ package io.millrace.app.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.planner.SqlFile;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.text.SqlFile;
 import io.millrace.serve.project.ProjectOutline;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.millrace.app.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.engine.delivery.Destination;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

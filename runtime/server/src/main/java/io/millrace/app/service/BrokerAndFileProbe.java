@@ -3,7 +3,7 @@ package io.millrace.app.service;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
 import io.millrace.kafka.KafkaClients;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -8,7 +8,7 @@ import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.TopicAdmin;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -6,7 +6,7 @@ import io.millrace.engine.align.Cut;
 import io.millrace.engine.align.Member;
 import io.millrace.kafka.EpochHeaders;
 import io.millrace.kafka.ServedFormat;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.edit.PendingWrites;
 import io.millrace.sql.edit.ProjectEdits;

@@ -2,8 +2,8 @@ package io.millrace.app.service;
 
 import io.millrace.app.pipeline.StoredVersions;
 import io.millrace.kafka.KafkaClients;
-import io.millrace.planner.Definitions.Definition;
 import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;

@@ -2,13 +2,13 @@ package io.millrace.app.service;
 
 import io.millrace.app.pipeline.Serving;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.Definitions;
-import io.millrace.planner.Definitions.Definition;
-import io.millrace.planner.EditableSyntax;
-import io.millrace.planner.PlannedTable;
-import io.millrace.planner.SqlError;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.EditableSyntax;
+import io.millrace.planner.text.SqlError;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;

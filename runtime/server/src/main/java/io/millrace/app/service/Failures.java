@@ -3,7 +3,7 @@ package io.millrace.app.service;
 import io.millrace.backbone.BrokerException;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.UnusableStateException;
-import io.millrace.planner.SqlError;
+import io.millrace.planner.text.SqlError;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.millrace.app.service;
 
 import io.millrace.base.AtomicFile;
-import io.millrace.planner.SqlFile;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.planner.text.SqlFile;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;

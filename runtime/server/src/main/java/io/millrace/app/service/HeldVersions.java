@@ -6,8 +6,8 @@ import io.millrace.app.pipeline.PipelineStates;
 import io.millrace.app.pipeline.PipelineStates.Versions;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.Script;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.Script;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

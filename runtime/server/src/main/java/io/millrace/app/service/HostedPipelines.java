@@ -2,7 +2,7 @@ package io.millrace.app.service;
 
 import io.millrace.engine.align.Timeline;
 import io.millrace.engine.run.Alignment;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.millrace.app.service.Predecessors.Predecessor;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.delivery.Destination;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.millrace.app.service;
 
 import io.millrace.app.pipeline.StoredVersions.Version;
 import io.millrace.dataflow.SourceCoverage;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
 import io.millrace.planner.catalog.Pipeline;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.app.service;
 
 import io.millrace.engine.align.Timeline;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.table.TableDescriptor;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.millrace.app.service;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.connect.kafka.KafkaBackedConnector.NamedTopic;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.millrace.app.service;
 import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.app.service.SupervisorMachine.Facts;
 import io.millrace.dataflow.ChangedInputException;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import org.jspecify.annotations.Nullable;

@@ -7,16 +7,16 @@ import io.millrace.app.pipeline.StoredVersions;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.graph.NodeCoverage;
-import io.millrace.planner.Definitions;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
 import io.millrace.planner.Planner;
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlError;
-import io.millrace.planner.StatementKind;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectPlanner;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.StatementKind;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +92,7 @@ final class ProjectPlans implements ProjectPlanner.Placement {
             for (StoredVersions.Version version : new StoredVersions(project.states()).all()) {
                 PlannedScript stored = version.script();
                 if (version.isCurrent()
-                        && script.isSourceOf(stored)
+                        && stored.isMadeFrom(script)
                         && PlanFaults.isOfEarlierPlanner(stored)
                         && stored.sql().equals(Planner.sqlOf(script, runtime.plannerOptions()))
                         && project.states().hasResumableState(version.pipeline(), stored, runtime.traits())) {
@@ -135,7 +135,7 @@ final class ProjectPlans implements ProjectPlanner.Placement {
     /** The statements that a version was planned from; empty if the files have others now. */
     synchronized Optional<Script> sourceOf(String name, PlannedScript version) {
         try {
-            return catalog().pipeline(name).map(planner::script).filter(script -> script.isSourceOf(version));
+            return catalog().pipeline(name).map(planner::script).filter(version::isMadeFrom);
         } catch (MillraceException e) {
             return Optional.empty();
         }

@@ -5,7 +5,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.engine.align.Read;
 import io.millrace.engine.align.Timeline;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ReadPoints;
 import io.millrace.serve.table.ServedTable;

@@ -2,12 +2,12 @@ package io.millrace.app.service;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlFile;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -219,7 +219,7 @@ final class ProjectWatcher {
                     && project.states()
                             .folderOf(name)
                             .map(state -> project.states().scriptOf(name, state))
-                            .filter(script::isSourceOf)
+                            .filter(version -> version.isMadeFrom(script))
                             .isPresent();
         } catch (MillraceException e) {
             return true; // its pipeline reports what is wrong with the state

@@ -1,12 +1,12 @@
 package io.millrace.app.service;
 
-import io.millrace.planner.Definitions.Definition;
-import io.millrace.planner.SqlPosition;
-import io.millrace.planner.SqlToken;
-import io.millrace.planner.StatementNames;
-import io.millrace.planner.StatementNames.Mention;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.SqlPosition;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementNames;
+import io.millrace.planner.text.StatementNames.Mention;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.millrace.app.service;
 import io.millrace.backbone.TopicInfo;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.engine.graph.SourceRenaming;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.millrace.app.pipeline.ShadowRun;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.change.StateMapping;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.ChangePlan;
 import java.io.IOException;
 import java.time.Duration;

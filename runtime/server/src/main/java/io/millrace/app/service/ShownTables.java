@@ -1,7 +1,7 @@
 package io.millrace.app.service;
 
 import io.millrace.app.pipeline.Serving;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;

@@ -6,7 +6,7 @@ import io.millrace.base.Threads;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.run.Follower;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

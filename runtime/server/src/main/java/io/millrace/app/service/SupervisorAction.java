@@ -1,9 +1,9 @@
 package io.millrace.app.service;
 
 import io.millrace.plan.OnChange;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
-import io.millrace.planner.SqlFile;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.SqlFile;
 import java.util.List;
 import java.util.function.Supplier;
 

@@ -7,7 +7,7 @@ import io.millrace.app.service.SupervisorAction.Effect;
 import io.millrace.app.service.SupervisorEvent.Answer;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

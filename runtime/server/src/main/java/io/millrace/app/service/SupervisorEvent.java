@@ -3,8 +3,8 @@ package io.millrace.app.service;
 import io.millrace.app.pipeline.RunSummary;
 import io.millrace.engine.run.Resumed;
 import io.millrace.plan.OnChange;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.SqlFile;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.SqlFile;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -16,7 +16,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.run.Resumed;
 import io.millrace.plan.OnChange;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.PipelineStatus.State;
 import java.util.List;
 import java.util.Objects;

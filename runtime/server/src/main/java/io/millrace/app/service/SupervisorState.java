@@ -1,7 +1,7 @@
 package io.millrace.app.service;
 
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.SqlFile;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.SqlFile;
 import io.millrace.serve.pipeline.PipelineStatus.Problem;
 import io.millrace.serve.pipeline.PipelineStatus.State;
 import java.util.function.Supplier;

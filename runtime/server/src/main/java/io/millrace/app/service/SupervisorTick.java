@@ -3,7 +3,7 @@ package io.millrace.app.service;
 import io.millrace.app.service.SupervisorAction.Poll;
 import io.millrace.app.service.SupervisorAction.Purpose;
 import io.millrace.app.service.SupervisorEvent.Answer;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.PipelineStatus.State;
 import java.util.Objects;
 

@@ -1,7 +1,7 @@
 package io.millrace.app.service;
 
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;

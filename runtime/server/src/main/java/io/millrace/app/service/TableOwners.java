@@ -2,8 +2,8 @@ package io.millrace.app.service;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

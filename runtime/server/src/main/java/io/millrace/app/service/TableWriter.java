@@ -12,7 +12,7 @@ import io.millrace.dataflow.LogEnds;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.ServedFormat;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;

@@ -1,13 +1,13 @@
 package io.millrace.app.verify;
 
-import io.millrace.planner.MaintainedTables;
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlDialect;
-import io.millrace.planner.SqlStatement;
-import io.millrace.planner.SqlToken;
-import io.millrace.planner.StatementKind;
+import io.millrace.planner.result.MaintainedTables;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;

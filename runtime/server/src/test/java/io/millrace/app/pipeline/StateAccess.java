@@ -2,7 +2,7 @@ package io.millrace.app.pipeline;
 
 import io.millrace.engine.recovery.StateFolder;
 import io.millrace.engine.run.StateSettings;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import org.jspecify.annotations.Nullable;
 
 /** Lets tests in other packages do to the version store what the start of a pipeline does. */

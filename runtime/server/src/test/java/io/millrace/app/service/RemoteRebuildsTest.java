@@ -3,7 +3,7 @@ package io.millrace.app.service;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.app.service.ProjectGraph.Topics;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.nio.file.Files;

@@ -7,7 +7,7 @@ import io.millrace.app.pipeline.Removal;
 import io.millrace.app.pipeline.RemovedStates;
 import io.millrace.app.pipeline.StateTransitions;
 import io.millrace.app.pipeline.TableTraits;
-import io.millrace.planner.PlannedScript;
+import io.millrace.planner.result.PlannedScript;
 import io.millrace.serve.pipeline.PipelineStatus;
 import java.nio.file.Path;
 import java.time.Duration;

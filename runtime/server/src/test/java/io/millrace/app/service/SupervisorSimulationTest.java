@@ -13,7 +13,7 @@ import io.millrace.base.FileTrees;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.OnChange;
-import io.millrace.planner.SqlFile;
+import io.millrace.planner.text.SqlFile;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineStatus.State;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.millrace.data.MillraceException;
 import io.millrace.dataflow.ChangedInputException;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.engine.run.Resumed;
-import io.millrace.planner.SqlFile;
+import io.millrace.planner.text.SqlFile;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineStatus.State;
 import io.millrace.testkit.Await;

@@ -13,7 +13,7 @@ import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.TopicScanner;
-import io.millrace.planner.PlannedTable;
+import io.millrace.planner.result.PlannedTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

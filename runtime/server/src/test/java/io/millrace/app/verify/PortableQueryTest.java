@@ -2,9 +2,9 @@ package io.millrace.app.verify;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.planner.PlannedScript;
-import io.millrace.planner.PlannedTable;
-import io.millrace.planner.Script;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.text.Script;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.millrace.app.sqltest.syntax;
 
 import io.millrace.app.sqltest.syntax.Literal.Kind;
-import io.millrace.planner.SqlToken;
+import io.millrace.planner.text.SqlToken;
 import java.util.List;
 import java.util.regex.Pattern;
 

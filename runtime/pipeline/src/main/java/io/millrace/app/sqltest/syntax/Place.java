@@ -1,9 +1,9 @@
 package io.millrace.app.sqltest.syntax;
 
-import io.millrace.planner.SqlError;
-import io.millrace.planner.SqlPosition;
-import io.millrace.planner.SqlStatement;
-import io.millrace.planner.SqlToken;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlPosition;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
 import org.jspecify.annotations.Nullable;
 
 /** A token of a test file, for messages and edits. */

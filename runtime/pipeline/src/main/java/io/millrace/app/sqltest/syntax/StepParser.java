@@ -1,6 +1,6 @@
 package io.millrace.app.sqltest.syntax;
 
-import io.millrace.planner.SqlStatement;
+import io.millrace.planner.text.SqlStatement;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;

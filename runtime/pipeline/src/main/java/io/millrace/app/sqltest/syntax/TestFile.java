@@ -1,10 +1,10 @@
 package io.millrace.app.sqltest.syntax;
 
-import io.millrace.planner.Script;
-import io.millrace.planner.SqlError;
-import io.millrace.planner.SqlFile;
-import io.millrace.planner.SqlPosition;
-import io.millrace.planner.SqlStatement;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlPosition;
+import io.millrace.planner.text.SqlStatement;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.app.sqltest.syntax;
 
-import io.millrace.planner.SqlError;
-import io.millrace.planner.SqlStatement;
-import io.millrace.planner.SqlToken;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,0 +1,145 @@
+package io.millrace.planner.analysis;
+
+import io.millrace.data.MillraceException;
+import io.millrace.plan.Plan;
+import io.millrace.plan.PlanCorrection;
+import io.millrace.plan.PlanException;
+import io.millrace.plan.Sink;
+import io.millrace.plan.TableSourceScan;
+import io.millrace.plan.changelog.RetainedResults;
+import io.millrace.plan.changelog.StructuredKeys;
+import io.millrace.plan.engines.SoundPlan;
+import io.millrace.plan.json.PlanReader;
+import io.millrace.plan.legacy.LegacyPlans;
+import io.millrace.plan.legacy.RisingRows;
+import io.millrace.plan.spec.CatalogTable;
+import io.millrace.planner.tables.ServedCatalog;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.flink.table.api.internal.TableEnvironmentInternal;
+import org.apache.flink.table.catalog.Catalog;
+import org.apache.flink.table.catalog.ContextResolvedTable;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.catalog.ResolvedCatalogTable;
+import org.apache.flink.table.connector.source.DynamicTableSource;
+import org.apache.flink.table.connector.source.ScanTableSource;
+import org.apache.flink.table.factories.DynamicTableSourceFactory;
+import org.apache.flink.table.factories.FactoryUtil;
+import org.apache.flink.table.runtime.connector.source.ScanRuntimeProviderContext;
+import org.apache.flink.types.RowKind;
+
+/** Reads a plan as the engine will run it, and asks Flink's sources what the plan does not say about them. */
+public final class PlanAnalysis {
+    private final TableEnvironmentInternal flink;
+    private final ServedCatalog catalog;
+    private final Supplier<ClassLoader> classLoader;
+
+    /** @param classLoader sees the jars that the script has added so far */
+    public PlanAnalysis(TableEnvironmentInternal flink, ServedCatalog catalog, Supplier<ClassLoader> classLoader) {
+        this.flink = flink;
+        this.catalog = catalog;
+        this.classLoader = classLoader;
+    }
+
+    public Plan read(String planJson) {
+        return PlanReader.read(planJson, classLoader.get());
+    }
+
+    /** The plan with the engine's corrections; empty if the native engine cannot run it. */
+    public Optional<Plan> asRun(String planJson) {
+        try {
+            return sound(read(planJson), sink -> true).map(SoundPlan::plan);
+        } catch (PlanException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Adds the settings by which the engine runs a new plan differently from a stored one, where they matter, and the corrections that they are. */
+    public void addEngineSettings(String planJson, Map<String, String> settings, List<PlanCorrection> corrections) {
+        try {
+            Plan plan = read(planJson);
+            if (StructuredKeys.matterIn(plan)) {
+                settings.put(StructuredKeys.EVERYWHERE.key(), "true");
+            }
+
+            if (retainsResults(plan)) {
+                settings.put(RetainedResults.OPTION.key(), "true");
+                corrections.add(PlanCorrection.RETRACTION);
+            }
+
+        } catch (PlanException | MillraceException e) {
+            // The native engine cannot run this plan, and reports that itself.
+        }
+    }
+
+    /** Whether {@link RetainedResults#OPTION} makes a difference. */
+    private boolean retainsResults(Plan plan) {
+        return plan.nodes().stream().anyMatch(RetainedResults::isExternalCall)
+                && sound(plan, sink -> true)
+                        .filter(sound -> sound.plan().nodes().stream().anyMatch(sound::retainsResults))
+                        .isPresent();
+    }
+
+    /** Empty if the native engine refuses the plan, which it reports itself. */
+    Optional<SoundPlan> sound(Plan plan, Predicate<Sink> takesUpdates) {
+
+        Map<Integer, Set<RowKind>> kinds = new HashMap<>();
+        Map<String, String> settings =
+                new HashMap<>(flink.getConfig().getConfiguration().toMap());
+        settings.put(LegacyPlans.DECORRELATED_BY_FLINK.key(), "false");
+        settings.put(RetainedResults.OPTION.key(), "true");
+        settings.put(RisingRows.OPTION.key(), "true");
+        try {
+            return Optional.of(SoundPlan.of(
+                    plan, scan -> kinds.computeIfAbsent(scan.id(), id -> rowKinds(scan)), takesUpdates, settings));
+        } catch (MillraceException e) {
+            return Optional.empty();
+        }
+    }
+
+    Set<RowKind> rowKinds(TableSourceScan scan) {
+        return ask(scan, source -> source.getChangelogMode().getContainedKinds())
+                .orElse(Set.of(RowKind.INSERT));
+    }
+
+    /** False also if the source cannot say it here. */
+    boolean isBounded(TableSourceScan scan) {
+        return ask(scan, source -> source.getScanRuntimeProvider(ScanRuntimeProviderContext.INSTANCE)
+                        .isBounded())
+                .orElse(false);
+    }
+
+    private <T> Optional<T> ask(TableSourceScan scan, Function<ScanTableSource, T> question) {
+        ObjectIdentifier identifier = scan.source().table().identifier();
+        CatalogTable.Definition definition = scan.source().table().definition();
+        ContextResolvedTable table =
+                identifier == null ? null : catalog.table(identifier).orElse(null);
+        if (table == null || !(table.getResolvedTable() instanceof ResolvedCatalogTable resolved)) {
+            return Optional.empty();
+        }
+        DynamicTableSourceFactory ofCatalog = table.getCatalog()
+                .flatMap(Catalog::getFactory)
+                .filter(DynamicTableSourceFactory.class::isInstance)
+                .map(DynamicTableSourceFactory.class::cast)
+                .orElse(null);
+        try {
+            DynamicTableSource source = FactoryUtil.createDynamicTableSource(
+                    ofCatalog,
+                    identifier,
+                    definition == null ? resolved : resolved.copy(definition.options()),
+                    Map.of(),
+                    flink.getConfig(),
+                    classLoader.get(),
+                    table.isTemporary());
+            return source instanceof ScanTableSource scanned ? Optional.of(question.apply(scanned)) : Optional.empty();
+        } catch (RuntimeException | LinkageError e) { // Some sources cannot run on Flink, or not in this process.
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,273 @@
+package io.millrace.planner.analysis;
+
+import io.millrace.plan.AsyncCalc;
+import io.millrace.plan.Calc;
+import io.millrace.plan.ChangelogNormalize;
+import io.millrace.plan.Correlate;
+import io.millrace.plan.Deduplicate;
+import io.millrace.plan.GlobalGroupAggregate;
+import io.millrace.plan.GroupAggregate;
+import io.millrace.plan.IntervalJoin;
+import io.millrace.plan.Join;
+import io.millrace.plan.LookupJoin;
+import io.millrace.plan.Match;
+import io.millrace.plan.MultiJoin;
+import io.millrace.plan.Plan;
+import io.millrace.plan.PlanNode;
+import io.millrace.plan.Rank;
+import io.millrace.plan.Sink;
+import io.millrace.plan.TableSourceScan;
+import io.millrace.plan.TemporalFilter;
+import io.millrace.plan.TemporalJoin;
+import io.millrace.plan.WindowJoin;
+import io.millrace.plan.changelog.ClockConditions;
+import io.millrace.plan.changelog.Recursions;
+import io.millrace.plan.expression.Call;
+import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.InputColumns;
+import io.millrace.plan.spec.AggregateCall;
+import io.millrace.plan.spec.JoinSpec;
+import io.millrace.planner.text.QueryText;
+import io.millrace.planner.text.SqlPosition;
+import io.millrace.planner.text.SqlWarning;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.types.RowKind;
+import org.jspecify.annotations.Nullable;
+
+/** The warnings that follow from a plan as the engine runs it: clock values that go stale, events that count twice, and state that grows without bound. */
+public final class PlanWarnings {
+    private static final String TTL = "set 'table.exec.state.ttl' if old rows may be forgotten.";
+
+    private final Plan plan;
+    private final PlanAnalysis analysis;
+    private final Map<String, String> settings;
+    private final Map<Integer, Optional<String>> endlessSources = new HashMap<>();
+
+    public PlanWarnings(Plan plan, PlanAnalysis analysis, Map<String, String> settings) {
+        this.settings = settings;
+        this.plan = plan;
+        this.analysis = analysis;
+    }
+
+    /** @param table {@code catalog.database.name} of the table that the text writes */
+    public List<SqlWarning> of(String table, boolean isMaintained, QueryText text) {
+        List<SqlWarning> warnings = new ArrayList<>();
+        for (PlanNode root : plan.roots()) {
+            ObjectIdentifier written =
+                    root instanceof Sink sink ? sink.sink().table().identifier() : null;
+            if (written == null || !String.join(".", written.toList()).equals(table)) {
+                continue;
+            }
+            for (PlanNode node : plan.upstream(root)) {
+                if (isMaintained) {
+                    addClockUses(node, written.getObjectName(), text, warnings);
+                }
+                RepeatedEvents.warning(plan, node, settings, text).ifPresent(warnings::add);
+                unboundedState(node, text).ifPresent(warnings::add);
+            }
+        }
+        return warnings;
+    }
+
+    private void addClockUses(PlanNode node, String table, QueryText text, List<SqlWarning> warnings) {
+        List<Expression> conditions = conditions(node)
+                .flatMap(condition -> ClockConditions.conjuncts(condition).stream())
+                .toList();
+        for (Expression expression :
+                Stream.concat(conditions.stream(), values(node).stream()).toList()) {
+            Optional<Call> clock = ClockConditions.calls(expression)
+                    .filter(call -> ClockConditions.isClock(call)
+                            || (conditions.contains(expression) && isProcessingTime(call)))
+                    .findFirst();
+            if (clock.isEmpty()) {
+                continue;
+            }
+            List<String> names = new ArrayList<>(names(node, expression));
+            int position = values(node).indexOf(expression);
+            if (position >= 0 && node instanceof Calc) {
+                names.add(node.outputType().getFieldNames().get(position));
+            }
+            String function = isProcessingTime(clock.get())
+                    ? "PROCTIME"
+                    : clock.get().function().displayName();
+            warnings.add(new SqlWarning(
+                    SqlWarning.Kind.CLOCK,
+                    text.find(Set.of(function), names),
+                    function + " is evaluated once for each row here, so table '" + table
+                            + "' does not follow it as time passes",
+                    conditions.contains(expression)
+                            ? "Only a comparison such as ts > NOW() - INTERVAL '1' HOUR is maintained, and not before a"
+                                    + " window, or a lookup, interval or temporal join: filter in a table that reads this one."
+                            : "Compute the value in the query that reads the table."));
+        }
+    }
+
+    /** As a value it is meant to be the time of arrival; in a condition it looks like a temporal filter, and is none. */
+    private static boolean isProcessingTime(Call call) {
+        return call.calls("PROCTIME") || call.calls("PROCTIME_MATERIALIZE");
+    }
+
+    private static Stream<Expression> conditions(PlanNode node) {
+        if (node instanceof Calc calc) {
+            return Stream.ofNullable(calc.condition());
+        } else if (node instanceof Match match) {
+            return match.definitions().values().stream();
+        } else if (node instanceof ChangelogNormalize normalize) {
+            return Stream.ofNullable(normalize.filterCondition());
+        } else if (node instanceof Correlate correlate) {
+            return Stream.ofNullable(correlate.condition());
+        } else if (node instanceof LookupJoin join) {
+            return Stream.of(join.preFilterCondition(), join.joinCondition(), join.filter())
+                    .filter(Objects::nonNull);
+        } else if (node instanceof MultiJoin join) {
+            return Stream.concat(join.joinConditions().stream(), Stream.ofNullable(join.condition()))
+                    .filter(Objects::nonNull);
+        }
+        return Stream.ofNullable(joinOf(node)).flatMap(join -> Stream.ofNullable(join.nonEquiCondition()));
+    }
+
+    private static @Nullable JoinSpec joinOf(PlanNode node) {
+        if (node instanceof Join join) {
+            return join.join();
+        } else if (node instanceof IntervalJoin join) {
+            return join.join();
+        } else if (node instanceof WindowJoin join) {
+            return join.join();
+        }
+        return node instanceof TemporalJoin join ? join.join() : null;
+    }
+
+    private static List<Expression> values(PlanNode node) {
+        if (node instanceof Calc calc) {
+            return calc.projection();
+        } else if (node instanceof AsyncCalc calc) {
+            return calc.projection();
+        } else if (node instanceof Match match) {
+            return List.copyOf(match.measures().values());
+        }
+        return node instanceof Correlate correlate ? List.of(correlate.functionCall()) : List.of();
+    }
+
+    private List<String> names(PlanNode node, Expression expression) {
+        BitSet columns = new BitSet();
+        InputColumns.add(expression, columns);
+        return Stream.concat(
+                        inputNames(node, columns.stream().boxed().toList()).stream(),
+                        ClockConditions.calls(expression)
+                                .map(call -> call.function().displayName()))
+                .toList();
+    }
+
+    /** @param columns counted through all inputs */
+    private List<String> inputNames(PlanNode node, List<Integer> columns) {
+        List<String> names = node.inputs().stream()
+                .flatMap(input -> plan.node(input.sourceId()).outputType().getFieldNames().stream())
+                .toList();
+        return columns.stream()
+                .filter(column -> column < names.size())
+                .map(names::get)
+                .toList();
+    }
+
+    private Optional<SqlWarning> unboundedState(PlanNode node, QueryText text) {
+        if (node instanceof Join || node instanceof MultiJoin) {
+            List<String> keys =
+                    node instanceof Join join ? inputNames(node, join.join().leftKeys()) : List.of();
+            return unbounded(
+                    node,
+                    () -> text.find(Set.of("JOIN", "EXISTS", "IN", "INTERSECT", "EXCEPT"), keys),
+                    "This join keeps every row of",
+                    new Recursions(plan).isInLoop(node)
+                            ? "The state of WITH RECURSIVE has no time to live: read a table with a key instead."
+                            : "Use an interval, window, temporal or lookup join, or " + TTL);
+        }
+        List<Integer> partition = node instanceof Deduplicate deduplicate
+                ? deduplicate.uniqueKeys()
+                : node instanceof Rank rank && rank.isTop1() ? rank.partition() : List.of();
+        if (!partition.isEmpty()) {
+            return unbounded(
+                    node,
+                    () -> text.find(Set.of("ROW_NUMBER"), inputNames(node, partition)),
+                    "This deduplication keeps every key of",
+                    "Deduplicate within a window, or " + TTL);
+        }
+        List<Integer> distinct = distinctColumns(node);
+        return distinct.isEmpty()
+                ? Optional.empty()
+                : unbounded(
+                        node,
+                        () -> text.find(Set.of("DISTINCT", "UNION"), inputNames(node, distinct)),
+                        "DISTINCT keeps every distinct value of",
+                        "Aggregate within a window, or " + TTL);
+    }
+
+    private static List<Integer> distinctColumns(PlanNode node) {
+        List<Integer> grouping = List.of();
+        List<AggregateCall> calls = List.of();
+        if (node instanceof GroupAggregate aggregate) {
+            grouping = aggregate.grouping();
+            calls = aggregate.aggregateCalls();
+        } else if (node instanceof GlobalGroupAggregate aggregate) {
+            grouping = aggregate.grouping();
+            calls = aggregate.aggregateCalls();
+        }
+        return calls.isEmpty()
+                ? grouping
+                : calls.stream()
+                        .filter(AggregateCall::distinct)
+                        .flatMap(call -> call.arguments().stream())
+                        .toList();
+    }
+
+    private Optional<SqlWarning> unbounded(PlanNode node, Supplier<SqlPosition> place, String keeps, String hint) {
+        return IntStream.range(0, node.inputs().size())
+                .filter(input -> node.state().stream().noneMatch(s -> s.index() == input && s.ttlMillis() > 0))
+                .mapToObj(input ->
+                        endlessSource(plan.node(node.inputs().get(input).sourceId())))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .map(source -> new SqlWarning(
+                        SqlWarning.Kind.UNBOUNDED_STATE,
+                        place.get(),
+                        keeps + " table '" + source + "', so its state grows without bound",
+                        hint));
+    }
+
+    /** A source whose rows pile up in a node's result: it has no end, and they are neither replaced by key, aggregated nor expired. */
+    private Optional<String> endlessSource(PlanNode node) {
+        Optional<String> source = endlessSources.get(node.id());
+        if (source != null) {
+            return source;
+        }
+        if (node instanceof TableSourceScan scan) {
+            boolean isEndless = analysis.rowKinds(scan).equals(Set.of(RowKind.INSERT)) && !analysis.isBounded(scan);
+            source = Optional.ofNullable(scan.source().table().identifier())
+                    .filter(identifier -> isEndless)
+                    .map(ObjectIdentifier::getObjectName);
+        } else if (node instanceof GroupAggregate
+                || node instanceof GlobalGroupAggregate
+                || node instanceof Rank
+                || node instanceof Deduplicate
+                || (node instanceof TemporalFilter filter && filter.lasts() != null)) {
+            source = Optional.empty();
+        } else {
+            source = node.inputs().stream()
+                    .limit(node instanceof TemporalJoin ? 1 : Long.MAX_VALUE)
+                    .flatMap(input -> endlessSource(plan.node(input.sourceId())).stream())
+                    .findFirst();
+        }
+        endlessSources.put(node.id(), source);
+        return source;
+    }
+}

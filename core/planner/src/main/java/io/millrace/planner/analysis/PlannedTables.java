@@ -1,0 +1,132 @@
+package io.millrace.planner.analysis;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.plan.SinkMarker;
+import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.tables.ServedCatalog;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.flink.table.catalog.CatalogBaseTable;
+import org.apache.flink.table.catalog.Column;
+import org.apache.flink.table.catalog.ContextResolvedTable;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.catalog.ResolvedCatalogBaseTable;
+import org.apache.flink.table.catalog.ResolvedSchema;
+import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
+import org.jspecify.annotations.Nullable;
+
+/** Describes the tables of a script: the catalog says what they are, the plan says how they are used. */
+public final class PlannedTables {
+
+    private final ServedCatalog catalog;
+    /** The position of the event time among the written columns, by table; -1 unless all inserts agree on one. */
+    private final Map<String, Integer> eventTimes = new HashMap<>();
+
+    private final Set<String> sources = new LinkedHashSet<>();
+    private final Set<String> sinks = new LinkedHashSet<>();
+
+    public PlannedTables(ServedCatalog catalog, String planJson) {
+        this.catalog = catalog;
+        readUses(planJson);
+    }
+
+    private void readUses(String planJson) {
+        CompiledPlanJson plan = CompiledPlanJson.parse(planJson);
+        for (JsonNode node : plan.nodes()) {
+            addUse(CompiledPlanJson.sourceTable(node), sources);
+            addUse(CompiledPlanJson.lookupTable(node), sources);
+            addUse(CompiledPlanJson.sinkTable(node), sinks);
+            String written = identifier(CompiledPlanJson.sinkTable(node));
+            if (!written.isEmpty()) {
+                // A temporal filter admits rows long after the watermark has passed them.
+                int position = SinkMarker.TEMPORAL_FILTERS.isOn(node)
+                        ? -1
+                        : eventTimeOf(plan.inputs(node).get(0));
+                eventTimes.merge(written, position, (one, other) -> one.equals(other) ? one : -1);
+            }
+        }
+    }
+
+    /** {@code catalog.database.name} of a table in a plan; empty if there is no table. */
+    public static String identifier(JsonNode table) {
+        String serialized = table.path("identifier").asText("");
+        return serialized.isEmpty() ? "" : String.join(".", SerializedIdentifier.parts(serialized));
+    }
+
+    private static int eventTimeOf(JsonNode node) {
+        JsonNode fields = node.path("outputType").path("fields");
+        for (int i = 0; i < fields.size(); i++) {
+            if (fields.get(i).path("fieldType").path("kind").asText().equals("ROWTIME")) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private @Nullable String eventTime(String identifier, ResolvedSchema schema) {
+        int position = eventTimes.getOrDefault(identifier, -1);
+        List<Column> written =
+                schema.getColumns().stream().filter(Column::isPhysical).toList();
+        return position < 0 || position >= written.size()
+                ? null
+                : written.get(position).getName();
+    }
+
+    private static void addUse(JsonNode table, Set<String> uses) {
+        String identifier = identifier(table);
+        if (!identifier.isEmpty()) {
+            uses.add(identifier);
+        }
+    }
+
+    /** Declared tables that still exist, in order, then others that the plan uses. */
+    public List<PlannedTable> list(Set<String> declared) {
+        Set<String> all = new LinkedHashSet<>(declared);
+        all.addAll(sources);
+        all.addAll(sinks);
+        List<PlannedTable> tables = new ArrayList<>();
+        for (String identifier : all) {
+            String[] parts = identifier.split("\\.", 3);
+            Optional<ContextResolvedTable> table = catalog.table(ObjectIdentifier.of(parts[0], parts[1], parts[2]));
+            table.ifPresent(resolved -> tables.add(describe(identifier, parts[2], resolved)));
+        }
+        return tables;
+    }
+
+    private PlannedTable describe(String identifier, String name, ContextResolvedTable resolved) {
+        ResolvedCatalogBaseTable<?> table = resolved.getResolvedTable();
+        boolean isView = table.getTableKind() == CatalogBaseTable.TableKind.VIEW;
+        ResolvedSchema schema = table.getResolvedSchema();
+        return new PlannedTable(
+                identifier,
+                name,
+                isView,
+                schema.getColumns().stream().map(PlannedTables::describe).toList(),
+                schema.getPrimaryKey().map(key -> key.getColumns()).orElse(List.of()),
+                isView ? Map.of() : SecretNames.in(table.getOptions()),
+                sources.contains(identifier),
+                sinks.contains(identifier),
+                eventTime(identifier, schema));
+    }
+
+    public static PlannedTable.Column describe(Column column) {
+        PlannedTable.Kind kind = PlannedTable.Kind.PHYSICAL;
+        @Nullable String expression = null;
+        if (column instanceof Column.ComputedColumn computed) {
+            kind = PlannedTable.Kind.COMPUTED;
+            expression = computed.getExpression().asSerializableString();
+        } else if (column instanceof Column.MetadataColumn metadata) {
+            kind = PlannedTable.Kind.METADATA;
+            expression = metadata.getMetadataKey().orElse(null);
+        }
+        String type = LogicalTypeUtils.removeTimeAttributes(column.getDataType().getLogicalType())
+                .asSummaryString();
+        return new PlannedTable.Column(column.getName(), type, kind, expression);
+    }
+}

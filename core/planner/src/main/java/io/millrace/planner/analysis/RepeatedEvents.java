@@ -1,0 +1,95 @@
+package io.millrace.planner.analysis;
+
+import io.millrace.plan.Plan;
+import io.millrace.plan.PlanException;
+import io.millrace.plan.PlanNode;
+import io.millrace.plan.TableSourceScan;
+import io.millrace.plan.changelog.KeyedChangelogs;
+import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.QueryText;
+import io.millrace.planner.text.SqlWarning;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+
+/** Decides which plans get {@link KeyedChangelogs}, and warns where repeated events still count twice. */
+public final class RepeatedEvents {
+    private static final String OPTION = KeyedChangelogs.OPTION.key();
+    private static final String FLINKS_OPTION = "table.exec.source.cdc-events-duplicate";
+
+    private RepeatedEvents() {}
+
+    /** Whether these settings say how repeats are treated. */
+    public static boolean isDecided(Map<String, String> settings) {
+        return settings.containsKey(OPTION) || settings.containsKey(FLINKS_OPTION);
+    }
+
+    /** @param showsRows whether the plan is a query or writes a served table */
+    public static boolean matterIn(String planJson, boolean showsRows, PlanAnalysis analysis) {
+        if (!KeyedChangelogs.mayBeIn(planJson)) {
+            return false;
+        }
+        try {
+            Plan plan = analysis.read(planJson);
+            return (showsRows || !KeyedChangelogs.isCopy(plan))
+                    && plan.nodes().stream().anyMatch(node -> KeyedChangelogs.canNormalize(plan, node));
+        } catch (PlanException e) {
+            return false; // it runs on Flink
+        }
+    }
+
+    /** For a scan of a keyed changelog that is not normalized, unless the script says so. */
+    static Optional<SqlWarning> warning(Plan plan, PlanNode node, Map<String, String> settings, QueryText text) {
+        if (!KeyedChangelogs.isRead(node) || settings.containsKey(FLINKS_OPTION)) {
+            return Optional.empty();
+        }
+        boolean canNormalize = KeyedChangelogs.canNormalize(plan, node);
+        if (KeyedChangelogs.isOn(settings) ? canNormalize : settings.containsKey(OPTION)) {
+            return Optional.empty();
+        }
+        return Optional.ofNullable(((TableSourceScan) node).source().table().identifier())
+                .map(ObjectIdentifier::getObjectName)
+                .map(
+                        source -> new SqlWarning(
+                                SqlWarning.Kind.REPEATED_EVENTS,
+                                text.find(Set.of(source.toUpperCase(Locale.ROOT)), List.of()),
+                                "Table '" + source
+                                        + "' has a key, but an event that is repeated, as in a second snapshot, counts twice",
+                                "Write SET '" + (canNormalize ? OPTION : FLINKS_OPTION)
+                                        + "' = 'true'; before the query to keep one row for each key, or 'false' if no event is ever repeated."));
+    }
+
+    /** For a script that runs with a stored plan, if only its own plan is normalized. */
+    static Optional<SqlWarning> warning(PlannedScript script, PlannedScript stored) {
+        if (!KeyedChangelogs.isOn(script.configuration()) || KeyedChangelogs.isOn(stored.configuration())) {
+            return Optional.empty();
+        }
+        return script.inserts().stream()
+                .findFirst()
+                .map(insert -> new SqlWarning(
+                        SqlWarning.Kind.REPEATED_EVENTS,
+                        insert.position(),
+                        "This pipeline keeps the state of an earlier release, in which a change event that is repeated, as in a"
+                                + " second snapshot, counts twice",
+                        "Write SET '" + OPTION + "' = 'true'; before the query to rebuild it with one row for each key,"
+                                + " or 'false' to keep the state through later edits."));
+    }
+
+    /** What a script loses when Flink runs it, as a clause; empty if nothing. */
+    public static Optional<String> onFlink(PlannedScript script) {
+        Map<String, String> settings = script.configuration();
+        return KeyedChangelogs.isOn(settings) && !settings.containsKey(FLINKS_OPTION)
+                ? Optional.of("a change event that is repeated counts twice, unless '" + FLINKS_OPTION + "' is true")
+                : Optional.empty();
+    }
+
+    /** The warnings of a script if it runs with a plan that an earlier release has made of it. */
+    public static List<SqlWarning> warningsWith(PlannedScript fresh, PlannedScript stored) {
+        return Stream.concat(fresh.warnings().stream(), warning(fresh, stored).stream())
+                .toList();
+    }
+}

@@ -1,0 +1,254 @@
+package io.millrace.planner.flinksql;
+
+import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.flink.table.api.internal.TableEnvironmentInternal;
+import org.apache.flink.table.types.logical.LogicalType;
+
+/** The functions of {@code CREATE FUNCTION … RETURN}: their definitions in Flink's dialect, and their calls there. */
+public final class InlineFunctions {
+    /** After these, a name and a parenthesis are a table with its columns. */
+    private static final List<String> BEFORE_TABLE =
+            List.of("INTO", "TABLE", "VIEW", "EXISTS", "FUNCTION", "WITH", "RECURSIVE");
+
+    private final TableEnvironmentInternal flink;
+    private final Map<String, InlineFunction> byName = new HashMap<>();
+
+    public InlineFunctions(TableEnvironmentInternal flink) {
+        this.flink = flink;
+    }
+
+    /** Whether a statement is a {@code CREATE FUNCTION} with parameters, which a function in Java does not declare. */
+    public static boolean isDefinition(SqlStatement statement) {
+        List<SqlToken> tokens = statement.tokens();
+        return statement.kind() == StatementKind.CREATE_FUNCTION
+                && open(statement) < tokens.size()
+                && tokens.get(open(statement)).isSymbol("(");
+    }
+
+    public static int parameterCount(SqlStatement definition) {
+        List<SqlToken> tokens = definition.tokens();
+        int open = open(definition);
+        return split(tokens.subList(open + 1, close(tokens, open)), true).size();
+    }
+
+    private static int open(SqlStatement definition) {
+        return definition
+                .definedPath()
+                .map(path -> definition.tokens().indexOf(path.last()) + 1)
+                .orElse(definition.tokens().size());
+    }
+
+    /** By their names in lower case. */
+    public Map<String, InlineFunction> all() {
+        return Map.copyOf(byName);
+    }
+
+    Optional<InlineFunction> find(String name) {
+        return Optional.ofNullable(byName.get(name.toLowerCase(Locale.ROOT)));
+    }
+
+    /** Returns whether there was such a function. */
+    public boolean drop(String name) {
+        return byName.remove(name.toLowerCase(Locale.ROOT)) != null;
+    }
+
+    public void add(SqlStatement definition, InlineFunction function) {
+        if (find(function.name()).isEmpty() || definition.hasLeading("REPLACE")) {
+            byName.put(function.name().toLowerCase(Locale.ROOT), function);
+        } else if (!definition.hasLeading("IF")) {
+            throw SqlError.in(
+                    definition,
+                    definition.definedPath().orElseThrow().last(),
+                    "Function '" + function.name() + "' is defined twice",
+                    "Functions cannot be overloaded: give each its own name.");
+        }
+    }
+
+    /** Reads a definition in Flink's dialect, and has Flink validate its expression at its place. */
+    public InlineFunction read(SqlStatement given) {
+        SqlStatement statement = expand(given);
+        List<SqlToken> tokens = statement.tokens();
+        int open = open(statement);
+        int close = close(tokens, open);
+        int keyword = IntStream.range(close, tokens.size())
+                .filter(at -> tokens.get(at).isWord("RETURN"))
+                .findFirst()
+                .orElse(tokens.size());
+        List<List<SqlToken>> parameters = split(tokens.subList(open + 1, close), true);
+        if (keyword + 1 >= tokens.size()
+                || keyword < close + 3
+                || !tokens.get(close + 1).isWord("RETURNS")
+                || parameters.stream().anyMatch(parameter -> parameter.size() < 2)) {
+            throw SqlError.in(
+                    statement,
+                    tokens.get(open - 1),
+                    "This is not the definition of a function",
+                    "Write CREATE FUNCTION name(parameter TYPE, …) RETURNS TYPE RETURN expression.");
+        }
+        List<SqlToken> body = tokens.subList(keyword + 1, tokens.size());
+        body.stream()
+                .filter(token -> token.isWord("SELECT") || token.isWord("OVER"))
+                .findFirst()
+                .ifPresent(token -> {
+                    throw SqlError.in(
+                            statement,
+                            token,
+                            "A function cannot have a subquery or a window",
+                            "Write a view, and join it.");
+                });
+        List<String> names =
+                parameters.stream().map(parameter -> parameter.get(0).value()).toList();
+        List<LogicalType> types = parameters.stream()
+                .map(parameter -> type(statement, parameter.subList(1, parameter.size())))
+                .toList();
+        LogicalType result = type(statement, tokens.subList(close + 2, keyword));
+        validate(statement, keyword, names, types, result);
+        return new InlineFunction(
+                statement.definedName().orElseThrow(),
+                types,
+                result,
+                cast(withPlaceholders(body, names), result),
+                null);
+    }
+
+    private LogicalType type(SqlStatement statement, List<SqlToken> tokens) {
+        try {
+            return flink.getCatalogManager().getDataTypeFactory().createLogicalType(text(statement, tokens));
+        } catch (RuntimeException e) {
+            throw SqlError.in(statement, tokens.get(0), "'" + text(statement, tokens) + "' is not a type", null);
+        }
+    }
+
+    /** As the condition of a query, where an aggregate is an error. */
+    private void validate(
+            SqlStatement statement, int keyword, List<String> names, List<LogicalType> types, LogicalType result) {
+        String columns = IntStream.range(0, names.size())
+                .mapToObj(i -> ", " + cast("NULL", types.get(i)) + " AS " + SqlToken.quoted(names.get(i)))
+                .collect(Collectors.joining());
+        int start = statement.tokens().get(keyword).end() - statement.start();
+        String inPlace =
+                "SELECT" + statement.text().substring("SELECT".length(), start).replaceAll("[^\n]", " ")
+                        + statement.text().substring(start);
+        String parameters = " FROM (SELECT 0 AS `$none`" + columns + ")";
+        var unused = flink.sqlQuery(inPlace + parameters);
+        unused = flink.sqlQuery(
+                "SELECT 1" + parameters + " WHERE " + cast(statement.text().substring(start), result) + " IS NULL");
+    }
+
+    private static String withPlaceholders(List<SqlToken> body, List<String> names) {
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; i < body.size(); i++) {
+            SqlToken token = body.get(i);
+            boolean isValue = token.isIdentifier()
+                    && !(i > 0 && body.get(i - 1).isSymbol("."))
+                    && !(i + 1 < body.size() && body.get(i + 1).isSymbol("("));
+            int parameter = isValue ? names.indexOf(token.value()) : -1;
+            text.append(i > 0 && body.get(i - 1).end() < token.start() ? " " : "")
+                    .append(parameter < 0 ? token.text() : InlineFunction.placeholder(parameter));
+        }
+        return text.toString();
+    }
+
+    /** The statement with the expression of each function in place of its call. */
+    public SqlStatement expand(SqlStatement given) {
+        SqlStatement statement = given;
+        for (int at = given.tokens().size() - 2; at > 0 && !byName.isEmpty(); at--) {
+            List<SqlToken> tokens = statement.tokens();
+            SqlToken before = tokens.get(at - 1);
+            boolean isCall = tokens.get(at).isIdentifier()
+                    && tokens.get(at + 1).isSymbol("(")
+                    && !before.isSymbol(".")
+                    && !before.isSymbol(")")
+                    && BEFORE_TABLE.stream().noneMatch(before::isWord)
+                    && (!before.isWord("AS") || given.kind() == StatementKind.CREATE_TABLE);
+            InlineFunction function = isCall ? find(tokens.get(at).value()).orElse(null) : null;
+            if (function != null && close(tokens, at + 1) < tokens.size()) {
+                statement = expand(statement, at, function);
+            }
+        }
+        return statement.equals(given)
+                ? given
+                : statement.withMembers(
+                        given.members().stream().map(this::expand).toList());
+    }
+
+    private static SqlStatement expand(SqlStatement statement, int name, InlineFunction function) {
+        List<SqlToken> tokens = statement.tokens();
+        List<SqlToken> inside = tokens.subList(name + 2, close(tokens, name + 1));
+        List<List<SqlToken>> arguments = split(inside, false);
+        int count = function.parameters().size();
+        if (arguments.size() != count || arguments.contains(List.<SqlToken>of())) {
+            throw SqlError.in(
+                    statement,
+                    tokens.get(name),
+                    "Function '" + function.name() + "' takes " + count + (count == 1 ? " argument" : " arguments"),
+                    null);
+        }
+        String expression = function.expand(IntStream.range(0, count)
+                .mapToObj(i -> cast(
+                        text(statement, arguments.get(i)), function.parameters().get(i)))
+                .toList());
+        Map<SqlToken, String> blanks = new HashMap<>();
+        Stream.concat(Stream.of(tokens.get(name)), inside.stream())
+                .forEach(token -> blanks.put(token, token.text().replaceAll("[^\n]", " ")));
+        return statement.with(blanks).withInserted(tokens.get(name + 1).end(), expression);
+    }
+
+    private static String cast(String expression, LogicalType type) {
+        return "CAST(" + expression + " AS " + type.asSerializableString() + ")";
+    }
+
+    private static String text(SqlStatement statement, List<SqlToken> tokens) {
+        return statement
+                .source()
+                .text()
+                .substring(tokens.get(0).start(), tokens.get(tokens.size() - 1).end());
+    }
+
+    /** The index of the parenthesis that closes one; the number of tokens if none does. */
+    private static int close(List<SqlToken> tokens, int open) {
+        int depth = 0;
+        for (int at = open; at < tokens.size(); at++) {
+            depth += tokens.get(at).isSymbol("(") ? 1 : tokens.get(at).isSymbol(")") ? -1 : 0;
+            if (depth == 0) {
+                return at;
+            }
+        }
+        return tokens.size();
+    }
+
+    /** At the commas outside of brackets, which in a type include the angle brackets. */
+    private static List<List<SqlToken>> split(List<SqlToken> list, boolean hasTypes) {
+        List<List<SqlToken>> parts = new ArrayList<>();
+        int depth = 0;
+        int start = 0;
+        for (int at = 0; at < list.size(); at++) {
+            String symbol =
+                    list.get(at).kind() == SqlToken.Kind.SYMBOL ? list.get(at).text() : " ";
+            depth += (hasTypes ? "([<" : "([").contains(symbol)
+                    ? 1
+                    : (hasTypes ? ")]>" : ")]").contains(symbol) ? -1 : 0;
+            if (depth == 0 && symbol.equals(",")) {
+                parts.add(list.subList(start, at));
+                start = at + 1;
+            }
+        }
+        if (!list.isEmpty()) {
+            parts.add(list.subList(start, list.size()));
+        }
+        return parts;
+    }
+}

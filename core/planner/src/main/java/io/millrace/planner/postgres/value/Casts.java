@@ -1,0 +1,380 @@
+package io.millrace.planner.postgres.value;
+
+import static io.millrace.planner.postgres.value.Value.kernel;
+
+import io.millrace.plan.postgres.ConversionKernels;
+import io.millrace.planner.postgres.syntax.TypeName;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
+
+/** Conversions between types, in a session's time zone. */
+public final class Casts {
+    /** Flink converts a decimal of at most so many digits to the nearest double. */
+    private static final int DOUBLE_DIGITS = 15;
+
+    private static final int REAL_DIGITS = 6;
+
+    private final Value zone;
+    private final boolean isZoneFixed;
+
+    public Casts(ZoneId zone) {
+        this.isZoneFixed = zone.getRules().isFixedOffset();
+        int minutes = zone.getRules().getOffset(Instant.EPOCH).getTotalSeconds() / 60;
+        // Kernels read an offset as POSIX does, with the opposite sign.
+        String fixed = minutes == 0
+                ? "UTC"
+                : String.format(
+                        Locale.ROOT,
+                        "%s%d:%02d",
+                        minutes > 0 ? "-" : "+",
+                        Math.abs(minutes) / 60,
+                        Math.abs(minutes) % 60);
+        this.zone = Literals.text(isZoneFixed ? fixed : zone.getId());
+    }
+
+    /** The zone as kernels take it for a type: empty unless that depends on it. */
+    public Value zoneFor(Type type) {
+        return type.kind() == Kind.ARRAY
+                ? zoneFor(type.element())
+                : type.kind() == Kind.TIMESTAMPTZ ? zone : Literals.text("");
+    }
+
+    Value zone() {
+        return zone;
+    }
+
+    /** Whether each day of a type has 24 hours. */
+    public boolean hasEqualDays(Type type) {
+        return isZoneFixed || type.kind() != Kind.TIMESTAMPTZ;
+    }
+
+    /** A literal that nothing gives a type is text. */
+    public Value resolved(Value value) {
+        return value.kind() == Kind.UNKNOWN ? to(value, Kind.TEXT) : value;
+    }
+
+    public Value implicit(Value value, Kind kind) {
+        if (!value.kind().convertsTo(kind)) {
+            throw new Invalid(
+                    "A value of type " + kind.displayName + " is expected, but this is of type " + value.type(),
+                    "Add a cast.");
+        }
+        return to(value, kind);
+    }
+
+    /** For a column of that type. */
+    public Value assigned(Value value, Type type) {
+        Kind from = value.kind();
+        Kind to = type.kind();
+        boolean isAllowed = value.type().convertsTo(type)
+                || type.convertsTo(value.type())
+                || to == Kind.TEXT
+                || (from.isJson() && to.isJson());
+        if (!isAllowed) {
+            throw new Invalid(
+                    "A value of type " + type + " is expected, but this is of type " + value.type(), "Add a cast.");
+        }
+        if (to == Kind.TEXT && !type.equals(Type.TEXT) && !type.equals(value.type())) {
+            return kernel(
+                            "fitted",
+                            Type.TEXT,
+                            to(value, to),
+                            Literals.integer(LogicalTypeChecks.getLength(type.flink())))
+                    .castTo(type);
+        }
+        return exactly(value, type);
+    }
+
+    public Value explicit(Value value, TypeName name) {
+        Type type = Type.of(name);
+        TypeName scalar = type.kind() == Kind.ARRAY ? name.parts().get(0) : name;
+        return scalar.modifiers().isEmpty() && !scalar.name().equals("money") ? to(value, type) : exactly(value, type);
+    }
+
+    public Value to(Value value, Kind kind) {
+        return value.kind() == kind ? value : to(value, Type.of(kind));
+    }
+
+    /** To the kind of a type, with the precision that keeps the value. */
+    public Value to(Value value, Type type) {
+        if (value.isNull()) {
+            return Literals.of(
+                    null,
+                    type.kind() == Kind.NUMERIC
+                            ? Type.numeric(1, 0)
+                            : type.kind().isTimestamp() ? Type.timestamp(type.kind(), 3) : type);
+        } else if (value.kind() == Kind.ARRAY && type.kind() == Kind.ARRAY) {
+            if (value.type().element().kind() == type.element().kind()) {
+                return value;
+            }
+            return value.origin() == Value.Origin.ELEMENTS
+                    ? array(value.parts().stream()
+                            .map(element -> to(element, type.element()))
+                            .toList())
+                    : converted(value, type);
+        } else if (value.kind() == type.kind() && value.type().convertsTo(type)) {
+            return value;
+        } else if (value.kind() == Kind.UNKNOWN || value.kind() == Kind.TEXT) {
+            return parsed(value.kind() == Kind.UNKNOWN ? asText(value) : value, type);
+        } else if (type.kind() == Kind.TEXT) {
+            return value.kind() == Kind.BOOL
+                    ? kernel("toJson", Type.TEXT, value, Literals.text("bool"), Literals.text(""))
+                    : printed(value);
+        } else if (value.kind().isNumber() && type.kind().isNumber()) {
+            return number(value, type);
+        }
+        return other(value, type);
+    }
+
+    private static Value asText(Value literal) {
+        return literal.isConstant()
+                ? Literals.of(literal.value(), Type.TEXT)
+                : Value.of(literal.expression(), Type.TEXT);
+    }
+
+    /** To a type with its precision. */
+    public Value exactly(Value given, Type type) {
+        if (given.type().equals(type) || given.isNull()) {
+            return given.isNull() ? Literals.of(null, type) : given;
+        } else if (given.kind() == Kind.ARRAY && type.kind() == Kind.ARRAY) {
+            return given.origin() == Value.Origin.ELEMENTS
+                    ? array(given.parts().stream()
+                            .map(element -> exactly(element, type.element()))
+                            .toList())
+                    : converted(given, type);
+        }
+        boolean isText = given.kind() == Kind.UNKNOWN || given.kind() == Kind.TEXT;
+        // Directly, since the way through a numeric of free scale would round twice, and lose large values.
+        if (type.kind() == Kind.NUMERIC && (isText || given.kind().isFloat())) {
+            return isText
+                    ? kernel("textToNumeric", type, resolved(given))
+                    : kernel("floatToNumeric", type, given, digitsOf(given));
+        }
+        Value value = to(given, type);
+        return value.type().equals(type) ? value : fitted(value, type);
+    }
+
+    private Value fitted(Value value, Type type) {
+        if (type.kind() == Kind.NUMERIC) {
+            boolean widens = type.scale() >= value.type().scale()
+                    && type.whole() >= value.type().whole();
+            return widens && !value.isConstant() ? value.castTo(type) : kernel("numericValue", type, value);
+        } else if (type.kind().isTimestamp()
+                && (value.isConstant() || type.precision() < value.type().precision())) {
+            return kernel("timestampRound", type, value, Literals.integer(type.precision()));
+        } else if (type.kind() == Kind.TEXT && !type.equals(Type.TEXT)) {
+            Value cut = kernel("left", Type.TEXT, value, Literals.integer(LogicalTypeChecks.getLength(type.flink())));
+            return cut.isConstant() ? Literals.of(cut.value(), type) : cut.castTo(type);
+        }
+        return value.isConstant() ? Literals.of(value.value(), type) : value.castTo(type);
+    }
+
+    private Value converted(Value array, Type type) {
+        Type from = array.type().element();
+        Type to = type.element();
+        if (from.kind() == to.kind()
+                && (to.kind() == Kind.NUMERIC
+                        || to.equals(Type.TEXT)
+                        || (to.kind().isTimestamp() && to.precision() >= from.precision()))) {
+            return kernel("arrayValue", type, array);
+        }
+        boolean keepsText = to.equals(Type.TEXT)
+                ? from.kind() != Kind.BOOL
+                : from.kind().isExact()
+                        ? to.kind().isNumber()
+                                && (from.kind().isInteger() || !to.kind().isInteger())
+                        : from.kind() == Kind.TEXT && to.kind() != Kind.TEXT;
+        if (!keepsText) {
+            throw noCast(array, type);
+        }
+        return parsed(printed(array), type);
+    }
+
+    /** An array of values, in their common type. */
+    public Value array(List<Value> values) {
+        List<Value> elements = unified(values);
+        Type type = elements.get(0).type().array();
+        if (type.element().kind() == Kind.ARRAY) {
+            throw Invalid.unsupported("An array of several dimensions", null);
+        }
+        Value array = elements.stream().allMatch(Value::isConstant)
+                        && type.element().kind().isScalar()
+                ? Literals.of(elements.stream().map(Value::value).toList(), type)
+                : BuiltIns.of("ARRAY", type, false, elements);
+        return array.from(Value.Origin.ELEMENTS, elements);
+    }
+
+    private Value parsed(Value text, Type type) {
+        Kind kind = type.kind();
+        if (kind == Kind.TEXT) {
+            return text;
+        } else if (kind == Kind.NUMERIC && text.value() instanceof String digits) {
+            return Literals.numeric(ConversionKernels.textToNumeric(digits));
+        } else if (kind.isExact() || kind == Kind.BOOL) {
+            return kernel(
+                    kind == Kind.BOOL ? "textToBoolean" : kind.isInteger() ? "textToInteger" : "textToNumeric",
+                    Type.of(kind),
+                    text);
+        } else if (kind.isFloat()) {
+            return kernel("textToFloat", type, text, Literals.bool(kind == Kind.FLOAT4));
+        }
+        Value value = kernel(
+                "parseValue",
+                kind == Kind.ARRAY ? type : Type.of(kind),
+                text,
+                Literals.text(type.code()),
+                zoneFor(type));
+        if (kind.isTimestamp() && value.value() instanceof Long micros && micros % 1000 == 0) {
+            return Literals.of(micros, Type.timestamp(kind, 3));
+        }
+        return kind.isJson() && !value.isConstant() ? value.from(Value.Origin.JSON_TEXT, List.of(text)) : value;
+    }
+
+    /** The text that psql shows. */
+    Value printed(Value given) {
+        Value value = resolved(given);
+        boolean isSameInFlink = value.kind().isInteger()
+                || Set.of(Kind.TEXT, Kind.JSON, Kind.XML, Kind.UUID, Kind.INTERVAL)
+                        .contains(value.kind());
+        if (isSameInFlink && !value.isConstant()) {
+            return value.type().equals(Type.TEXT) ? value : value.castTo(Type.TEXT);
+        }
+        return kernel("printValue", Type.TEXT, value, Literals.text(value.type().code()), zoneFor(value.type()));
+    }
+
+    private Value number(Value value, Type type) {
+        Kind from = value.kind();
+        Kind to = type.kind();
+        if (to.isInteger()) {
+            boolean widens = from.convertsTo(to) && !value.isConstant();
+            return widens
+                    ? value.castTo(type)
+                    : kernel(
+                            from.isInteger() ? "integerValue" : from.isFloat() ? "floatToInteger" : "numericToInteger",
+                            Type.of(to),
+                            value);
+        } else if (to == Kind.NUMERIC && from.isInteger()) {
+            return value.value() instanceof Number number
+                    ? Literals.numeric(BigDecimal.valueOf(number.longValue()))
+                    : value.castTo(Type.numeric(Type.of(from).precision(), 0));
+        } else if (to == Kind.NUMERIC) {
+            return kernel("floatToNumeric", Type.NUMERIC, value, digitsOf(value));
+        } else if (from == Kind.NUMERIC) {
+            boolean isExact = to == Kind.FLOAT8 && value.type().precision() <= DOUBLE_DIGITS && !value.isConstant();
+            return isExact
+                    ? value.castTo(type)
+                    : kernel(to == Kind.FLOAT8 ? "numericToFloat" : "numericToReal", type, value);
+        } else if (from == Kind.FLOAT8) {
+            return kernel("floatToReal", type, value);
+        }
+
+        return value.isConstant() || from == Kind.FLOAT4 ? kernel("floatValue", type, value) : value.castTo(type);
+    }
+
+    private static Value digitsOf(Value floating) {
+        return Literals.integer(floating.kind() == Kind.FLOAT4 ? REAL_DIGITS : DOUBLE_DIGITS);
+    }
+
+    private Value other(Value value, Type type) {
+        Kind from = value.kind();
+        Kind to = type.kind();
+        if (from == Kind.TIMESTAMPTZ && (to.isDateOrTimestamp() || to == Kind.TIME)) {
+            return to(inZone(value, zone), to);
+        } else if (from == Kind.TIMESTAMP && (to == Kind.DATE || to == Kind.TIME)) {
+            return kernel(to == Kind.DATE ? "timestampDate" : "timestampTime", Type.of(to), value);
+        } else if (from == Kind.TIMESTAMP && to == Kind.TIMESTAMPTZ) {
+            return inZone(value, zone);
+        } else if (from == Kind.DATE && to.isTimestamp()) {
+            return to(kernel("dateAndTime", Type.timestamp(Kind.TIMESTAMP, 3), value, Literals.integer(0)), to);
+        } else if (from == Kind.INT4 && to == Kind.BOOL) {
+            return BuiltIns.strict("<>", type, value, Literals.integer(0));
+        } else if (from == Kind.BOOL && to == Kind.INT4) {
+            return value.castTo(type);
+        } else if (from.isJson() && to.isJson()) {
+            return kernel("canonicalJson", type, value);
+        } else if (from == Kind.JSONB && (to.isNumber() || to == Kind.BOOL)) {
+            Value text = kernel("jsonScalar", Type.TEXT, value, Literals.text(to == Kind.BOOL ? "boolean" : "number"));
+            return to(to.isInteger() ? to(text, Kind.NUMERIC) : text, to);
+        }
+        throw noCast(value, type);
+    }
+
+    /** {@code AT TIME ZONE}. */
+    Value inZone(Value timestamp, Value name) {
+        boolean isInstant = timestamp.kind() == Kind.TIMESTAMPTZ;
+        Type type = Type.timestamp(
+                isInstant ? Kind.TIMESTAMP : Kind.TIMESTAMPTZ,
+                Math.min(6, timestamp.type().precision()));
+        return Value.checkedKernel(isInstant ? "toLocal" : "toInstant", type, 0, timestamp, name);
+    }
+
+    private static Invalid noCast(Value value, Type type) {
+        return Invalid.unsupported("A cast from " + value.type() + " to " + type, null);
+    }
+
+    /** The values in the one type that PostgreSQL chooses for the branches of a CASE or a UNION. */
+    public List<Value> unified(List<Value> values) {
+        List<Value> converted = ofOneKind(values);
+        Type type = converted.stream().map(Value::type).reduce(Casts::wider).orElseThrow();
+        return converted.stream().map(value -> exactly(value, type)).toList();
+    }
+
+    /** As {@link #unified}, but each keeps its precision. */
+    public List<Value> ofOneKind(List<Value> values) {
+        Type common = Type.UNKNOWN;
+        for (Value value : values) {
+            if (!value.type().convertsTo(common)) {
+                if (!common.convertsTo(value.type())) {
+                    throw new Invalid(
+                            "The types " + common + " and " + value.type() + " cannot be matched", "Cast one of them.");
+                }
+                common = value.type();
+            }
+        }
+        Type type =
+                common.kind() == Kind.UNKNOWN ? Type.TEXT : common.kind().isScalar() ? Type.of(common.kind()) : common;
+        return values.stream().map(value -> to(value, type)).toList();
+    }
+
+    /** Of two types of one kind. */
+    static Type wider(Type left, Type right) {
+        if (left.equals(right)) {
+            return left;
+        }
+        return switch (left.kind()) {
+            case NUMERIC ->
+                Type.withDigits(Math.max(left.whole(), right.whole()), Math.max(left.scale(), right.scale()));
+            case TIMESTAMP, TIMESTAMPTZ -> left.precision() > right.precision() ? left : right;
+            case ARRAY -> wider(left.element(), right.element()).array();
+            default -> Type.of(left.kind());
+        };
+    }
+
+    /** A value that Flink orders as PostgreSQL orders this one. */
+    public Value sortable(Value given) {
+        Value value = resolved(given);
+        if (!value.kind().isScalar() || value.kind().isJson() || value.kind() == Kind.XML) {
+            throw Invalid.unsupported(
+                    "Ordering by a value of type " + value.type(),
+                    value.kind().isJson() ? "Extract it as text with ->>, and cast that." : null);
+        }
+        return value.kind() == Kind.INTERVAL ? TimeOperators.length(value) : value;
+    }
+
+    /** The value in a form that is equal for equal values, for a group or a set operation. */
+    public Value groupable(Value given) {
+        Value value = resolved(given);
+        if (value.kind() == Kind.JSON) {
+            throw new Invalid(
+                    "Values of type json cannot be compared", "Cast them to jsonb, or extract text with ->>.");
+        } else if (value.kind() == Kind.XML) {
+            throw new Invalid("Values of type xml cannot be compared", "Cast them to text.");
+        }
+        return value.kind() == Kind.JSONB ? kernel("canonicalJson", value.type(), value) : value;
+    }
+}

@@ -1,0 +1,220 @@
+package io.millrace.planner.postgres.value;
+
+import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.planner.postgres.value.Value.kernel;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** The scalar functions that take any number of arguments, or arguments of any type. */
+public final class GenericFunctions {
+    private static final int MANY = Integer.MAX_VALUE;
+
+    private record Form(int least, int most, Function<List<Value>, Value> body) {}
+
+    private final Casts casts;
+    private final Operators operators;
+    private final Map<String, Form> forms = new TreeMap<>();
+
+    public GenericFunctions(Casts casts, Operators operators) {
+        this.casts = casts;
+        this.operators = operators;
+        add("coalesce", 1, MANY, a -> coalesce(casts.unified(a)));
+        add("nullif", 2, 2, this::nullif);
+        add("greatest", 1, MANY, a -> extreme("GREATEST", a));
+        add("least", 1, MANY, a -> extreme("LEAST", a));
+        add("num_nulls", 1, MANY, a -> count("IS NULL", a));
+        add("num_nonnulls", 1, MANY, a -> count("IS NOT NULL", a));
+        add("concat", 1, MANY, this::concat);
+        add(
+                "concat_ws",
+                2,
+                MANY,
+                a -> kernel(
+                        "arrayToString",
+                        Type.TEXT,
+                        texts(a.subList(1, a.size())),
+                        text(a.get(0)),
+                        Literals.of(null, Type.TEXT),
+                        Literals.text("text"),
+                        Literals.text("")));
+        add("format", 1, MANY, a -> kernel("format", Type.TEXT, text(a.get(0)), texts(a.subList(1, a.size()))));
+        for (Kind kind : List.of(Kind.DATE, Kind.INT2, Kind.INT4, Kind.INT8, Kind.FLOAT4, Kind.FLOAT8, Kind.TEXT)) {
+            add(kind.code(), 1, 1, a -> casts.to(a.get(0), kind));
+        }
+        add("row_to_json", 1, 1, a -> a.get(0)); // RowValues has converted the argument
+        addArrays();
+        addJson("json", Type.of(Kind.JSON));
+        addJson("jsonb", Type.of(Kind.JSONB));
+    }
+
+    private void add(String name, int least, int most, Function<List<Value>, Value> body) {
+        forms.put(name, new Form(least, most, body));
+    }
+
+    private void addArrays() {
+        add("cardinality", 1, 1, a -> kernel("cardinality", Type.INT4, Operators.array(a.get(0))));
+        add(
+                "array_length",
+                2,
+                2,
+                a -> kernel("arrayLength", Type.INT4, Operators.array(a.get(0)), casts.implicit(a.get(1), Kind.INT4)));
+        add("array_upper", 2, 2, a -> call("array_length", a));
+        add("array_cat", 2, 2, a -> operators.arrayConcat(a.get(0), a.get(1)));
+        add("array_append", 2, 2, a -> operators.arrayConcat(a.get(0), single(a.get(1), a.get(0))));
+        add("array_prepend", 2, 2, a -> operators.arrayConcat(single(a.get(0), a.get(1)), a.get(1)));
+        add("array_remove", 2, 2, a -> {
+            List<Value> both = operators.elementAndArray(a.get(1), a.get(0));
+            return kernel("arrayRemove", both.get(1).type(), both.get(1), both.get(0));
+        });
+        add("array_position", 2, 2, a -> {
+            List<Value> both = operators.elementAndArray(a.get(1), a.get(0));
+            return kernel("arrayPosition", Type.INT4, both.get(1), both.get(0));
+        });
+        add("array_to_string", 2, 3, a -> {
+            Type element = Operators.array(a.get(0)).type().element();
+            Value forNull = a.size() > 2 ? text(a.get(2)) : Literals.of(null, Type.TEXT);
+            return kernel(
+                    "arrayToString",
+                    Type.TEXT,
+                    a.get(0),
+                    text(a.get(1)),
+                    forNull,
+                    Literals.text(element.code()),
+                    casts.zoneFor(element));
+        });
+    }
+
+    private void addJson(String prefix, Type type) {
+        add("to_" + prefix, 1, 1, a -> typed(json(a.get(0)), type));
+        add(
+                prefix + "_build_array",
+                0,
+                MANY,
+                a -> typed(
+                        kernel(
+                                "jsonArray",
+                                Type.TEXT,
+                                texts(a.stream().map(this::json).toList())),
+                        type));
+        add(prefix + "_build_object", 0, MANY, a -> {
+            if (a.size() % 2 != 0) {
+                throw new Invalid("The arguments must be pairs of a key and a value", null);
+            }
+            List<Value> pairs = IntStream.range(0, a.size() / 2)
+                    .mapToObj(i -> pair(a.get(2 * i), a.get(2 * i + 1)))
+                    .toList();
+            return typed(kernel("jsonObject", Type.TEXT, texts(pairs), Literals.text("")), type);
+        });
+        for (String ending : List.of("", "_text")) {
+            add(
+                    prefix + "_extract_path" + ending,
+                    2,
+                    MANY,
+                    a -> operators.jsonAccess(
+                            ending.isEmpty() ? "#>" : "#>>",
+                            casts.implicit(a.get(0), type.kind()),
+                            casts.array(a.stream().skip(1).map(this::text).toList())));
+        }
+    }
+
+    public Set<String> names() {
+        return forms.keySet();
+    }
+
+    public Value call(String name, List<Value> arguments) {
+        Form form = forms.get(name);
+        if (form == null || arguments.size() < form.least || arguments.size() > form.most) {
+            throw Functions.noSuchForm(name, arguments, List.of());
+        }
+        return form.body.apply(arguments);
+    }
+
+    private Value text(Value value) {
+        return casts.implicit(value, Kind.TEXT);
+    }
+
+    public Value texts(List<Value> values) {
+        return values.isEmpty()
+                ? Literals.of(List.of(), Type.TEXT.array())
+                : casts.array(values.stream().map(casts::printed).toList());
+    }
+
+    private Value single(Value element, Value array) {
+        return casts.array(List.of(
+                element.kind() == Kind.UNKNOWN
+                        ? casts.to(element, Operators.array(array).type().element())
+                        : element));
+    }
+
+    /** The JSON text of a value. */
+    public Value json(Value given) {
+        Value value = casts.resolved(given);
+        return kernel("toJson", Type.TEXT, value, Literals.text(value.type().code()), casts.zoneFor(value.type()));
+    }
+
+    /** A member of a JSON object. */
+    public Value pair(Value key, Value value) {
+        if (key.kind() == Kind.ARRAY || key.kind().isJson() || key.kind().isTimestamp()) {
+            throw Invalid.unsupported("A key of type " + key.type(), "Cast it to text.");
+        }
+        return kernel("jsonPair", Type.TEXT, casts.to(key, Kind.TEXT), json(value));
+    }
+
+    /** A valid JSON text as json or jsonb. */
+    public static Value typed(Value json, Type type) {
+        return kernel(type.kind() == Kind.JSONB ? "canonicalJson" : "textValue", type, json);
+    }
+
+    private static Value coalesce(List<Value> values) {
+        Value first = values.get(0);
+        if (values.size() == 1 || first.value() != null) {
+            return first;
+        } else if (first.isNull()) {
+            return coalesce(values.subList(1, values.size()));
+        }
+        return BuiltIns.of("COALESCE", first.type(), values.stream().allMatch(Value::isNullable), values);
+    }
+
+    /** The result has the type of the first argument as the comparison takes it. */
+    private Value nullif(List<Value> arguments) {
+        Value given = arguments.get(0);
+        Kind other = arguments.get(1).kind();
+        boolean isKept = (given.kind().isInteger() && other.isInteger())
+                || given.kind().isFloat()
+                || given.kind().isDateOrTimestamp();
+        Value first = isKept
+                ? given
+                : Arithmetic.operands(casts, given, arguments.get(1)).get(0);
+        return BuiltIns.choice(operators.compare("=", given, arguments.get(1)), Literals.of(null, first.type()), first);
+    }
+
+    /** Flink's function is NULL if any argument is, so each NULL is replaced by another argument. */
+    private Value extreme(String function, List<Value> arguments) {
+        List<Value> values = casts.unified(arguments);
+        Type type = values.get(0).type();
+        if (!Operators.isPlain(type.kind()) || type.kind() == Kind.BYTEA) {
+            throw Invalid.unsupported(function + " of " + type, "Use CASE.");
+        }
+        Value any = coalesce(values);
+        return values.size() == 1
+                ? any
+                : BuiltIns.strict(function, type, map(values, value -> coalesce(List.of(value, any))));
+    }
+
+    private Value count(String test, List<Value> arguments) {
+        return arguments.stream()
+                .map(each -> BuiltIns.test(test, casts.resolved(each)).castTo(Type.INT4))
+                .reduce((sum, next) -> BuiltIns.strict("+", Type.INT4, sum, next))
+                .orElseThrow();
+    }
+
+    private Value concat(List<Value> arguments) {
+        return BuiltIns.strict(
+                "CONCAT", Type.TEXT, map(arguments, each -> coalesce(List.of(casts.printed(each), Literals.text("")))));
+    }
+}

@@ -1,0 +1,85 @@
+package io.millrace.planner.postgres.value;
+
+import java.util.Locale;
+
+/** A type without its precision or elements. Numbers, and dates and timestamps, are in the order in which they convert implicitly. */
+public enum Kind {
+    /** Of a string literal or NULL, until its use decides. */
+    UNKNOWN("unknown"),
+    BOOL("boolean"),
+    INT2("smallint"),
+    INT4("integer"),
+    INT8("bigint"),
+    NUMERIC("numeric"),
+    FLOAT4("real"),
+    FLOAT8("double precision"),
+    DATE("date"),
+    TIMESTAMP("timestamp"),
+    TIMESTAMPTZ("timestamptz"),
+    TIME("time"),
+    INTERVAL("interval"),
+    TEXT("text"),
+    BYTEA("bytea"),
+    JSON("json"),
+    JSONB("jsonb"),
+    XML("xml"),
+    UUID("uuid"),
+    ARRAY("array"),
+    STRUCT("struct"),
+    MAP("map"),
+    /** Another type of Flink, which can only be selected. */
+    OTHER("other");
+
+    final String displayName;
+
+    Kind(String displayName) {
+        this.displayName = displayName;
+    }
+
+    /** PostgreSQL's internal name. */
+    String code() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    public boolean isInteger() {
+        return isBetween(INT2, INT8);
+    }
+
+    boolean isExact() {
+        return isBetween(INT2, NUMERIC);
+    }
+
+    public boolean isFloat() {
+        return isBetween(FLOAT4, FLOAT8);
+    }
+
+    public boolean isNumber() {
+        return isBetween(INT2, FLOAT8);
+    }
+
+    public boolean isDateOrTimestamp() {
+        return isBetween(DATE, TIMESTAMPTZ);
+    }
+
+    public boolean isTimestamp() {
+        return isBetween(TIMESTAMP, TIMESTAMPTZ);
+    }
+
+    public boolean isJson() {
+        return isBetween(JSON, JSONB);
+    }
+
+    /** Whether kernels can read, write and print it. */
+    public boolean isScalar() {
+        return isBetween(BOOL, UUID);
+    }
+
+    public boolean convertsTo(Kind other) {
+        boolean isSameFamily = (isNumber() && other.isNumber()) || (isDateOrTimestamp() && other.isDateOrTimestamp());
+        return this == other || this == UNKNOWN || (isSameFamily && compareTo(other) < 0);
+    }
+
+    private boolean isBetween(Kind first, Kind last) {
+        return compareTo(first) >= 0 && compareTo(last) <= 0;
+    }
+}

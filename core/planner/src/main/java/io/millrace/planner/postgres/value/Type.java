@@ -1,0 +1,253 @@
+package io.millrace.planner.postgres.value;
+
+import static io.millrace.optimizer.logical.Lists.zip;
+
+import io.millrace.data.NearestName;
+import io.millrace.planner.postgres.syntax.TypeName;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.flink.table.types.logical.ArrayType;
+import org.apache.flink.table.types.logical.BigIntType;
+import org.apache.flink.table.types.logical.BooleanType;
+import org.apache.flink.table.types.logical.DateType;
+import org.apache.flink.table.types.logical.DecimalType;
+import org.apache.flink.table.types.logical.DoubleType;
+import org.apache.flink.table.types.logical.FloatType;
+import org.apache.flink.table.types.logical.IntType;
+import org.apache.flink.table.types.logical.LocalZonedTimestampType;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.MapType;
+import org.apache.flink.table.types.logical.NullType;
+import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.SmallIntType;
+import org.apache.flink.table.types.logical.TimeType;
+import org.apache.flink.table.types.logical.TimestampType;
+import org.apache.flink.table.types.logical.VarBinaryType;
+import org.apache.flink.table.types.logical.VarCharType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
+import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
+
+/**
+ * A type of PostgreSQL, and the type of Flink that holds it.
+ *
+ * <p>Types that Flink lacks are text. Each has its own maximal length, by which it is recognized in the columns of tables and views; stored
+ * plans contain these lengths.
+ */
+public record Type(Kind kind, LogicalType flink) {
+    public static final int MAX_DIGITS = 38;
+
+    /** The digits after the point of a {@code numeric} whose scale PostgreSQL lets vary. Twenty remain before it, so any bigint fits. */
+    static final int FREE_SCALE = 18;
+
+    /** The comment of each field. */
+    private static final String RECORD_FIELD = "of a record";
+
+    private static final List<Kind> STORED_AS_TEXT =
+            List.of(Kind.TEXT, Kind.JSONB, Kind.JSON, Kind.UUID, Kind.INTERVAL, Kind.XML);
+
+    static final Type UNKNOWN = new Type(Kind.UNKNOWN, new NullType());
+    public static final Type BOOL = of(Kind.BOOL);
+    public static final Type INT4 = of(Kind.INT4);
+    public static final Type INT8 = of(Kind.INT8);
+    public static final Type NUMERIC = of(Kind.NUMERIC);
+    public static final Type FLOAT8 = of(Kind.FLOAT8);
+    public static final Type TEXT = of(Kind.TEXT);
+    static final Type DATE = of(Kind.DATE);
+    public static final Type INTERVAL = of(Kind.INTERVAL);
+
+    /** The scalar type of a name without modifiers. */
+    public static Type of(Kind kind) {
+        return switch (kind) {
+            case BOOL -> new Type(kind, new BooleanType());
+            case INT2 -> new Type(kind, new SmallIntType());
+            case INT4 -> new Type(kind, new IntType());
+            case INT8 -> new Type(kind, new BigIntType());
+            case NUMERIC -> numeric(MAX_DIGITS, FREE_SCALE);
+            case FLOAT4 -> new Type(kind, new FloatType());
+            case FLOAT8 -> new Type(kind, new DoubleType());
+            case DATE -> new Type(kind, new DateType());
+            case TIME -> new Type(kind, new TimeType(3));
+            case TIMESTAMP, TIMESTAMPTZ -> timestamp(kind, 6);
+            case BYTEA -> new Type(kind, new VarBinaryType(VarBinaryType.MAX_LENGTH));
+            case TEXT, JSON, JSONB, XML, UUID, INTERVAL ->
+                new Type(kind, new VarCharType(VarCharType.MAX_LENGTH - STORED_AS_TEXT.indexOf(kind)));
+            default -> throw Invalid.unsupported("This use of the type " + kind.displayName, null);
+        };
+    }
+
+    public static Type numeric(int precision, int scale) {
+        return new Type(Kind.NUMERIC, new DecimalType(precision, scale));
+    }
+
+    /** With as many of the digits before the point as fit. */
+    public static Type withDigits(int whole, int scale) {
+        return numeric(Math.max(1, Math.min(MAX_DIGITS, whole + scale)), scale);
+    }
+
+    public static Type timestamp(Kind kind, int precision) {
+        return new Type(
+                kind, kind == Kind.TIMESTAMP ? new TimestampType(precision) : new LocalZonedTimestampType(precision));
+    }
+
+    public static Type of(LogicalType given) {
+        LogicalType type = LogicalTypeUtils.removeTimeAttributes(given).copy(true);
+        return switch (type.getTypeRoot()) {
+            case BOOLEAN -> BOOL;
+            case TINYINT, SMALLINT -> new Type(Kind.INT2, type);
+            case INTEGER -> INT4;
+            case BIGINT -> INT8;
+            case DECIMAL -> new Type(Kind.NUMERIC, type);
+            case FLOAT -> of(Kind.FLOAT4);
+            case DOUBLE -> FLOAT8;
+            case CHAR, VARCHAR -> {
+                int tag = VarCharType.MAX_LENGTH - LogicalTypeChecks.getLength(type);
+                yield new Type(tag < STORED_AS_TEXT.size() ? STORED_AS_TEXT.get(tag) : Kind.TEXT, type);
+            }
+            case BINARY, VARBINARY -> new Type(Kind.BYTEA, type);
+            case DATE -> DATE;
+            case TIME_WITHOUT_TIME_ZONE -> new Type(Kind.TIME, type);
+            case TIMESTAMP_WITHOUT_TIME_ZONE -> new Type(Kind.TIMESTAMP, type);
+            case TIMESTAMP_WITH_LOCAL_TIME_ZONE -> new Type(Kind.TIMESTAMPTZ, type);
+            case ARRAY -> of(type.getChildren().get(0)).array();
+            case ROW -> new Type(Kind.STRUCT, type);
+            case MAP -> new Type(Kind.MAP, type);
+            default -> new Type(Kind.OTHER, type);
+        };
+    }
+
+    public static Type of(TypeName name) {
+        List<Integer> modifiers = name.modifiers();
+        List<LogicalType> parts =
+                name.parts().stream().map(part -> of(part).flink).toList();
+        switch (name.name()) {
+            case "array" -> {
+                return of(parts.get(0)).array();
+            }
+            case "struct" -> {
+                return of(RowType.of(
+                        parts.toArray(LogicalType[]::new), name.fieldNames().toArray(String[]::new)));
+            }
+            case "map" -> {
+                require(parts.size() == 2, name, "Write map(key_type, value_type).");
+                return of(new MapType(parts.get(0), parts.get(1)));
+            }
+            case "money" -> {
+                require(modifiers.isEmpty(), name, "Write money without a modifier.");
+                return numeric(19, 2);
+            }
+            case "bpchar" -> throw name.at().unsupported("The padded type char(n)", "Use text or varchar(n).");
+            case "serial", "bigserial", "smallserial" ->
+                throw name.at().unsupported("A serial column", "Use integer or bigint.");
+            default -> {}
+        }
+        Kind kind = Stream.of(Kind.values())
+                .filter(each ->
+                        each.isScalar() && each.code().equals(name.name().equals("varchar") ? "text" : name.name()))
+                .findFirst()
+                .orElseThrow(() -> name.at().unsupported("The type '" + name.name() + "'", hintForType(name.name())));
+        return modifiers.isEmpty() ? of(kind) : modified(kind, name);
+    }
+
+    private static String hintForType(String name) {
+        return switch (name) {
+            case "string" -> "Write text.";
+            default ->
+                NearestName.hint(
+                        name,
+                        Stream.of(Kind.values())
+                                .filter(Kind::isScalar)
+                                .map(kind -> kind.displayName)
+                                .toList(),
+                        "The manual lists the types in docs/reference/postgres.md.");
+        };
+    }
+
+    private static Type modified(Kind kind, TypeName name) {
+        int first = name.modifiers().get(0);
+        if (kind == Kind.NUMERIC) {
+            int scale = name.modifiers().size() > 1 ? name.modifiers().get(1) : 0;
+            require(
+                    first >= 1 && first <= MAX_DIGITS && scale <= first,
+                    name,
+                    "The precision is from 1 to 38, and the scale from 0 to the precision.");
+            return numeric(first, scale);
+        } else if (name.name().equals("varchar")) {
+            require(first >= 1, name, "The length is at least 1.");
+            return of(new VarCharType(first));
+        }
+        require(
+                kind.isTimestamp() || (kind == Kind.TIME && first == 3),
+                name,
+                "Write " + kind.displayName + " without a modifier.");
+        return kind == Kind.TIME ? of(kind) : timestamp(kind, Math.min(6, first));
+    }
+
+    private static void require(boolean condition, TypeName name, String hint) {
+        if (!condition) {
+            throw name.at().unsupported("This form of the type " + name.name(), hint);
+        }
+    }
+
+    /** That of a table's row or of {@code ROW(…)}. */
+    public static Type record(List<String> names, List<Type> fields) {
+        return of(
+                new RowType(zip(names, fields, (name, type) -> new RowType.RowField(name, type.flink, RECORD_FIELD))));
+    }
+
+    /** Unlike a struct, a record IS NULL also if all its fields are. */
+    public boolean isRecord() {
+        return flink instanceof RowType row
+                && row.getFields().stream().allMatch(field -> field.getDescription()
+                        .filter(RECORD_FIELD::equals)
+                        .isPresent());
+    }
+
+    public Type array() {
+        return new Type(Kind.ARRAY, new ArrayType(flink));
+    }
+
+    public Type element() {
+        return of(flink.getChildren().get(0));
+    }
+
+    /** Of an exact number, a time or a timestamp. */
+    public int precision() {
+        return LogicalTypeChecks.getPrecision(flink);
+    }
+
+    public int scale() {
+        return LogicalTypeChecks.getScale(flink);
+    }
+
+    /** The digits of an exact number before its point. */
+    public int whole() {
+        return precision() - scale();
+    }
+
+    public boolean convertsTo(Type other) {
+        if (kind == Kind.ARRAY && other.kind == Kind.ARRAY) {
+            return element().convertsTo(other.element());
+        }
+        return kind.convertsTo(other.kind) && (kind.isScalar() || kind == Kind.UNKNOWN || sql().equals(other.sql()));
+    }
+
+    /** As Flink SQL writes it. */
+    public String sql() {
+        return flink.asSerializableString().replace("VARCHAR(" + VarCharType.MAX_LENGTH + ")", "STRING");
+    }
+
+    /** As kernels know it. */
+    public String code() {
+        if (kind == Kind.ARRAY) {
+            return "_" + element().code();
+        } else if (!kind.isScalar()) {
+            throw Invalid.unsupported("This use of the type " + this, "Select its parts.");
+        }
+        return equals(NUMERIC) ? "number" : kind.code();
+    }
+
+    @Override
+    public String toString() {
+        return kind == Kind.ARRAY ? element() + "[]" : kind == Kind.OTHER ? flink.asSummaryString() : kind.displayName;
+    }
+}

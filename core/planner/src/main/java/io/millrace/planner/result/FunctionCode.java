@@ -1,0 +1,56 @@
+package io.millrace.planner.result;
+
+import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.StatementKind;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies the code of the user-defined functions that a script calls.
+ *
+ * @param digests by the class of a function, of its code and all that it uses in the user's jars
+ * @param isAssumed whether the state is from a release that recorded no digests, so that they are those of its first start since
+ */
+public record FunctionCode(Map<String, String> digests, boolean isAssumed) {
+    public FunctionCode {
+        digests = Collections.unmodifiableMap(new TreeMap<>(digests));
+    }
+
+    /** The classes that both have, with different code. */
+    public static List<String> changed(@Nullable FunctionCode one, @Nullable FunctionCode other) {
+        if (one == null || other == null) {
+            return List.of();
+        }
+        return one.digests.entrySet().stream()
+                .filter(each -> !each.getValue().equals(other.digests.getOrDefault(each.getKey(), each.getValue())))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** The classes of the functions that a script calls, including calls that the planner has replaced by their constant results. */
+    public static Set<String> classesCalledBy(Script script, PlannedScript planned) {
+        Set<String> classes = new TreeSet<>(planned.functions().values());
+        CompiledPlanJson.parse(planned.planJson())
+                .nodes()
+                .forEach(node -> classes.addAll(node.findValuesAsText("class")));
+        for (SqlStatement definition : script.statements()) {
+            if (definition.kind() == StatementKind.CREATE_FUNCTION && isNamedElsewhere(definition, script)) {
+                classes.addAll(definition.literalsAfter("AS"));
+            }
+        }
+        return classes;
+    }
+
+    private static boolean isNamedElsewhere(SqlStatement definition, Script script) {
+        return script.statements().stream()
+                .anyMatch(other -> !other.equals(definition)
+                        && definition.definedName().flatMap(other::identifier).isPresent());
+    }
+}

@@ -1,0 +1,3 @@
+/** What planning gives: a plan with its tables, settings and warnings. */
+@org.jspecify.annotations.NullMarked
+package io.millrace.planner.result;

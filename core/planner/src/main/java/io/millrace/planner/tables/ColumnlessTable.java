@@ -1,0 +1,82 @@
+package io.millrace.planner.tables;
+
+import io.millrace.data.MillraceException;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A {@code CREATE TABLE} that has options but no columns, at most a watermark or a key. Its columns may be inferred from its data. */
+public final class ColumnlessTable {
+    private final SqlStatement statement;
+    private final SqlToken name;
+
+    /** The parenthesis before the watermark or key; the name where there is none. */
+    private final SqlToken opening;
+
+    private final Map<String, String> options = new HashMap<>();
+
+    private ColumnlessTable(SqlStatement statement, SqlToken name, SqlToken opening) {
+        this.statement = statement;
+        this.name = name;
+        this.opening = opening;
+    }
+
+    public static Optional<ColumnlessTable> of(SqlStatement statement) {
+        SqlToken name = statement.kind() != StatementKind.CREATE_TABLE
+                ? null
+                : statement.pathAfter("TABLE").map(SqlStatement.Path::last).orElse(null);
+        List<SqlToken> tokens = statement.tokens();
+        if (name == null || tokens.stream().anyMatch(token -> token.isWord("LIKE"))) {
+            return Optional.empty();
+        }
+        int at = tokens.indexOf(name) + 1;
+        boolean hasList = at < tokens.size() && tokens.get(at).isSymbol("(");
+        ColumnlessTable table = new ColumnlessTable(statement, name, hasList ? tokens.get(at) : name);
+        for (int depth = 0; hasList && at + 1 < tokens.size(); at++) {
+            SqlToken token = tokens.get(at);
+            depth += token.isSymbol("(") ? 1 : token.isSymbol(")") ? -1 : 0;
+            SqlToken next = tokens.get(at + 1);
+            boolean startsElement = depth == 1 && (token.equals(table.opening) || token.isSymbol(","));
+            if (startsElement && !next.isWord("WATERMARK") && !next.isWord("PRIMARY")) {
+                return Optional.empty();
+            }
+            hasList = depth > 0;
+        }
+        for (; at + 2 < tokens.size(); at++) {
+            if (tokens.get(at).kind() == SqlToken.Kind.STRING
+                    && tokens.get(at + 1).isSymbol("=")) {
+                table.options.put(tokens.get(at).value(), tokens.get(at + 2).value());
+            }
+        }
+        return Optional.of(table);
+    }
+
+    /**
+     * The definitions of its columns; empty if they cannot be inferred for such a table.
+     *
+     * @throws SqlError at its name, if its data does not tell them
+     */
+    public Optional<String> columns(FileTables tables) {
+        try {
+            return tables.columnsOf(options, statement.file());
+        } catch (MillraceException e) {
+            throw new SqlError(
+                    e.code(), statement.file(), statement.position(name), String.valueOf(e.getMessage()), e.hint(), e);
+        }
+    }
+
+    /** The statement with its columns. Places in messages still refer to the file. */
+    SqlStatement complete(FileTables tables) {
+        String columns = columns(tables).orElse(null);
+        if (columns == null) {
+            return statement;
+        }
+        String added = (opening.equals(name) ? " (" + columns + ")" : columns + ", ").replace('\n', ' ');
+        return statement.withInserted(opening.end(), added);
+    }
+}

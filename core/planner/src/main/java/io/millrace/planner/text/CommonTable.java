@@ -1,0 +1,82 @@
+package io.millrace.planner.text;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * One table of a {@code WITH} clause. All numbers are indexes of tokens.
+ *
+ * @param with the word {@code WITH} of its clause
+ * @param open the parenthesis before its query
+ * @param close the one after it
+ * @param clauseEnd the parenthesis after the query of the clause's last table
+ * @param scopeEnd the first token after the query that the clause belongs to
+ */
+public record CommonTable(
+        int with, boolean isInRecursiveClause, int name, int open, int close, int clauseEnd, int scopeEnd) {
+    /** Those of a statement, each after all that it can read. */
+    public static List<CommonTable> in(List<SqlToken> tokens) {
+        List<CommonTable> tables = new ArrayList<>();
+        for (int with = 0; with + 1 < tokens.size(); with++) {
+            if (tokens.get(with).isWord("WITH")) {
+                addClause(tokens, with, tables);
+            }
+        }
+        tables.sort(Comparator.comparingInt(CommonTable::close));
+        return tables;
+    }
+
+    private static void addClause(List<SqlToken> tokens, int with, List<CommonTable> tables) {
+        boolean isRecursive = tokens.get(with + 1).isWord("RECURSIVE");
+        List<int[]> found = new ArrayList<>();
+        for (int name = with + (isRecursive ? 2 : 1);
+                name + 3 < tokens.size() && tokens.get(name).isIdentifier(); ) {
+            int as = tokens.get(name + 1).isSymbol("(") ? closing(tokens, name + 2) + 1 : name + 1;
+            if (as + 1 >= tokens.size()
+                    || !tokens.get(as).isWord("AS")
+                    || !tokens.get(as + 1).isSymbol("(")) {
+                break;
+            }
+            int close = closing(tokens, as + 2);
+            if (close + 1 >= tokens.size()) {
+                break;
+            }
+            found.add(new int[] {name, as + 1, close});
+            name = tokens.get(close + 1).isSymbol(",") ? close + 2 : tokens.size();
+        }
+        for (int[] table : found) {
+            tables.add(new CommonTable(
+                    with,
+                    isRecursive,
+                    table[0],
+                    table[1],
+                    table[2],
+                    found.get(found.size() - 1)[2],
+                    closing(tokens, with)));
+        }
+    }
+
+    /** The parenthesis that closes the one which is open at a token; the number of tokens if there is none. */
+    public static int closing(List<SqlToken> tokens, int from) {
+        int depth = 0;
+        for (int at = from; at < tokens.size(); at++) {
+            depth += tokens.get(at).isSymbol("(") ? 1 : tokens.get(at).isSymbol(")") ? -1 : 0;
+            if (depth < 0) {
+                return at;
+            }
+        }
+        return tokens.size();
+    }
+
+    /** The names in parentheses after its own; empty if there are none. */
+    public List<SqlToken> columns(List<SqlToken> tokens) {
+        return tokens.subList(name + 1, open - 1).stream()
+                .filter(SqlToken::isIdentifier)
+                .toList();
+    }
+
+    public boolean isVisibleAt(int token) {
+        return close < token && token < scopeEnd;
+    }
+}

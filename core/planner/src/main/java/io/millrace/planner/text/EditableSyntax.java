@@ -1,0 +1,112 @@
+package io.millrace.planner.text;
+
+import io.millrace.planner.text.StatementNames.Mention;
+import io.millrace.planner.text.StatementNames.Name;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Recognizes editable tables: a {@code CREATE TABLE} with a primary key and without options. Such a table is a served table where a
+ * query reads it, and stays a plain template for {@code LIKE}. Loads no class of Flink.
+ */
+public final class EditableSyntax {
+    private static final String OPTIONS = " WITH ('connector' = '" + Definitions.SERVED + "', 'partitions' = '1')";
+
+    private EditableSyntax() {}
+
+    /** Whether a statement creates a table from a list of columns and nothing else but a comment. */
+    public static boolean isPlainTable(SqlStatement statement) {
+        if (statement.kind() != StatementKind.CREATE_TABLE
+                || !statement.tokens().get(1).isWord("TABLE")) {
+            return false;
+        }
+        List<SqlToken> tokens = statement.tokens();
+        int open = 0;
+        while (open < tokens.size() && !tokens.get(open).isSymbol("(")) {
+            if (tokens.get(open).isWord("WITH") || tokens.get(open).isWord("LIKE")) {
+                return false;
+            }
+            open++;
+        }
+        int end = afterParentheses(tokens, open);
+        return open < tokens.size()
+                && (end == tokens.size()
+                        || (end == tokens.size() - 2 && tokens.get(end).isWord("COMMENT")));
+    }
+
+    public static boolean isEditable(SqlStatement statement) {
+        return isPlainTable(statement) && endOfKey(statement.tokens()) > 0;
+    }
+
+    /** Whether a use of a table only copies its definition. */
+    public static boolean isTemplate(Mention use) {
+        return use.statement().kind() == StatementKind.CREATE_TABLE;
+    }
+
+    /** The definitions of editable tables that other statements of a script read or write. */
+    public static Set<SqlStatement> usedIn(List<SqlStatement> script) {
+        Map<Name, SqlStatement> editable = new HashMap<>();
+        Set<SqlStatement> used = new LinkedHashSet<>();
+        for (SqlStatement statement : script) {
+            if (Definitions.leavesDefaultDatabase(statement)) {
+                break;
+            }
+            for (Mention use : editable.isEmpty() ? List.<Mention>of() : StatementNames.used(statement)) {
+                SqlStatement definition = editable.get(use.name());
+                if (definition != null && !isTemplate(use)) {
+                    used.add(definition);
+                }
+            }
+            StatementNames.subject(statement).ifPresent(subject -> {
+                if (isEditable(statement)) {
+                    editable.putIfAbsent(subject.name(), statement);
+                } else {
+                    editable.remove(subject.name());
+                }
+            });
+        }
+        return used;
+    }
+
+    /** An editable table's definition as that of a served table. Its tokens keep their places in the file. */
+    public static SqlStatement asServed(SqlStatement statement) {
+        SqlStatement template = asTemplate(statement);
+        return template.withInserted(template.end(), OPTIONS)
+                .declaring(statement
+                        .plainTable()
+                        .map(table -> table.withOptions(Map.of("connector", Definitions.SERVED, "partitions", "1"))));
+    }
+
+    /** An editable table's definition with the {@code NOT ENFORCED} that Flink requires. */
+    public static SqlStatement asTemplate(SqlStatement statement) {
+        List<SqlToken> tokens = statement.tokens();
+        int end = endOfKey(tokens);
+        boolean hasMode = tokens.subList(end, Math.min(end + 2, tokens.size())).stream()
+                .anyMatch(token -> token.isWord("ENFORCED"));
+        return hasMode ? statement : statement.withInserted(tokens.get(end - 1).end(), " NOT ENFORCED");
+    }
+
+    /** The index of the token after {@code PRIMARY KEY} and its columns; -1 if there is no key. */
+    private static int endOfKey(List<SqlToken> tokens) {
+        for (int i = 0; i + 2 < tokens.size(); i++) {
+            if (tokens.get(i).isWord("PRIMARY") && tokens.get(i + 1).isWord("KEY")) {
+                return tokens.get(i + 2).isSymbol("(") ? afterParentheses(tokens, i + 2) : i + 2;
+            }
+        }
+        return -1;
+    }
+
+    private static int afterParentheses(List<SqlToken> tokens, int open) {
+        int depth = 0;
+        for (int i = open; i < tokens.size(); i++) {
+            depth += tokens.get(i).isSymbol("(") ? 1 : tokens.get(i).isSymbol(")") ? -1 : 0;
+            if (depth == 0) {
+                return i + 1;
+            }
+        }
+        return tokens.size();
+    }
+}

@@ -1,0 +1,109 @@
+package io.millrace.planner.text;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Finds the place of an expression in SQL that a message gives as text. Plans do not say where their expressions come from,
+ * and put brackets, table names and casts elsewhere than people do, so only what is left without them is compared.
+ */
+public final class ExpressionPlaces {
+    private final List<SqlFile> files;
+
+    public ExpressionPlaces(List<SqlFile> files) {
+        this.files = List.copyOf(files);
+    }
+
+    /** Where the expression stands; empty if nowhere in these words, or in several places. */
+    public Optional<SqlPosition> find(String expression) {
+        List<SqlToken> wanted = tokens(expression);
+        Optional<SqlPosition> found = find(essential(wanted));
+        return found.isPresent() ? found : find(essential(withoutCasts(wanted)));
+    }
+
+    private Optional<SqlPosition> find(List<SqlToken> wanted) {
+        if (wanted.size() < 2) {
+            return Optional.empty(); // a word alone stands everywhere
+        }
+        List<SqlPosition> found = new ArrayList<>();
+        for (SqlFile file : files) {
+            List<SqlToken> text = essential(tokens(file.text()));
+            for (int at = 0; at + wanted.size() <= text.size(); at++) {
+                if (matches(text, at, wanted)) {
+                    SqlToken last = text.get(at + wanted.size() - 1);
+                    found.add(SourceText.positionInFile(file, text.get(at).start(), last.end()));
+                }
+            }
+        }
+        return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
+    }
+
+    private static boolean matches(List<SqlToken> text, int at, List<SqlToken> wanted) {
+        for (int i = 0; i < wanted.size(); i++) {
+            if (!word(text.get(at + i)).equals(word(wanted.get(i)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static String word(SqlToken token) {
+        return token.kind() == SqlToken.Kind.STRING
+                ? token.text()
+                : token.value().toLowerCase(Locale.ROOT);
+    }
+
+    private static List<SqlToken> tokens(String text) {
+        try {
+            return SqlLexer.tokens(text);
+        } catch (SqlLexer.UnclosedException e) {
+            return List.of();
+        }
+    }
+
+    /** Without brackets, and without the table in {@code table.column}. */
+    private static List<SqlToken> essential(List<SqlToken> tokens) {
+        List<SqlToken> essential = new ArrayList<>();
+        for (SqlToken token : tokens) {
+            int last = essential.size() - 1;
+            if (token.isIdentifier()
+                    && last > 0
+                    && essential.get(last).isSymbol(".")
+                    && essential.get(last - 1).isIdentifier()) {
+                essential.subList(last - 1, last + 1).clear();
+            }
+            if (!token.isSymbol("(") && !token.isSymbol(")")) {
+                essential.add(token);
+            }
+        }
+        return essential;
+    }
+
+    /** The planner adds casts where types differ: {@code CAST(x AS type)} is {@code (x)}. */
+    private static List<SqlToken> withoutCasts(List<SqlToken> tokens) {
+        List<SqlToken> others = new ArrayList<>();
+        for (int i = 0; i < tokens.size(); i++) {
+            if (tokens.get(i).isWord("AS")) {
+                i = endOfType(tokens, i);
+            }
+            if (!tokens.get(i).isWord("CAST")) {
+                others.add(tokens.get(i));
+            }
+        }
+        return others;
+    }
+
+    /** The bracket that closes a cast, whose type may have brackets of its own. */
+    private static int endOfType(List<SqlToken> tokens, int from) {
+        int open = 0;
+        for (int i = from; i < tokens.size(); i++) {
+            open += tokens.get(i).isSymbol("(") ? 1 : 0;
+            if (tokens.get(i).isSymbol(")") && open-- == 0) {
+                return i;
+            }
+        }
+        return tokens.size() - 1;
+    }
+}

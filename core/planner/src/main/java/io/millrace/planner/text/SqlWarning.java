@@ -1,0 +1,49 @@
+package io.millrace.planner.text;
+
+import java.util.List;
+
+/**
+ * Something in a script that runs, but probably not as its author expects.
+ *
+ * @param message what is surprising, without a full stop
+ * @param hint what to do about it, in whole sentences
+ */
+public record SqlWarning(Kind kind, SqlPosition position, String message, String hint) {
+
+    /** What a warning is about. */
+    public enum Kind {
+        /** A maintained table uses the clock in a way that is evaluated once for each row, and not again as time passes. */
+        CLOCK,
+        /** {@code AVG} or a variance over integers, which truncates. */
+        INTEGER_AVERAGE,
+        /** {@code DECIMAL} alone, which has no fraction. */
+        DECIMAL_WITHOUT_SCALE,
+        /** {@code YYYY} or {@code DD} where the year or the day of the month is meant. */
+        DATE_PATTERN,
+        /** A column of a served table that readers do not see, because its name starts with {@code $}. */
+        HIDDEN_COLUMN,
+        /** A changelog whose repeated events count twice although it has a key. */
+        REPEATED_EVENTS,
+        /** A clause that has no effect where it stands. */
+        IGNORED_CLAUSE,
+        /** State that grows with the input and has no time to live. */
+        UNBOUNDED_STATE;
+
+        /** Whether it is about the rows that a query gives, and so is printed whenever a pipeline starts. */
+        public boolean concernsResults() {
+            return this != UNBOUNDED_STATE;
+        }
+    }
+
+    /** The warnings that are printed when a pipeline starts. */
+    public static List<SqlWarning> aboutResults(List<SqlWarning> warnings) {
+        return warnings.stream()
+                .filter(warning -> warning.kind().concernsResults())
+                .toList();
+    }
+
+    /** One line: {@code file:line:column: warning: message. Hint.} */
+    public String render() {
+        return position + ": warning: " + message + ". " + hint;
+    }
+}

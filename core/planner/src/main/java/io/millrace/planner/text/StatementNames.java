@@ -1,0 +1,298 @@
+package io.millrace.planner.text;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The catalog objects that a statement defines, writes and uses, found on its tokens without loading Flink's planner.
+ *
+ * <p>A word counts only in a place where SQL expects such an object, so a column or alias that shares a table's name is not a use of
+ * that table. Names outside the default catalog and database are left to Flink.
+ */
+public final class StatementNames {
+    private static final List<String> DEFAULT_PATH = List.of("default_catalog", "default_database");
+    private static final Set<List<String>> PUBLIC = Set.of(List.of("public"), List.of("millrace", "public"));
+    private static final Set<String> ENDS_FROM =
+            Set.of("WHERE", "GROUP", "HAVING", "WINDOW", "QUALIFY", "ORDER", "LIMIT", "UNION", "INTERSECT", "EXCEPT");
+    private static final Set<String> NOT_A_RELATION = Set.of("SELECT", "WITH", "VALUES", "TABLE", "LATERAL");
+
+    /** Tables and views share one namespace. */
+    public enum Kind {
+        RELATION,
+        FUNCTION,
+        MODEL
+    }
+
+    /** @param text the last part of the name; in lower case for a function, since Flink ignores case there */
+    public record Name(Kind kind, String text) {
+        public static Name of(Kind kind, String written) {
+            return new Name(kind, kind == Kind.FUNCTION ? written.toLowerCase(Locale.ROOT) : written);
+        }
+    }
+
+    /** A name at its place in a statement. */
+    public record Mention(Name name, SqlStatement statement, SqlPosition position) {
+        public SqlError error(String reason, @Nullable String hint) {
+            return SqlError.at(statement.file(), position, reason, hint);
+        }
+    }
+
+    /** What is known inside one pair of parentheses. */
+    private static final class Scope {
+        final Set<String> commonTables = new HashSet<>();
+        /** The common table expression whose query this is; unless it is recursive, it becomes visible when the scope ends. */
+        @Nullable
+        String defines;
+
+        boolean hasSelect;
+        boolean inFrom;
+        boolean inWith;
+        boolean isRecursive;
+
+        @Nullable
+        String nextCommonTable;
+    }
+
+    private final SqlStatement statement;
+    private final List<SqlToken> tokens;
+    private final Deque<Scope> scopes = new ArrayDeque<>(List.of(new Scope()));
+    private final List<Mention> uses = new ArrayList<>();
+
+    private StatementNames(SqlStatement statement) {
+        this.statement = statement;
+        this.tokens = statement.tokens();
+    }
+
+    /** The table, view, function or model that a CREATE, ALTER or DROP statement is about. */
+    public static Optional<Mention> subject(SqlStatement statement) {
+        List<SqlToken> tokens = statement.tokens();
+        boolean isDefinition = Set.of("CREATE", "ALTER", "DROP").contains(upper(tokens.get(0)))
+                && statement.members().isEmpty();
+        for (int i = 1; isDefinition && i < Math.min(tokens.size(), 6); i++) {
+            String word = upper(tokens.get(i));
+            Kind kind =
+                    switch (word) {
+                        case "TABLE", "VIEW" -> Kind.RELATION;
+                        case "FUNCTION" -> Kind.FUNCTION;
+                        case "MODEL" -> Kind.MODEL;
+                        default -> null;
+                    };
+            if (kind != null) {
+                return statement.pathAfter(word).flatMap(path -> mention(statement, kind, path.names(), path.last()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The tables that a statement fills. */
+    public static List<Mention> written(SqlStatement statement) {
+        return switch (statement.kind()) {
+            case CREATE_TABLE_AS -> subject(statement).stream().toList();
+            case INSERT ->
+                statement.pathAfter(statement.hasLeading("OVERWRITE") ? "OVERWRITE" : "INTO").stream()
+                        .flatMap(path -> mention(statement, Kind.RELATION, path.names(), path.last()).stream())
+                        .toList();
+            default ->
+                statement.members().stream()
+                        .flatMap(member -> written(member).stream())
+                        .toList();
+        };
+    }
+
+    /** Everything that has to exist before a statement can be planned, including the target of an INSERT. */
+    public static List<Mention> used(SqlStatement statement) {
+        if (!statement.members().isEmpty()) {
+            return statement.members().stream()
+                    .flatMap(member -> used(member).stream())
+                    .toList();
+        }
+        List<Mention> uses = new StatementNames(statement).scan();
+        subject(statement).ifPresent(own -> uses.removeIf(use -> use.position().equals(own.position())));
+        return uses;
+    }
+
+    /** The value of a {@code 'key' = 'value'} option. */
+    public static Optional<String> option(SqlStatement statement, String key) {
+        return statement.optionValue(key).map(SqlToken::value);
+    }
+
+    private List<Mention> scan() {
+        boolean expectsRelation = false;
+        for (int at = 0; at < tokens.size(); at++) {
+            SqlToken token = tokens.get(at);
+            if (token.isSymbol("/*+")) {
+                while (at < tokens.size() && !isSymbol(at, "*/")) {
+                    at++;
+                }
+            } else if (token.isSymbol("(")) {
+                open(at, expectsRelation);
+            } else if (token.isSymbol(")")) {
+                close();
+                expectsRelation = false;
+            } else if (token.isIdentifier()) {
+                boolean isRelation = expectsRelation && !NOT_A_RELATION.contains(upper(token));
+                at = isRelation ? relationOrCall(at) : word(at);
+                expectsRelation = !isRelation && precedesRelation(at);
+            } else {
+                expectsRelation = token.isSymbol(",") && scope().inFrom;
+            }
+        }
+        return uses;
+    }
+
+    private Scope scope() {
+        return scopes.getFirst();
+    }
+
+    private void open(int at, boolean expectsRelation) {
+        Scope inner = new Scope();
+        inner.inFrom = expectsRelation; // a join in parentheses, unless a query begins
+        if (scope().inWith && (is(at - 1, "AS") || is(at - 1, "MATERIALIZED"))) {
+            inner.defines = scope().nextCommonTable;
+            if (scope().isRecursive && inner.defines != null) {
+                scope().commonTables.add(inner.defines);
+            }
+        }
+        scopes.push(inner);
+    }
+
+    private void close() {
+        if (scopes.size() > 1) {
+            String defined = scopes.pop().defines;
+            if (defined != null) {
+                scope().commonTables.add(defined);
+            }
+        }
+    }
+
+    /** Takes a word that is not in a relation's place; returns the index of the last token that belongs to it. */
+    private int word(int at) {
+        Scope scope = scope();
+        String word = upper(tokens.get(at));
+        if (word.equals("WITH") && is(at + 1, "RECURSIVE")) {
+            scope.inWith = true;
+            scope.isRecursive = true;
+            scope.inFrom = false;
+            return at + 1;
+        } else if (scope.inWith && (is(at - 1, "WITH") || is(at - 1, "RECURSIVE") || isSymbol(at - 1, ","))) {
+            scope.nextCommonTable = tokens.get(at).value();
+        } else if (word.equals("WITH")) {
+            // Also found in TIMESTAMP WITH LOCAL TIME ZONE, in WITH ORDINALITY after a call, and before options.
+            scope.inWith = !isSymbol(at + 1, "(")
+                    && !(scope.inFrom && isSymbol(at - 1, ")"))
+                    && (is(at + 2, "AS") || isSymbol(at + 2, "("));
+            scope.inFrom &= !scope.inWith;
+        } else if (word.equals("SELECT") || word.equals("VALUES") || ENDS_FROM.contains(word)) {
+            scope.hasSelect |= word.equals("SELECT");
+            scope.inFrom = false;
+            scope.inWith = false;
+        } else if (word.equals("MODEL")
+                && (isSymbol(endOfPath(at + 1) + 1, ",") || isSymbol(endOfPath(at + 1) + 1, ")"))
+                && tokens.get(at + 1).isIdentifier()) {
+            return add(Kind.MODEL, at + 1);
+        } else if (isSymbol(endOfPath(at) + 1, "(") && !word.equals("FROM") && !precedesRelation(at)) {
+            return add(Kind.FUNCTION, at);
+        }
+        return at;
+    }
+
+    private boolean precedesRelation(int at) {
+        Scope scope = scope();
+        switch (upper(tokens.get(at))) {
+            case "FROM" -> {
+                // Not in EXTRACT(x FROM t), which has no SELECT, nor in IS DISTINCT FROM.
+                boolean isClause = scope.hasSelect && !is(at - 1, "DISTINCT");
+                scope.inFrom |= isClause;
+                return isClause;
+            }
+            case "JOIN", "TABLE" -> {
+                return true;
+            }
+            case "INTO", "OVERWRITE" -> {
+                return is(at - 1, "INSERT");
+            }
+            case "LIKE" -> {
+                return statement.kind() == StatementKind.CREATE_TABLE && scopes.size() == 1;
+            }
+            default -> {
+                return false;
+            }
+        }
+    }
+
+    private int relationOrCall(int at) {
+        boolean hasColumnList = is(at - 1, "INTO") || is(at - 1, "OVERWRITE") || is(at - 1, "LIKE");
+        if (isSymbol(endOfPath(at) + 1, "(") && !hasColumnList) {
+            if (statement.dialect() == SqlDialect.POSTGRES && takesRelation(at)) {
+                var unused = relationOrCall(at + 2);
+            }
+            return add(Kind.FUNCTION, at);
+        }
+        String name = tokens.get(at).value();
+        boolean isCommonTable = scopes.stream().anyMatch(scope -> scope.commonTables.contains(name));
+        return isCommonTable && endOfPath(at) == at ? at : add(Kind.RELATION, at);
+    }
+
+    /** Whether the first argument of a call in PostgreSQL's dialect names a table, without the word TABLE. */
+    private boolean takesRelation(int call) {
+        if (call + 2 >= tokens.size() || !tokens.get(call + 2).isIdentifier() || is(call + 2, "TABLE")) {
+            return false;
+        }
+        int next = endOfPath(call + 2) + 1;
+        return switch (upper(tokens.get(call))) {
+            case "TUMBLE", "HOP" -> true;
+            case "CUMULATE", "SESSION" ->
+                is(next, "PARTITION") || (isSymbol(next, ",") && isSymbol(endOfPath(next + 1) + 1, ","));
+            case "ML_PREDICT" -> is(next + 1, "MODEL");
+            default -> false;
+        };
+    }
+
+    private int add(Kind kind, int first) {
+        int last = endOfPath(first);
+        List<String> path = new ArrayList<>();
+        for (int at = first; at <= last; at += 2) {
+            path.add(tokens.get(at).value());
+        }
+        mention(statement, kind, path, tokens.get(last)).ifPresent(uses::add);
+        return last;
+    }
+
+    private int endOfPath(int first) {
+        int at = first;
+        while (isSymbol(at + 1, ".")
+                && at + 2 < tokens.size()
+                && tokens.get(at + 2).isIdentifier()) {
+            at += 2;
+        }
+        return at;
+    }
+
+    private static Optional<Mention> mention(SqlStatement statement, Kind kind, List<String> path, SqlToken last) {
+        List<String> prefix = path.subList(0, path.size() - 1);
+        boolean isPublic = statement.dialect() == SqlDialect.POSTGRES && PUBLIC.contains(prefix);
+        if (!isPublic && (prefix.size() > 2 || !prefix.equals(DEFAULT_PATH.subList(2 - prefix.size(), 2)))) {
+            return Optional.empty();
+        }
+        return Optional.of(new Mention(Name.of(kind, last.value()), statement, statement.position(last)));
+    }
+
+    private boolean is(int at, String word) {
+        return at >= 0 && at < tokens.size() && tokens.get(at).isWord(word);
+    }
+
+    private boolean isSymbol(int at, String symbol) {
+        return at >= 0 && at < tokens.size() && tokens.get(at).isSymbol(symbol);
+    }
+
+    private static String upper(SqlToken token) {
+        return token.text().toUpperCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,3 @@
+/** Files, statements and tokens in either dialect, and the names that they define and use. */
+@org.jspecify.annotations.NullMarked
+package io.millrace.planner.text;
