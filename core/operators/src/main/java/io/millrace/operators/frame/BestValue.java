@@ -1,7 +1,6 @@
 package io.millrace.operators.frame;
 
 import io.millrace.operators.SlotArrays;
-import io.trino.tpcds.Results;
 
 /**
  * {@code MIN}, {@code MAX}, {@code FIRST_VALUE} and {@code LAST_VALUE}: the value of one row of the frame, among those that are not NULL.

@@ -10,7 +10,6 @@ import io.millrace.operators.aggregate.AggregateCalls;
 import io.millrace.operators.aggregate.AggregateState;
 import io.millrace.operators.aggregate.Overflows;
 import io.millrace.operators.aggregate.RunningResults;
-import io.trino.tpcds.Results;
 import java.util.Arrays;
 import java.util.List;
 import org.apache.flink.table.types.logical.LogicalType;

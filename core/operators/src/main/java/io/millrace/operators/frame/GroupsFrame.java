@@ -1,7 +1,6 @@
 package io.millrace.operators.frame;
 
 import io.millrace.operators.SortOrder;
-import io.millrace.sql.table.Rows;
 
 /** A {@code GROUPS} frame. Its offsets count groups of peers, and are those of {@link Frame.Rows} otherwise. */
 record GroupsFrame(long lower, long upper, SortOrder order) implements Frame {

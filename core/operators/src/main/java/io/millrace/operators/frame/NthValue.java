@@ -1,7 +1,6 @@
 package io.millrace.operators.frame;
 
 import io.millrace.data.Column;
-import io.trino.tpcds.Results;
 
 /** {@code NTH_VALUE}: the value of a row of the frame, counted from 1; NULL if the frame is shorter. */
 final class NthValue extends WindowFunction {

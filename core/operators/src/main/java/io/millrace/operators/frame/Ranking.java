@@ -6,7 +6,6 @@ import io.millrace.data.IntColumn;
 import io.millrace.data.LongColumn;
 import io.millrace.data.PhysicalType;
 import io.millrace.operators.SortOrder;
-import io.trino.tpcds.Results;
 import java.util.Arrays;
 import org.apache.flink.table.types.logical.LogicalType;
 

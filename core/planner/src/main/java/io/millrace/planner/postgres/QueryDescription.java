@@ -26,7 +26,6 @@ import java.util.function.Function;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
-import org.apache.iceberg.Table;
 
 /**
  * The names and types that a query would have as a view, for the SQL port. Types are written as in Flink SQL. It does not load Flink's planner.
