@@ -82,7 +82,7 @@ final class ExactDoubleSumAccumulators extends SumAccumulators {
 
     @Override
     void addRemainder(int slot, ExactSum remainder) {
-        ExactSum rest = exact(slot).plus(remainder);
+        ExactSum rest = exactSum(slot).plus(remainder);
         highs[slot] = finiteOrZero(rest.toDouble());
         rest = rest.plus(ExactSum.of(-highs[slot]));
         lows[slot] = finiteOrZero(rest.toDouble());
@@ -93,12 +93,12 @@ final class ExactDoubleSumAccumulators extends SumAccumulators {
         return Double.isFinite(value) ? value : 0;
     }
 
-    private ExactSum exact(int slot) {
+    private ExactSum exactSum(int slot) {
         return excess(slot).plus(ExactSum.of(highs[slot])).plus(ExactSum.of(lows[slot]));
     }
 
     private double rounded(int slot) {
-        return hasExcess(slot) ? exact(slot).toDouble() : highs[slot] + lows[slot];
+        return hasExcess(slot) ? exactSum(slot).toDouble() : highs[slot] + lows[slot];
     }
 
     @Override
@@ -138,7 +138,7 @@ final class ExactDoubleSumAccumulators extends SumAccumulators {
     ExactSum remainder(int slot) {
         double value = columnValue(slot);
         if (hasExcess(slot) || value != highs[slot] + lows[slot]) {
-            return exact(slot).plus(ExactSum.of(-value));
+            return exactSum(slot).plus(ExactSum.of(-value));
         }
         double error = roundingError(highs[slot], lows[slot], value);
         return error == 0 ? ExactSum.ZERO : ExactSum.of(error);
