@@ -151,6 +151,7 @@ class SharedMechanismsTest {
                         "FlinkPlan", // replaces Flink's own kafka and filesystem factories
                         "KafkaScan", // wraps Flink's Kafka factories
                         "MovedTables", // identifies a served table by its topic
+                        "StoredSink", // compares two tables, whatever their connector
                         "TableStatement"); // prints a CREATE TABLE for a topic
     }
 

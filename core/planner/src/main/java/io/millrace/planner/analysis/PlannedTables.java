@@ -3,6 +3,7 @@ package io.millrace.planner.analysis;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.tables.ServedCatalog;
 import java.util.ArrayList;
@@ -18,6 +19,8 @@ import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.ResolvedCatalogBaseTable;
 import org.apache.flink.table.catalog.ResolvedSchema;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -125,8 +128,12 @@ public final class PlannedTables {
             kind = PlannedTable.Kind.METADATA;
             expression = metadata.getMetadataKey().orElse(null);
         }
-        String type = LogicalTypeUtils.removeTimeAttributes(column.getDataType().getLogicalType())
-                .asSummaryString();
+        LogicalType regular =
+                LogicalTypeUtils.removeTimeAttributes(column.getDataType().getLogicalType());
+        // The summary leaves out the comments by which readers know a record.
+        String type = LogicalTypeChecks.hasNested(regular, Type::isRecord)
+                ? regular.asSerializableString()
+                : regular.asSummaryString();
         return new PlannedTable.Column(column.getName(), type, kind, expression);
     }
 }

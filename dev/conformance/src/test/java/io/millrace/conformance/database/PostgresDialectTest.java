@@ -123,7 +123,7 @@ class PostgresDialectTest {
         assertThat(
                         columns(
                                 query(
-                                        "SELECT n, doc, doc::json AS j, md5('')::uuid AS u, ts, at, (r).b[1], twice, id / 2.0 AS half FROM t")))
+                                        "SELECT n, doc, doc::json AS j, md5('')::uuid AS u, ts, at, (r).b[1], twice, id / 2.0 AS half, ROW(id) FROM t")))
                 .containsExactly(
                         "n DECIMAL(38, 18)",
                         "doc VARCHAR(2147483646)",
@@ -133,7 +133,8 @@ class PostgresDialectTest {
                         "at TIMESTAMP_LTZ(6)",
                         "b STRING",
                         "twice INT",
-                        "half DECIMAL(38, 18)");
+                        "half DECIMAL(38, 18)",
+                        "row ROW<`f1` INT 'of a record'>");
     }
 
     @ParameterizedTest

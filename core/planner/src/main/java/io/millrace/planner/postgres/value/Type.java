@@ -196,7 +196,12 @@ public record Type(Kind kind, LogicalType flink) {
 
     /** Unlike a struct, a record IS NULL also if all its fields are. */
     public boolean isRecord() {
-        return flink instanceof RowType row
+        return isRecord(flink);
+    }
+
+    public static boolean isRecord(LogicalType type) {
+        return type instanceof RowType row
+                && row.getFieldCount() > 0
                 && row.getFields().stream().allMatch(field -> field.getDescription()
                         .filter(RECORD_FIELD::equals)
                         .isPresent());
