@@ -19,7 +19,7 @@ public interface Rewrites {
                 ((TableEnvironmentImpl) environment).getPlanner().getClass().getClassLoader());
     }
 
-    /** Corrects the types that the validator derives. Call it once for each environment. */
+    /** Corrects the types that the validator derives and the tree that the converter builds. Call it once for each environment. */
     void prepareValidator(Planner planner);
 
     /** The text that Flink would store for a view, with every name qualified; empty if the query is invalid. It makes no relational tree. */

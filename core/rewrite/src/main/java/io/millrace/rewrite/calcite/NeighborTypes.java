@@ -11,8 +11,6 @@ import org.apache.calcite.sql.SqlOperatorTable;
 import org.apache.calcite.sql.SqlSyntax;
 import org.apache.calcite.sql.fun.SqlLeadLagAggFunction;
 import org.apache.calcite.sql.validate.SqlNameMatcher;
-import org.apache.flink.table.planner.calcite.CalciteConfigBuilder;
-import org.apache.flink.table.planner.delegation.PlannerBase;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,17 +23,8 @@ final class NeighborTypes implements SqlOperatorTable {
 
     private final SqlOperatorTable flinks;
 
-    private NeighborTypes(SqlOperatorTable flinks) {
+    NeighborTypes(SqlOperatorTable flinks) {
         this.flinks = flinks;
-    }
-
-    static void install(PlannerBase planner) {
-        SqlOperatorTable operators = new NeighborTypes(
-                planner.plannerContext().createFrameworkConfig().getOperatorTable());
-        planner.getTableConfig()
-                .setPlannerConfig(new CalciteConfigBuilder()
-                        .replaceSqlOperatorTable(operators)
-                        .build());
     }
 
     @Override

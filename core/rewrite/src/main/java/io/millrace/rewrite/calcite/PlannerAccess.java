@@ -7,12 +7,15 @@ import io.millrace.rewrite.PlanBuilder;
 import io.millrace.rewrite.Rewrites;
 import java.util.List;
 import java.util.Optional;
+import org.apache.calcite.sql2rel.SqlToRelConverter;
+import org.apache.calcite.tools.FrameworkConfig;
 import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.delegation.Planner;
 import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.operations.QueryOperation;
+import org.apache.flink.table.planner.calcite.CalciteConfigBuilder;
 import org.apache.flink.table.planner.delegation.PlannerBase;
 import org.apache.flink.table.planner.operations.PlannerQueryOperation;
 
@@ -24,7 +27,17 @@ public final class PlannerAccess implements Rewrites {
 
     @Override
     public void prepareValidator(Planner planner) {
-        NeighborTypes.install((PlannerBase) planner);
+        PlannerBase base = (PlannerBase) planner;
+        FrameworkConfig defaults = base.plannerContext().createFrameworkConfig();
+        // The converter would drop a DISTINCT or GROUP BY on columns that Flink's metadata calls unique. That metadata
+        // is wrong for grouping sets, so the decision is left to our own key derivation.
+        SqlToRelConverter.Config converter = defaults.getSqlToRelConverterConfig()
+                .addRelBuilderConfigTransform(builder -> builder.withAggregateUnique(true));
+        base.getTableConfig()
+                .setPlannerConfig(new CalciteConfigBuilder()
+                        .replaceSqlOperatorTable(new NeighborTypes(defaults.getOperatorTable()))
+                        .replaceSqlToRelConverterConfig(converter)
+                        .build());
     }
 
     @Override
