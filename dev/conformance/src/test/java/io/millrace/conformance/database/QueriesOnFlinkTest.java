@@ -42,7 +42,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Our plans on Flink's operators give the rows of a database. Random queries take {@code -Doracle.seeds=N} and {@code -Doracle.from=M}. */
-@Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QueriesOnFlinkTest {
     /** With these, Flink's result depends on the order in which its sources are read. */
@@ -92,6 +91,7 @@ class QueriesOnFlinkTest {
         database.close();
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -107,6 +107,7 @@ class QueriesOnFlinkTest {
         assertThat(run(plan(ours, sql))).isEqualTo(database.query(sql));
     }
 
+    @Tag("slow")
     @Test
     void miniBatchesKeepTheRows() throws Exception {
         SqlSession session = DatabaseJudge.newSession(InputTables.ALL);
@@ -119,6 +120,7 @@ class QueriesOnFlinkTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aViewWithoutAKeyNumbersItsEqualRows() throws Exception {
         String sql = "SELECT g, n FROM lines";
@@ -156,6 +158,7 @@ class QueriesOnFlinkTest {
     }
 
     /** A sample; all with {@code -Dpostgres.every=1}. */
+    @Tag("slow")
     @Test
     void viewsInPostgresDialectHaveTheNativeRows() throws Exception {
         List<TableData> data = PostgresTables.data(1);
