@@ -31,7 +31,7 @@ public final class PlanCorrections {
      * @param fresh this planner's plan of the same SQL
      */
     public static List<String> between(PlannedScript stored, PlannedScript fresh) {
-        if (stored.revision().number() >= PlannerRevision.CURRENT
+        if (stored.revision().number() >= PlannerRevision.CORRECTED
                 || (stored.planJson().equals(fresh.planJson())
                         && stored.configuration().equals(fresh.configuration()))) {
             return List.of();

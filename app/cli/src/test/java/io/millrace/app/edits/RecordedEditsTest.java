@@ -2,6 +2,7 @@ package io.millrace.app.edits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.app.edits.EditRecorder.Edit;
 import io.millrace.app.edits.EditRecorder.Sample;
 import io.millrace.app.pipeline.InputDeclarations;
@@ -214,5 +215,31 @@ class RecordedEditsTest {
                 new SourceRenaming("millrace.served.items", "millrace.served.goods", Map.of("id", "code"));
         assertThat(runtime.map(old, renamed, List.of(copy)).isExact(table -> false))
                 .isTrue();
+    }
+
+    @Test
+    void anEarlierJoinOrderOfOurOptimizerSurvivesEdits() throws Exception {
+        String tables = Files.readString(Path.of("../../dev/upgrade-sample/edits/tables.sql"));
+        String view =
+                "CREATE MATERIALIZED VIEW v AS SELECT i.g, COUNT(*) AS c FROM notes AS o JOIN items AS i ON i.id = o.id"
+                        + " JOIN accounts AS a ON a.id = i.n WHERE a.n > 0 GROUP BY i.g";
+        PlannedScript current = plan(tables + view);
+        ObjectNode stored = Json.mapper().valueToTree(current);
+        stored.put(
+                "planJson",
+                plan(tables + "SET 'table.optimizer.join-reorder-enabled' = 'false';" + view)
+                        .planJson());
+        stored.withObjectProperty("revision").put("number", 3);
+        PlannedScript old = Json.mapper().treeToValue(stored, PlannedScript.class);
+        assertThat(Retention.of(runtime, old, current)).as("the orders differ").isLessThan(Retention.FILLED);
+
+        for (String sql : List.of(
+                EditRecorder.withOtherOptions(tables + view),
+                tables + view.replace("AS c", "AS c, COUNT(*) + 1 AS d"))) {
+            PlannedScript fresh = plan(sql);
+            PlannedScript next = runtime.grafts().after(old, fresh);
+            assertThat(Retention.of(runtime, old, next)).isGreaterThanOrEqualTo(Retention.FILLED);
+            checkRows(old, next, fresh);
+        }
     }
 }

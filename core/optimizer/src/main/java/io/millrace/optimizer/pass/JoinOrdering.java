@@ -6,24 +6,31 @@ import static io.millrace.optimizer.logical.Scalars.TRUE;
 import static io.millrace.optimizer.logical.Scalars.and;
 import static io.millrace.optimizer.logical.Scalars.conjuncts;
 import static io.millrace.optimizer.logical.Scalars.readsOnly;
+import static io.millrace.optimizer.logical.Scalars.references;
 
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.Effects;
 import io.millrace.optimizer.logical.Equality;
+import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.JoinNode;
+import io.millrace.optimizer.logical.Keys;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
+import io.millrace.optimizer.logical.ProjectNode;
+import io.millrace.optimizer.logical.UpsertNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.spec.JoinType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.flink.table.api.config.OptimizerConfigOptions;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 
 /**
  * Avoids cross products among inner joins. There are no statistics, so tables are joined in the order of the query, except that one without an
- * equality to those before it waits until it has one.
+ * equality to those before it waits until it has one. Joins that only remove rows come early.
  */
 public final class JoinOrdering {
     private final boolean isEnabled;
@@ -45,13 +52,15 @@ public final class JoinOrdering {
         List<Expression> conditions = new ArrayList<>();
         LogicalNode written = collect(node, tables, conditions);
         if (crossProducts(written) == 0) {
-            return written;
+            return filtersFirst(written);
         }
         LogicalNode reordered = connected(tables, conditions);
         while (!tables.isEmpty()) {
             reordered = join(reordered, connected(tables, conditions), conditions);
         }
-        return crossProducts(reordered) < crossProducts(written) ? reordered.filter(and(conditions)) : written;
+        return crossProducts(reordered) < crossProducts(written)
+                ? filtersFirst(reordered).filter(and(conditions))
+                : filtersFirst(written);
     }
 
     /** A semi join on equalities only removes rows, so it comes before the inner joins that it does not depend on. */
@@ -70,6 +79,61 @@ public final class JoinOrdering {
             }
         }
         return semi;
+    }
+
+    /**
+     * A filtered table that is joined by its key only removes rows. If it refers to a table whose rows other joins repeat, it is joined with that
+     * table first: countries filter the customers, and not each of their orders.
+     */
+    private static LogicalNode filtersFirst(LogicalNode node) {
+        if (!isMovable(node)) {
+            return node;
+        }
+        JoinNode join = (JoinNode) node.mapInputs(JoinOrdering::filtersFirst);
+        return isFiltered(join.right()) && isJoinedByKey(join.right(), join)
+                ? moved(join).orElse(join)
+                : join;
+    }
+
+    /** The join within its left input, at the deepest table that is joined by its key and has the columns that it compares. */
+    private static Optional<LogicalNode> moved(JoinNode filtering) {
+        if (!(isMovable(filtering.left()) && filtering.left() instanceof JoinNode below && comparesOnlyKeys(below))) {
+            return Optional.empty();
+        }
+        for (int side = 0; side < 2; side++) {
+            LogicalNode input = below.inputs().get(side);
+            JoinNode lower = filtering.with(input, filtering.right(), filtering.condition());
+            if (comparesOnlyKeys(lower)) {
+                boolean isLeft = side == 0;
+                return moved(lower)
+                        .or(() -> isJoinedByKey(input, below) ? Optional.of(lower) : Optional.empty())
+                        .map(filtered -> isLeft
+                                ? below.with(filtered, below.right(), below.condition())
+                                : below.with(below.left(), filtered, below.condition()))
+                        .map(join -> isLeft || !isJoinedByKey(join.right(), join)
+                                ? join
+                                : moved(join).orElse(join));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Whether the condition consists of equalities of columns. Times are excluded: a join that moves below would take their watermark away. */
+    private static boolean comparesOnlyKeys(JoinNode join) {
+        List<Equality> keys = Equality.joinKeys(join.left().ids(), join.right().ids(), join.condition());
+        return !keys.isEmpty()
+                && keys.size() == conjuncts(join.condition()).size()
+                && keys.stream().noneMatch(key -> key.areBoth(LogicalTypeFamily.TIMESTAMP));
+    }
+
+    private static boolean isJoinedByKey(LogicalNode input, JoinNode join) {
+        return comparesOnlyKeys(join) && Keys.of(input).areIn(references(join.condition()));
+    }
+
+    private static boolean isFiltered(LogicalNode node) {
+        return node instanceof FilterNode
+                || ((node instanceof ProjectNode || node instanceof UpsertNode || isMovable(node))
+                        && node.inputs().stream().anyMatch(JoinOrdering::isFiltered));
     }
 
     private static boolean isMovable(LogicalNode node) {

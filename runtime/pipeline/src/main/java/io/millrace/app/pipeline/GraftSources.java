@@ -32,7 +32,7 @@ final class GraftSources {
         }
         List<StoredVersions.Version> all = stored.all();
         List<StoredVersions.Version> old = all.stream()
-                .filter(version -> GraftedPlans.hasFlinksNodes(version.script()))
+                .filter(version -> GraftedPlans.hasEarlierNodes(version.script()))
                 .toList();
         hasNone = old.isEmpty() && !all.isEmpty();
         return Stream.concat(

@@ -15,6 +15,7 @@ import io.millrace.plan.spec.CatalogTable;
 import io.millrace.planner.PlanCorrections;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
+import io.millrace.planner.result.PlannerRevision;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.StatementKind;
 import java.util.HashMap;
@@ -29,13 +30,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Plans an edit of a pipeline whose state belongs to a plan of Flink's optimizer. The fresh plan may have another shape even where the SQL is
+ * Plans an edit of a pipeline whose state belongs to a plan of an earlier optimizer. The fresh plan may have another shape even where the SQL is
  * the same, so it gets the stored nodes there; see {@link Graft}. Thread-safe.
  */
 public final class GraftedPlans {
     private static final Logger LOG = LoggerFactory.getLogger(GraftedPlans.class);
 
-    /** In the configuration of a script whose plan has nodes of Flink's optimizer, so that the next edit keeps them too. */
+    /** In the configuration of a script whose plan has nodes of an earlier optimizer, so that the next edit keeps them too. */
     private static final String GRAFTED = "millrace.internal.grafted";
 
     private final PipelineRuntime runtime;
@@ -49,8 +50,9 @@ public final class GraftedPlans {
         this.starter = starter;
     }
 
-    static boolean hasFlinksNodes(PlannedScript script) {
+    static boolean hasEarlierNodes(PlannedScript script) {
         return script.configuration().containsKey(GRAFTED)
+                || script.revision().number() < PlannerRevision.RESHAPED
                 || !script.planJson().contains('"' + SinkMarker.FINAL_PLAN.key() + '"');
     }
 
@@ -60,7 +62,7 @@ public final class GraftedPlans {
                 || stored.functions().entrySet().stream().anyMatch(old -> !fresh.functions()
                         .getOrDefault(old.getKey(), old.getValue())
                         .equals(old.getValue()));
-        if (!hasFlinksNodes(stored) || hasFlinksNodes(fresh) || hasOtherCode) {
+        if (!hasEarlierNodes(stored) || hasEarlierNodes(fresh) || hasOtherCode) {
             return fresh;
         }
         return known.computeIfAbsent(fresh, key -> new HashMap<>())
@@ -135,7 +137,7 @@ public final class GraftedPlans {
             PlannedScript script = stored.sql().equals(fresh.sql())
                     ? fresh
                     : runtime.plan(Script.of("a stored version", InputDeclarations.sqlWithThoseOf(stored, stored)));
-            return !hasFlinksNodes(script)
+            return !hasEarlierNodes(script)
                             && PlanCorrections.between(stored, script).isEmpty()
                     ? script
                     : null;

@@ -18,7 +18,7 @@ public final class PlanFaults {
 
     /** Whether an earlier revision of the planner has made a plan. */
     public static boolean isOfEarlierPlanner(PlannedScript script) {
-        return script.revision().number() < PlannerRevision.CURRENT;
+        return script.revision().number() < PlannerRevision.CORRECTED;
     }
 
     /** A sentence without its full stop. */
