@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.apache.calcite.tools.FrameworkConfig;
+import org.apache.calcite.tools.RelBuilder;
 import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TableEnvironment;
+import org.apache.flink.table.api.config.OptimizerConfigOptions;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
 import org.apache.flink.table.delegation.Planner;
 import org.apache.flink.table.operations.ModifyOperation;
@@ -32,12 +34,18 @@ public final class PlannerAccess implements Rewrites {
         // The converter would drop a DISTINCT or GROUP BY on columns that Flink's metadata calls unique. That metadata
         // is wrong for grouping sets, so the decision is left to our own key derivation.
         SqlToRelConverter.Config converter = defaults.getSqlToRelConverterConfig()
-                .addRelBuilderConfigTransform(builder -> builder.withAggregateUnique(true));
+                .addRelBuilderConfigTransform(builder -> builder.withAggregateUnique(true)
+                        .withBloat(mergesProjections(base) ? RelBuilder.Config.DEFAULT.bloat() : -1));
         base.getTableConfig()
                 .setPlannerConfig(new CalciteConfigBuilder()
                         .replaceSqlOperatorTable(new NeighborTypes(defaults.getOperatorTable()))
                         .replaceSqlToRelConverterConfig(converter)
                         .build());
+    }
+
+    /** Read for each statement, since a script can set it. */
+    private static boolean mergesProjections(PlannerBase planner) {
+        return planner.getTableConfig().get(OptimizerConfigOptions.TABLE_OPTIMIZER_SQL2REL_PROJECT_MERGE_ENABLED);
     }
 
     @Override
