@@ -1,18 +1,19 @@
 package io.millrace.plan.spec;
 
 import io.millrace.plan.expression.FunctionIdentifier;
+import java.io.Serializable;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One of the functions by which {@code WITH RECURSIVE} is written for Flink's planner, which cannot look into them. Stored plans contain
+ * One of the functions by which {@code WITH RECURSIVE} is written for Flink's validator. Plans of Flink's optimizer contain
  * its {@link #plannedName}.
  *
  * @param table the same for the functions of one recursive table; in lower case
  */
-public record RecursionFunction(Role role, String table) {
+public record RecursionFunction(Role role, String table) implements Serializable {
     private static final Pattern NAME = Pattern.compile("(?is)\\$recursion:(all|distinct|rows|working):(.+)");
 
     public enum Role {

@@ -33,12 +33,13 @@ public final class RecursionModule implements Module {
         }
         UUID id =
                 UUID.nameUUIDFromBytes((table + " " + columns.asSerializableString()).getBytes(StandardCharsets.UTF_8));
-        String name = new RecursionFunction(role, Long.toHexString(id.getLeastSignificantBits())).plannedName();
+        RecursionFunction part = new RecursionFunction(role, Long.toHexString(id.getLeastSignificantBits()));
+        String name = part.plannedName();
         functions.put(
                 name,
                 switch (role) {
-                    case ALL, DISTINCT -> new RecursionSignatures.BothTerms(name);
-                    case ROWS, WORKING -> new RecursionSignatures.Rows(name, DataTypes.of(columns));
+                    case ALL, DISTINCT -> new RecursionSignatures.BothTerms(part);
+                    case ROWS, WORKING -> new RecursionSignatures.Rows(part, DataTypes.of(columns));
                 });
         return SqlToken.quoted(name);
     }

@@ -1,6 +1,7 @@
 package io.millrace.planner.flinksql;
 
 import io.millrace.plan.spec.RecursionFunction;
+import io.millrace.rewrite.RecursionPart;
 import org.apache.flink.table.api.DataTypes;
 import org.apache.flink.table.catalog.DataTypeFactory;
 import org.apache.flink.table.functions.AggregateFunction;
@@ -15,18 +16,23 @@ import org.apache.flink.types.Row;
 public final class RecursionSignatures {
     private RecursionSignatures() {}
 
-    private static UnsupportedOperationException notOnFlink(String function) {
-        return new UnsupportedOperationException(function + " is part of WITH RECURSIVE, which does not run on Flink");
+    private static UnsupportedOperationException notOnFlink() {
+        return new UnsupportedOperationException("WITH RECURSIVE does not run on Flink");
     }
 
     /** Takes the columns of the recursive table. Its value only ties it to the function that gives the result. */
-    public static final class BothTerms extends AggregateFunction<Long, Long> {
+    public static final class BothTerms extends AggregateFunction<Long, Long> implements RecursionPart {
         private static final long serialVersionUID = 1;
 
-        private final String name;
+        private final RecursionFunction part;
 
-        BothTerms(String name) {
-            this.name = name;
+        BothTerms(RecursionFunction part) {
+            this.part = part;
+        }
+
+        @Override
+        public RecursionFunction part() {
+            return part;
         }
 
         @Override
@@ -40,30 +46,35 @@ public final class RecursionSignatures {
 
         @SuppressWarnings("DoNotCallSuggester")
         public void accumulate(Long accumulator, Object... arguments) {
-            throw notOnFlink(name);
+            throw notOnFlink();
         }
 
         @Override
         public Long createAccumulator() {
-            throw notOnFlink(name);
+            throw notOnFlink();
         }
 
         @Override
         public Long getValue(Long accumulator) {
-            throw notOnFlink(name);
+            throw notOnFlink();
         }
     }
 
     /** Gives the rows of the result, or those of the working table. */
-    public static final class Rows extends TableFunction<Row> {
+    public static final class Rows extends TableFunction<Row> implements RecursionPart {
         private static final long serialVersionUID = 1;
 
-        private final String name;
+        private final RecursionFunction part;
         private final DataType type;
 
-        Rows(String name, DataType type) {
-            this.name = name;
+        Rows(RecursionFunction part, DataType type) {
+            this.part = part;
             this.type = type;
+        }
+
+        @Override
+        public RecursionFunction part() {
+            return part;
         }
 
         @Override
@@ -76,7 +87,7 @@ public final class RecursionSignatures {
 
         @SuppressWarnings("DoNotCallSuggester")
         public void eval(Object... arguments) {
-            throw notOnFlink(name);
+            throw notOnFlink();
         }
     }
 }

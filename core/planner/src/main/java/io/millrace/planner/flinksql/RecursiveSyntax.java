@@ -34,7 +34,7 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
  *                            LATERAL TABLE(ROWS(link)) AS result)
  * </pre>
  *
- * The planner optimizes both terms as usual. It knows nothing about the rows of the two table functions, and can move nothing across them.
+ * Flink validates both terms as usual, and the import turns the calls into a recursion and its working table.
  */
 public final class RecursiveSyntax {
     private static final String FORM =

@@ -22,6 +22,7 @@ import io.millrace.plan.spec.CatalogModel;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.RecursionFunction;
 import io.millrace.rewrite.FlinkOnlyException;
+import io.millrace.rewrite.RecursionPart;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +53,7 @@ import org.apache.flink.table.functions.TemporalTableFunction;
 import org.apache.flink.table.ml.AsyncPredictRuntimeProvider;
 import org.apache.flink.table.ml.PredictRuntimeProvider;
 import org.apache.flink.table.planner.calcite.RexModelCall;
+import org.apache.flink.table.planner.functions.bridging.BridgingSqlAggFunction;
 import org.apache.flink.table.planner.functions.sql.ml.SqlVectorSearchTableFunction;
 import org.apache.flink.table.planner.plan.schema.TableSourceTable;
 import org.apache.flink.table.planner.plan.utils.FunctionCallUtil;
@@ -112,9 +114,8 @@ final class FunctionImport {
         }
         List<Column> results = trees.scalars.columns(node.getRowType().getFieldList());
         FunctionIdentifier function = trees.scalars.function(call.getOperator());
-        Optional<RecursionFunction> working = RecursionFunction.of(function);
-        if (working.isPresent()) {
-            return new Relation(new WorkingTableNode(working.get().table(), results));
+        if (definition instanceof RecursionPart working) {
+            return new Relation(new WorkingTableNode(working.part().table(), results));
         }
         boolean isSearch = call.getOperator() instanceof SqlVectorSearchTableFunction;
         RowExpressions expressions = new RowExpressions(trees, node, new Relation(ValuesNode.ONE_ROW), outer, true);
@@ -131,24 +132,22 @@ final class FunctionImport {
     /** Flink's validator knows {@code WITH RECURSIVE} as an aggregate and a function over its value; see {@link RecursionFunction}. */
     Optional<Relation> recursion(Correlate node, @Nullable Scope outer) {
         if (!(JoinImport.belowProjections(node.getLeft()) instanceof Aggregate terms
-                && terms.getAggCallList().size() == 1)) {
+                && terms.getAggCallList().size() == 1
+                && terms.getAggCallList().get(0).getAggregation() instanceof BridgingSqlAggFunction function
+                && function.getDefinition() instanceof RecursionPart union)) {
             return Optional.empty();
         }
-        return RecursionFunction.of(
-                        trees.scalars.function(terms.getAggCallList().get(0).getAggregation()))
-                .map(function -> {
-                    Relation input = trees.visit(terms.getInput(), outer);
-                    LogicalNode rows = new RecursionNode(
-                            input.node(),
-                            function.table(),
-                            function.role() == RecursionFunction.Role.ALL,
-                            input.at(terms.getAggCallList().get(0).getArgList()),
-                            trees.scalars.columns(node.getRight().getRowType().getFieldList()));
-                    return trees.select(
-                            rows,
-                            concat(List.of(bigint(0)), map(rows.columns(), Column::reference)),
-                            node.getRowType().getFieldNames());
-                });
+        Relation input = trees.visit(terms.getInput(), outer);
+        LogicalNode rows = new RecursionNode(
+                input.node(),
+                union.part().table(),
+                union.part().role() == RecursionFunction.Role.ALL,
+                input.at(terms.getAggCallList().get(0).getArgList()),
+                trees.scalars.columns(node.getRight().getRowType().getFieldList()));
+        return Optional.of(trees.select(
+                rows,
+                concat(List.of(bigint(0)), map(rows.columns(), Column::reference)),
+                node.getRowType().getFieldNames()));
     }
 
     private Relation prediction(TableFunctionScan node, Relation input) {
