@@ -1,7 +1,5 @@
 package io.millrace.optimizer;
 
-import static io.millrace.optimizer.logical.Lists.concat;
-
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.optimizer.logical.PlanningContext;
@@ -14,6 +12,7 @@ import io.millrace.optimizer.pass.SetOperations;
 import io.millrace.optimizer.pass.SharedResults;
 import io.millrace.optimizer.pass.Simplification;
 import io.millrace.optimizer.pass.TopNRecognition;
+import io.millrace.optimizer.pass.TypeErasure;
 import io.millrace.optimizer.pass.WindowAggregates;
 import io.millrace.optimizer.physical.Lowering;
 import io.millrace.plan.Plan;
@@ -23,6 +22,8 @@ import java.util.function.UnaryOperator;
 
 /** The passes, in their order. Each keeps the rows of every insert; what one cannot handle is a {@link PlanningException}. */
 public final class Optimizer {
+    private static final String AS_WRITTEN = "as written";
+
     private record Pass(String name, UnaryOperator<LogicalPlan> rewrite) {}
 
     private Optimizer() {}
@@ -32,6 +33,7 @@ public final class Optimizer {
         Pass simplify = eachTree("simplify and fold constants", new Simplification(context)::apply);
         Pass prune = new Pass("prune columns", ColumnPruning::apply);
         return List.of(
+                eachTree("erase named types", TypeErasure::apply),
                 inline,
                 simplify,
                 eachTree("reduce set operations", new SetOperations(context)::apply),
@@ -59,12 +61,21 @@ public final class Optimizer {
      */
     public static Plan optimize(LogicalPlan given, PlanningContext context, BiConsumer<String, LogicalPlan> stages) {
         LogicalPlan plan = given;
-        for (Pass pass : concat(List.of(new Pass("as written", UnaryOperator.identity())), passes(context))) {
+        assert isValid(AS_WRITTEN, plan, true);
+        stages.accept(AS_WRITTEN, plan);
+        for (Pass pass : passes(context)) {
             plan = pass.rewrite.apply(plan);
-            assert PlanChecker.violations(plan).isEmpty()
-                    : pass.name + ": " + PlanChecker.violations(plan) + "\n" + PlanPrinter.print(plan);
+            assert isValid(pass.name, plan, false);
             stages.accept(pass.name, plan);
         }
         return Lowering.plan(plan, context);
+    }
+
+    private static boolean isValid(String stage, LogicalPlan plan, boolean allowsNamedTypes) {
+        List<String> violations = PlanChecker.violations(plan, allowsNamedTypes);
+        if (!violations.isEmpty()) {
+            throw new AssertionError(stage + ": " + violations + "\n" + PlanPrinter.print(plan));
+        }
+        return true;
     }
 }

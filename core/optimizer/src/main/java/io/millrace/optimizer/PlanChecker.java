@@ -13,6 +13,7 @@ import io.millrace.optimizer.logical.FilterNode;
 import io.millrace.optimizer.logical.JoinNode;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.LogicalPlan;
+import io.millrace.optimizer.logical.NamedType;
 import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.SetOperationNode;
 import io.millrace.optimizer.logical.SharedNode;
@@ -29,11 +30,15 @@ import org.apache.flink.table.types.logical.LogicalType;
 public final class PlanChecker {
     private final List<String> violations = new ArrayList<>();
 
-    private PlanChecker() {}
+    private final boolean allowsNamedTypes;
+
+    private PlanChecker(boolean allowsNamedTypes) {
+        this.allowsNamedTypes = allowsNamedTypes;
+    }
 
     /** Empty for a valid plan. */
-    public static List<String> violations(LogicalPlan plan) {
-        PlanChecker checker = new PlanChecker();
+    public static List<String> violations(LogicalPlan plan, boolean allowsNamedTypes) {
+        PlanChecker checker = new PlanChecker(allowsNamedTypes);
         concat(map(plan.readers().keySet(), SharedNode.Definition::root), plan.roots())
                 .forEach(tree -> checker.visit(tree, List.of()));
         return checker.violations;
@@ -59,6 +64,7 @@ public final class PlanChecker {
             call.results().forEach(column -> visible.put(column.id(), column));
         }
         node.expressions().forEach(expression -> resolve(node, expression, visible));
+        require(allowsNamedTypes || !hasNamedTypes(node), node, "has a named type");
         if (node instanceof ProjectNode project) {
             for (Assignment each : project.assignments()) {
                 require(
@@ -97,8 +103,16 @@ public final class PlanChecker {
         });
     }
 
+    private static boolean hasNamedTypes(LogicalNode node) {
+        return concat(node.columns(), node.operands()).stream().anyMatch(column -> NamedType.isIn(column.type()))
+                || node.expressions().stream()
+                        .anyMatch(value -> !NamedType.erased(value).equals(value));
+    }
+
+    /** A column of Flink's catalog or dialect has a storage type, and can be read as the named one. */
     private static boolean holds(LogicalType declared, LogicalType actual) {
-        return isSameType(declared, actual) && (declared.isNullable() || !actual.isNullable());
+        return isSameType(NamedType.erased(declared), NamedType.erased(actual))
+                && (declared.isNullable() || !actual.isNullable());
     }
 
     private void require(boolean condition, LogicalNode node, String problem) {

@@ -5,6 +5,7 @@ import static io.millrace.optimizer.logical.Lists.map;
 
 import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.NamedType;
 import io.millrace.optimizer.logical.SortNode;
 import io.millrace.optimizer.physical.TimeAttributes;
 import io.millrace.plan.spec.SortField;
@@ -96,7 +97,7 @@ final class PostgresQuery {
         List<Column> all = first.rows().node().columns();
         List<RowType.RowField> keys = map(
                 all.subList(type().getFieldCount(), all.size()),
-                key -> new RowType.RowField("$key" + all.indexOf(key), key.type()));
+                key -> new RowType.RowField("$key" + all.indexOf(key), NamedType.erased(key.type())));
         BoundOperation rows = new BoundOperation(
                 session.flink(),
                 new RowType(concat(type().getFields(), keys)),

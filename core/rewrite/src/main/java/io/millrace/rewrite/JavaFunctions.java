@@ -7,6 +7,7 @@ import static io.millrace.optimizer.logical.Scalars.cast;
 import static io.millrace.optimizer.logical.Scalars.nullOf;
 
 import io.millrace.optimizer.logical.Effects;
+import io.millrace.optimizer.logical.NamedType;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;
@@ -61,7 +62,7 @@ public final class JavaFunctions {
             ContextResolvedFunction function, List<Expression> given, DataTypeFactory types, Effects effects) {
         TypeInference inference = function.getDefinition().getTypeInference(types);
         List<Expression> arguments = concat(
-                given,
+                map(given, NamedType::erased),
                 inference.getStaticArguments().stream()
                         .flatMap(List::stream)
                         .skip(given.size())

@@ -10,6 +10,7 @@ import io.millrace.plan.expression.FieldAccess;
 import io.millrace.plan.expression.FunctionIdentifier;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
+import io.millrace.plan.expression.PatternReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -169,6 +170,24 @@ public final class Scalars {
         return expression instanceof FieldAccess access
                 ? new FieldAccess(change.apply(access.input()), access.index(), access.name(), access.type())
                 : expression;
+    }
+
+    /** The same value, declared with another type of the same representation. */
+    public static Expression withType(Expression value, LogicalType type) {
+        if (value.type().equals(type)) {
+            return value;
+        } else if (value instanceof InputReference column) {
+            return new InputReference(column.index(), type);
+        } else if (value instanceof PatternReference column) {
+            return new PatternReference(column.alpha(), column.index(), type);
+        } else if (value instanceof Literal literal) {
+            return new Literal(literal.value(), type);
+        } else if (value instanceof FieldAccess access) {
+            return new FieldAccess(access.input(), access.index(), access.name(), type);
+        }
+        return value instanceof Call call
+                ? new Call(call.function(), call.operands(), type)
+                : builtIn("CAST", type, value);
     }
 
     /** Replaces the references that have a value. */

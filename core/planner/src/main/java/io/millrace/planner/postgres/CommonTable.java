@@ -111,7 +111,7 @@ final class CommonTable {
                 first.values(), value -> widest(binding.casts.resolved(value).type()));
         while (true) {
             List<Column> columns =
-                    zip(first.names(), types, (name, type) -> binding.context.column(name, type.flink()));
+                    zip(first.names(), types, (name, type) -> binding.context.column(name, type.logical()));
             String name = binding.recursionName(definition, types);
             Block previous = new Block(new WorkingTableNode(name, columns), Field.of(columns));
             working = previous;

@@ -7,6 +7,7 @@ import static io.millrace.optimizer.logical.Lists.range;
 import static io.millrace.optimizer.logical.Lists.zip;
 
 import io.millrace.optimizer.logical.Effects;
+import io.millrace.optimizer.logical.NamedType;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.planner.postgres.catalog.Catalog;
@@ -133,7 +134,8 @@ public final class Translator {
                                 columns,
                                 column -> new RowType.RowField(
                                         column.name(),
-                                        column.value().expression().type()))),
+                                        NamedType.erased(
+                                                column.value().expression().type())))),
                         table.key(),
                         watermark,
                         table.options()))
@@ -259,7 +261,8 @@ public final class Translator {
                             "The watermark must be a " + column.type() + " with at most three fractional digits",
                             "Subtract a constant interval from the column.");
         }
-        return new PlainTable.Watermark(watermark.column(), value.expression(), print(utc, value, visible));
+        return new PlainTable.Watermark(
+                watermark.column(), NamedType.erased(value.expression()), print(utc, value, visible));
     }
 
     /** As in PostgreSQL, the types of the parameters and the result have no precision. */

@@ -87,18 +87,18 @@ class RandomPassesTest {
     void theCheckerFindsMissingColumnsAndHiddenNulls() {
         InterpretedStages stages =
                 new InterpretedStages(session(), "SELECT i.g, o.id FROM items AS i JOIN notes AS o ON o.n = i.n");
-        assertThat(PlanChecker.violations(stages.last())).isEmpty();
+        assertThat(PlanChecker.violations(stages.last(), false)).isEmpty();
         stages.add(
                 "outer",
                 node -> node instanceof JoinNode join
                         ? new JoinNode(JoinType.LEFT, join.left(), join.right(), join.condition())
                         : node);
-        assertThat(PlanChecker.violations(stages.last()))
+        assertThat(PlanChecker.violations(stages.last(), false))
                 .singleElement()
                 .asString()
                 .endsWith("of INT as INT NOT NULL");
         stages.add("half", node -> node instanceof JoinNode join ? join.left() : node);
-        assertThat(PlanChecker.violations(stages.last()))
+        assertThat(PlanChecker.violations(stages.last(), false))
                 .singleElement()
                 .asString()
                 .contains("missing column");

@@ -3,8 +3,10 @@ package io.millrace.planner.postgres.value;
 import static io.millrace.optimizer.logical.Lists.zip;
 
 import io.millrace.data.NearestName;
+import io.millrace.optimizer.logical.NamedType;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.BigIntType;
@@ -28,12 +30,9 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
 
 /**
- * A type of PostgreSQL, and the type of Flink that holds it.
- *
- * <p>Types that Flink lacks are text. Each has its own maximal length, by which it is recognized in the columns of tables and views; stored
- * plans contain these lengths.
+ * A type of PostgreSQL, and its form in the logical plan. One that Flink lacks is a {@link NamedType}.
  */
-public record Type(Kind kind, LogicalType flink) {
+public record Type(Kind kind, LogicalType logical) {
     public static final int MAX_DIGITS = 38;
 
     /** The digits after the point of a {@code numeric} whose scale PostgreSQL lets vary. Twenty remain before it, so any bigint fits. */
@@ -42,6 +41,7 @@ public record Type(Kind kind, LogicalType flink) {
     /** The comment of each field. */
     private static final String RECORD_FIELD = "of a record";
 
+    /** Stored plans and tables have these as text, whose maximal length is the largest one less the position here. */
     private static final List<Kind> STORED_AS_TEXT =
             List.of(Kind.TEXT, Kind.JSONB, Kind.JSON, Kind.UUID, Kind.INTERVAL, Kind.XML);
 
@@ -69,8 +69,14 @@ public record Type(Kind kind, LogicalType flink) {
             case TIME -> new Type(kind, new TimeType(3));
             case TIMESTAMP, TIMESTAMPTZ -> timestamp(kind, 6);
             case BYTEA -> new Type(kind, new VarBinaryType(VarBinaryType.MAX_LENGTH));
-            case TEXT, JSON, JSONB, XML, UUID, INTERVAL ->
-                new Type(kind, new VarCharType(VarCharType.MAX_LENGTH - STORED_AS_TEXT.indexOf(kind)));
+            case TEXT -> new Type(kind, VarCharType.STRING_TYPE);
+            case JSON, JSONB, XML, UUID, INTERVAL ->
+                new Type(
+                        kind,
+                        new NamedType(
+                                "pg_catalog",
+                                kind.code(),
+                                new VarCharType(VarCharType.MAX_LENGTH - STORED_AS_TEXT.indexOf(kind))));
             default -> throw Invalid.unsupported("This use of the type " + kind.displayName, null);
         };
     }
@@ -90,6 +96,11 @@ public record Type(Kind kind, LogicalType flink) {
     }
 
     public static Type of(LogicalType given) {
+        if (given instanceof NamedType named) {
+            return new Type(Kind.valueOf(named.name().toUpperCase(Locale.ROOT)), named.copy(true));
+        } else if (given instanceof ArrayType array) {
+            return of(array.getElementType()).array();
+        }
         LogicalType type = LogicalTypeUtils.removeTimeAttributes(given).copy(true);
         return switch (type.getTypeRoot()) {
             case BOOLEAN -> BOOL;
@@ -101,14 +112,14 @@ public record Type(Kind kind, LogicalType flink) {
             case DOUBLE -> FLOAT8;
             case CHAR, VARCHAR -> {
                 int tag = VarCharType.MAX_LENGTH - LogicalTypeChecks.getLength(type);
-                yield new Type(tag < STORED_AS_TEXT.size() ? STORED_AS_TEXT.get(tag) : Kind.TEXT, type);
+                yield tag > 0 && tag < STORED_AS_TEXT.size() ? of(STORED_AS_TEXT.get(tag)) : new Type(Kind.TEXT, type);
             }
             case BINARY, VARBINARY -> new Type(Kind.BYTEA, type);
             case DATE -> DATE;
             case TIME_WITHOUT_TIME_ZONE -> new Type(Kind.TIME, type);
             case TIMESTAMP_WITHOUT_TIME_ZONE -> new Type(Kind.TIMESTAMP, type);
             case TIMESTAMP_WITH_LOCAL_TIME_ZONE -> new Type(Kind.TIMESTAMPTZ, type);
-            case ARRAY -> of(type.getChildren().get(0)).array();
+
             case ROW -> new Type(Kind.STRUCT, type);
             case MAP -> new Type(Kind.MAP, type);
             default -> new Type(Kind.OTHER, type);
@@ -118,7 +129,7 @@ public record Type(Kind kind, LogicalType flink) {
     public static Type of(TypeName name) {
         List<Integer> modifiers = name.modifiers();
         List<LogicalType> parts =
-                name.parts().stream().map(part -> of(part).flink).toList();
+                name.parts().stream().map(part -> of(part).flink()).toList();
         switch (name.name()) {
             case "array" -> {
                 return of(parts.get(0)).array();
@@ -190,13 +201,13 @@ public record Type(Kind kind, LogicalType flink) {
 
     /** That of a table's row or of {@code ROW(…)}. */
     public static Type record(List<String> names, List<Type> fields) {
-        return of(
-                new RowType(zip(names, fields, (name, type) -> new RowType.RowField(name, type.flink, RECORD_FIELD))));
+        return of(new RowType(
+                zip(names, fields, (name, type) -> new RowType.RowField(name, type.flink(), RECORD_FIELD))));
     }
 
     /** Unlike a struct, a record IS NULL also if all its fields are. */
     public boolean isRecord() {
-        return isRecord(flink);
+        return isRecord(logical);
     }
 
     public static boolean isRecord(LogicalType type) {
@@ -207,21 +218,26 @@ public record Type(Kind kind, LogicalType flink) {
                         .isPresent());
     }
 
+    /** The type of Flink that holds it. */
+    public LogicalType flink() {
+        return NamedType.erased(logical);
+    }
+
     public Type array() {
-        return new Type(Kind.ARRAY, new ArrayType(flink));
+        return new Type(Kind.ARRAY, new ArrayType(logical));
     }
 
     public Type element() {
-        return of(flink.getChildren().get(0));
+        return of(logical.getChildren().get(0));
     }
 
     /** Of an exact number, a time or a timestamp. */
     public int precision() {
-        return LogicalTypeChecks.getPrecision(flink);
+        return LogicalTypeChecks.getPrecision(logical);
     }
 
     public int scale() {
-        return LogicalTypeChecks.getScale(flink);
+        return LogicalTypeChecks.getScale(logical);
     }
 
     /** The digits of an exact number before its point. */
@@ -238,7 +254,7 @@ public record Type(Kind kind, LogicalType flink) {
 
     /** As Flink SQL writes it. */
     public String sql() {
-        return flink.asSerializableString().replace("VARCHAR(" + VarCharType.MAX_LENGTH + ")", "STRING");
+        return logical.asSerializableString().replace("VARCHAR(" + VarCharType.MAX_LENGTH + ")", "STRING");
     }
 
     /** As kernels know it. */
@@ -253,6 +269,8 @@ public record Type(Kind kind, LogicalType flink) {
 
     @Override
     public String toString() {
-        return kind == Kind.ARRAY ? element() + "[]" : kind == Kind.OTHER ? flink.asSummaryString() : kind.displayName;
+        return kind == Kind.ARRAY
+                ? element() + "[]"
+                : kind == Kind.OTHER ? logical.asSummaryString() : kind.displayName;
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.planner.postgres.value;
 import static io.millrace.optimizer.logical.Lists.map;
 
 import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.NamedType;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.physical.TimeAttributes;
 import io.millrace.plan.expression.Call;
@@ -12,6 +13,7 @@ import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.postgres.Kernel;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.TimestampKind;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,20 @@ public record Value(
         ELEMENTS,
         /** A text that is cast to JSON. */
         JSON_TEXT
+    }
+
+    public Value {
+        expression = Scalars.withType(expression, named(expression.type(), type.logical()));
+    }
+
+    /** Kernels and Flink's catalog give storage types. This puts the names back, and keeps what is known about NULL. */
+    private static LogicalType named(LogicalType given, LogicalType declared) {
+        if (given instanceof ArrayType array && declared instanceof ArrayType of) {
+            return new ArrayType(given.isNullable(), named(array.getElementType(), of.getElementType()));
+        }
+        return declared instanceof NamedType && Scalars.isSameType(given, NamedType.erased(declared))
+                ? declared.copy(given.isNullable())
+                : given;
     }
 
     public static Value of(Expression expression, Type type) {
@@ -117,15 +133,15 @@ public record Value(
 
     /** The engine's own cast, where that means the same. */
     public Value castTo(Type target) {
-        return of(Scalars.cast(expression, target.flink()), target);
+        return of(Scalars.cast(expression, target.logical()), target);
     }
 
-    /** The type of a column that selects it; time attributes are marked. */
+    /** The type in Flink's catalog of a column that selects it; time attributes are marked. */
     public LogicalType declaredType() {
         return isTime()
                 ? TimeAttributes.as(
                         origin == Origin.EVENT_TIME ? TimestampKind.ROWTIME : TimestampKind.PROCTIME, expression.type())
-                : expression.type();
+                : NamedType.erased(expression.type());
     }
 
     public Kind kind() {
