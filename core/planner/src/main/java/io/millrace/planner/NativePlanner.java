@@ -92,6 +92,20 @@ public final class NativePlanner {
         return Optimizer.optimize(written, plan.context(), stages);
     }
 
+    /** The plan of a query whose rows go nowhere. */
+    static Plan planQuery(
+            TableEnvironmentImpl environment,
+            QueryOperation query,
+            boolean isMaintained,
+            BiConsumer<String, LogicalPlan> stages) {
+        StatementSet shown = environment
+                .createStatementSet()
+                .addInsert(
+                        CollectTableFactory.table(query.getResolvedSchema(), "explain"),
+                        environment.createTable(query));
+        return plan(environment, ((StatementSetImpl<?>) shown).getOperations(), table -> isMaintained, stages);
+    }
+
     /** The answer to {@code EXPLAIN}. */
     static String explain(TableEnvironmentImpl environment, ExplainOperation statement) {
         return statement.getChild() instanceof BoundOperation
@@ -114,17 +128,13 @@ public final class NativePlanner {
                 : statement.getChild();
         Plan plan;
         if (subject instanceof QueryOperation query) {
-            StatementSet shown = environment
-                    .createStatementSet()
-                    .addInsert(
-                            CollectTableFactory.table(query.getResolvedSchema(), "explain"),
-                            environment.createTable(query));
+
             boolean isMaintained = statement.getChild() instanceof CreateTableASOperation create
                     && !create.getCreateTableOperation()
                             .getCatalogTable()
                             .getOptions()
                             .containsKey("connector");
-            plan = plan(environment, ((StatementSetImpl<?>) shown).getOperations(), table -> isMaintained, stages);
+            plan = planQuery(environment, query, isMaintained, stages);
         } else {
             plan = plan(
                     environment,

@@ -113,7 +113,11 @@ final class PlanningEnvironment {
     private PlanningEnvironment(FlinkEnvironment environment, PlannerOptions options, ClassLoader loader) {
         this.environment = environment;
         this.settings = new Settings(environment, options.configuration());
-        this.errors = new ErrorTranslation(new Names(environment), declarations, models);
+        this.errors = new ErrorTranslation(
+                new Names(environment),
+                declarations,
+                models,
+                new RefusalPlaces(environment, declarations.values())::find);
         this.functions = new TemporaryFunctions(environment);
         this.files = new NamedFiles(environment, options.files());
         this.dialects = new Dialects(environment);

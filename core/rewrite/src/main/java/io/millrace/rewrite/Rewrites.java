@@ -1,7 +1,9 @@
 package io.millrace.rewrite;
 
+import io.millrace.optimizer.logical.Place;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.flink.table.api.Table;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.internal.TableEnvironmentImpl;
@@ -13,6 +15,9 @@ import org.apache.flink.table.operations.QueryOperation;
 public interface Rewrites {
     /** A call in the text of a query. Lines and columns are counted from 1. */
     record CallPlace(String function, int line, int column) {}
+
+    /** A part of the text of a query, with its last character. */
+    record TextRange(int line, int column, int endLine, int endColumn) {}
 
     static Rewrites of(TableEnvironment environment) {
         return RewriteLoader.load(
@@ -38,4 +43,7 @@ public interface Rewrites {
 
     /** A bound query as a leaf of Calcite's trees. */
     QueryOperation leaf(TableEnvironment environment, BoundOperation query);
+
+    /** A query whose logical nodes have places in its text; empty if it is invalid. */
+    Optional<BoundOperation> withPlaces(FlinkEnvironment environment, String query, Function<TextRange, Place> places);
 }

@@ -76,18 +76,20 @@ public final class PlanningContext {
         return created.column();
     }
 
-    /** Runs a step of a front end. The columns that it creates, and so the nodes that define them, have this place. */
+    /** Runs a step of a front end. The columns that it creates, and so the nodes that define them, have this place, and so do its errors. */
     public <T> T at(Place place, Supplier<T> step) {
         Optional<Place> outer = places.lastEntry().getValue();
         places.put(columns, Optional.of(place));
         try {
             return step.get();
+        } catch (PlanningException e) {
+            throw e.at(place);
         } finally {
             places.put(columns, outer);
         }
     }
 
-    /** Empty for a node of a pass or of Flink's dialect, whose trees have no positions. A join has the place of its right input. */
+    /** Empty for a node of a pass or of a front end that gave no places. A join has the place of its right input. */
     public Optional<Place> placeOf(LogicalNode node) {
         List<Column> own = node.inputs().isEmpty()
                 ? node.columns()

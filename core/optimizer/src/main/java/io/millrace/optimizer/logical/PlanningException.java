@@ -1,5 +1,6 @@
 package io.millrace.optimizer.logical;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -71,11 +72,22 @@ public final class PlanningException extends RuntimeException {
         return Optional.ofNullable(place);
     }
 
+    /** Whether another one says the same, wherever it points. */
+    public boolean isSameAs(PlanningException other) {
+        return clause == other.clause && Objects.equals(getMessage(), other.getMessage());
+    }
+
+    /** Gives it a place, unless it has one. */
+    PlanningException at(Place enclosing) {
+        place = place == null ? enclosing : place;
+        return this;
+    }
+
     /** Gives it the place of the topmost node of a tree that has its clause, unless it has one. */
     public PlanningException in(LogicalNode tree, PlanningContext context) {
         boolean hasClause =
                 switch (clause) {
-                    case OVER -> tree instanceof WindowNode;
+                    case OVER, NEIGHBOR -> tree instanceof WindowNode;
                     case TIME_WINDOW -> tree instanceof TimeWindowNode;
                     case MATCH -> tree instanceof MatchNode;
                     case TABLE_FUNCTION -> tree instanceof TableFunctionNode;

@@ -3,6 +3,7 @@ package io.millrace.planner.errors;
 import io.millrace.base.Causes;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.NearestName;
+import io.millrace.optimizer.logical.Place;
 import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.planner.text.Definitions;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -51,7 +53,15 @@ public final class ErrorTranslation {
     private final OptionErrors options;
     private final Map<String, SqlStatement> declarations;
 
-    public ErrorTranslation(Names names, Map<String, SqlStatement> declarations, Map<String, SqlStatement> models) {
+    private final BiFunction<PlanningException, SqlStatement, Optional<Place>> places;
+
+    /** @param places finds the place of a refusal that has none */
+    public ErrorTranslation(
+            Names names,
+            Map<String, SqlStatement> declarations,
+            Map<String, SqlStatement> models,
+            BiFunction<PlanningException, SqlStatement, Optional<Place>> places) {
+        this.places = places;
         this.names = names;
         this.declarations = declarations;
         this.options = new OptionErrors(declarations, models);
@@ -65,7 +75,8 @@ public final class ErrorTranslation {
         if (failure instanceof SqlError known) {
             return known;
         } else if (failure instanceof PlanningException refusal) {
-            if (refusal.place().map(place -> place.error(refusal)).orElse(null) instanceof SqlError placed) {
+            Optional<Place> found = refusal.place().or(() -> places.apply(refusal, statement));
+            if (found.map(place -> place.error(refusal)).orElse(null) instanceof SqlError placed) {
                 return placed;
             }
             return refused(refusal, statement);

@@ -110,7 +110,7 @@ public final class StatementText {
     }
 
     /** The text of a statement with blanks in place of all but its query, which keeps its lines and columns; empty if it has none. */
-    static Optional<String> queryInPlace(SqlStatement statement) {
+    public static Optional<String> queryInPlace(SqlStatement statement) {
         int from = statement.kind() == StatementKind.CREATE_TABLE ? -1 : startOfQuery(statement);
         if (from < 0) {
             return Optional.empty();

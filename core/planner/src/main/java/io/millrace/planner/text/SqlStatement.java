@@ -280,7 +280,8 @@ public final class SqlStatement {
         return source.position(start() + from, start() + to);
     }
 
-    private int offsetOf(int line, int column) {
+    /** The offset in {@link #text} of a line and column, both from 1. */
+    public int offsetOf(int line, int column) {
         String text = text();
         int lineStart = 0;
         for (int i = 1; i < line; i++) {

@@ -1,12 +1,16 @@
 package io.millrace.rewrite.calcite;
 
+import io.millrace.optimizer.logical.Place;
 import io.millrace.rewrite.BoundOperation;
+import io.millrace.rewrite.FlinkEnvironment;
 import io.millrace.rewrite.Importer;
 import io.millrace.rewrite.OuterOrder;
 import io.millrace.rewrite.PlanBuilder;
 import io.millrace.rewrite.Rewrites;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.apache.calcite.tools.FrameworkConfig;
 import org.apache.calcite.tools.RelBuilder;
@@ -18,6 +22,7 @@ import org.apache.flink.table.delegation.Planner;
 import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.planner.calcite.CalciteConfigBuilder;
+import org.apache.flink.table.planner.calcite.FlinkTypeFactory;
 import org.apache.flink.table.planner.delegation.PlannerBase;
 import org.apache.flink.table.planner.operations.PlannerQueryOperation;
 
@@ -72,12 +77,25 @@ public final class PlannerAccess implements Rewrites {
 
     @Override
     public Importer importer(TableEnvironment environment, PlanBuilder plan) {
-        return new TreeImport(planner(environment), plan);
+        return new TreeImport(planner(environment), plan, part -> Optional.empty());
     }
 
     @Override
     public QueryOperation leaf(TableEnvironment environment, BoundOperation query) {
         return new PlannerQueryOperation(
                 new BoundLeaf(planner(environment).plannerContext().getCluster(), query), query::asSummaryString);
+    }
+
+    @Override
+    public Optional<BoundOperation> withPlaces(
+            FlinkEnvironment environment, String query, Function<TextRange, Place> places) {
+        return ValidatedQuery.of(planner(environment), query).map(valid -> {
+            PlacingConverter converter = new PlacingConverter(valid.validator(), places);
+            RelNode tree = converter.convert(valid.tree());
+            return new BoundOperation(
+                    environment,
+                    FlinkTypeFactory.toLogicalRowType(tree.getRowType()),
+                    plan -> new TreeImport(planner(environment), plan, converter::place).visit(tree, null));
+        });
     }
 }

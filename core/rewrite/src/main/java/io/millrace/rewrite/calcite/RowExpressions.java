@@ -22,6 +22,7 @@ import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.expression.Literal;
 import io.millrace.plan.spec.WindowBound;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,6 +45,7 @@ import org.apache.calcite.rex.RexWindow;
 import org.apache.calcite.rex.RexWindowBound;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.fun.SqlQuantifyOperator;
+import org.apache.flink.table.data.DecimalData;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
@@ -99,7 +101,9 @@ final class RowExpressions {
         } else if (node instanceof RexSubQuery || node instanceof RexOver) {
             Expression value = known.get(node);
             if (value == null) {
-                value = node instanceof RexSubQuery subquery ? subquery(subquery) : windowFunction((RexOver) node);
+                value = node instanceof RexSubQuery subquery
+                        ? subquery(subquery)
+                        : trees.at(((RexOver) node).getWindow(), () -> windowFunction((RexOver) node));
                 known.put(node, value);
             }
             return value;
@@ -169,7 +173,7 @@ final class RowExpressions {
             if (type.is(LogicalTypeFamily.EXACT_NUMERIC)
                     && fallback.is(LogicalTypeFamily.NUMERIC)
                     && (fallback.is(LogicalTypeFamily.APPROXIMATE_NUMERIC)
-                            || LogicalTypeChecks.getScale(fallback) > LogicalTypeChecks.getScale(type))) {
+                            || decimalPlaces(arguments.get(2)) > LogicalTypeChecks.getScale(type))) {
                 throw new PlanningException(
                         PlanningException.Clause.NEIGHBOR,
                         "The default of LAG or LEAD has more decimal places than its value",
@@ -189,6 +193,12 @@ final class RowExpressions {
                         call.isDistinct(),
                         call.ignoreNulls()));
         return result.reference();
+    }
+
+    private static int decimalPlaces(Expression number) {
+        return number instanceof Literal literal && literal.value() instanceof DecimalData decimal
+                ? decimal.toBigDecimal().stripTrailingZeros().scale()
+                : LogicalTypeChecks.getScale(number.type());
     }
 
     private WindowBound bound(RexWindowBound bound) {

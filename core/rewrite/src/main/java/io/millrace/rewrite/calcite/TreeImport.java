@@ -23,6 +23,7 @@ import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.InsertNode;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.MatchNode;
+import io.millrace.optimizer.logical.Place;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.PlanningException;
 import io.millrace.optimizer.logical.ProjectNode;
@@ -44,9 +45,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelCollation;
@@ -107,7 +110,11 @@ final class TreeImport implements Importer {
 
     private final Map<Scope, List<Column>> rowsOfScopes = new HashMap<>();
 
-    TreeImport(PlannerBase planner, PlanBuilder plan) {
+    private final Function<Object, Optional<Place>> places;
+
+    /** @param places see {@link PlacingConverter#place} */
+    TreeImport(PlannerBase planner, PlanBuilder plan, Function<Object, Optional<Place>> places) {
+        this.places = places;
         this.plan = plan;
         this.context = plan.context();
         this.planner = planner;
@@ -199,6 +206,16 @@ final class TreeImport implements Importer {
 
     /** @param outer the innermost node whose subquery this is part of */
     Relation visit(RelNode node, @Nullable Scope outer) {
+        return at(node, () -> convert(node, outer));
+    }
+
+    /** Converts a node or a window at its place, if that is known. */
+    <T> T at(Object part, Supplier<T> step) {
+        Optional<Place> place = places.apply(part);
+        return place.isPresent() ? context.at(place.get(), step) : step.get();
+    }
+
+    private Relation convert(RelNode node, @Nullable Scope outer) {
         if (node instanceof TableScan || node instanceof LogicalWatermarkAssigner) {
             return tables.read(node);
         } else if (node instanceof BoundLeaf leaf) {

@@ -14,16 +14,20 @@ import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.SqlResult;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
 import java.io.File;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.flink.table.api.config.OptimizerConfigOptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What Millrace's optimizer refuses, shows and shares, and how its plans grow. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -62,6 +66,64 @@ class NativePlannerTest {
                     assertThat(sql.substring(error.position().column() - 1)).startsWith(word);
                     assertThat(error.hint()).isNotBlank();
                 });
+    }
+
+    /** The place is the one after the caret, although an earlier one has the same words. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SELECT COUNT(*) OVER (ORDER BY d), COUNT(*) ^OVER (ORDER BY d RANGE INTERVAL '1' MONTH PRECEDING) FROM accounts",
+                "SELECT LAG(n, 1, 7.0) OVER (ORDER BY id), ^LAG(n, 1, 0.5) OVER (ORDER BY id) FROM items",
+                "SELECT d FROM accounts UNION ALL SELECT d FROM TUMBLE(TABLE accounts, DESCRIPTOR(^d), INTERVAL '1' DAY)",
+                "SELECT r.g, s.g FROM events e JOIN rates FOR SYSTEM_TIME AS OF e.ts r ON r.id = e.id JOIN rates FOR ^SYSTEM_TIME AS OF e.ts s ON s.n = e.n",
+                "SELECT 1 FROM stock s JOIN items i ON s.id = i.id FULL ^JOIN notes o ON i.n + o.n IN (SELECT n FROM lines)",
+                "WITH a AS (SELECT COUNT(n) AS c FROM items), b AS (SELECT ^COUNT(n, g) AS c FROM items) SELECT a.c + b.c FROM a, b",
+                "SELECT MEDIAN(n), COUNT(*) FROM items WHERE n IN (SELECT ^COUNT(n, g) FROM notes)"
+            })
+    void aRefusalIsShownWhereItArises(String marked) {
+        assertThatThrownBy(() -> plan(marked.replace("^", "")))
+                .isInstanceOfSatisfying(
+                        SqlError.class,
+                        error -> assertThat(error.position().offset()).isEqualTo(marked.indexOf('^')));
+    }
+
+    @Test
+    void aRefusalInAViewIsShownInItsDefinition() {
+        String view =
+                "CREATE VIEW neighbors AS SELECT id, LAG(n) OVER (ORDER BY id) AS a, LAG(n, 1, 0.5) OVER (ORDER BY id) AS b FROM items";
+        session.execute(MaintainedTable.statement(view));
+        assertThatThrownBy(() -> plan("SELECT LAG(a + b) OVER (ORDER BY id) FROM neighbors"))
+                .isInstanceOfSatisfying(
+                        SqlError.class,
+                        error -> assertThat(error.position().offset()).isEqualTo(view.lastIndexOf("LAG")));
+    }
+
+    @Test
+    void typesThatFlinkLacksHaveTheirNamesUntilTheFirstPass() {
+        List<List<String>> types = new ArrayList<>();
+        SqlSession observed = DatabaseJudge.newSession(InputTables.ALL);
+        observed.observeStages((name, plan) -> types.add(plan.roots().get(0).operands().stream()
+                .map(column -> column.type().copy(true).asSummaryString())
+                .toList()));
+        observed.planQuery(
+                PostgresView.statement(
+                        "WITH w AS (SELECT g::jsonb AS j, ARRAY[g::uuid] AS u FROM notes) SELECT * FROM w UNION ALL SELECT * FROM w"),
+                true);
+        assertThat(types.get(0)).containsExactly("pg_catalog.jsonb", "ARRAY<pg_catalog.uuid>");
+        assertThat(types.get(1))
+                .as("the stored forms")
+                .containsExactly("VARCHAR(2147483646)", "ARRAY<VARCHAR(2147483644)>");
+    }
+
+    @Test
+    void anOptionOfFlinksConverterCanBeSetAfterItsFirstUse() {
+        SqlSession own = DatabaseJudge.newSession(InputTables.ALL);
+        SqlStatement explain = MaintainedTable.statement("EXPLAIN SELECT a * 2 FROM (SELECT n + 1 AS a FROM notes)");
+        String separate = own.execute(explain).toString();
+        own.execute(MaintainedTable.statement(
+                "SET '" + OptimizerConfigOptions.TABLE_OPTIMIZER_SQL2REL_PROJECT_MERGE_ENABLED.key() + "' = 'true'"));
+        assertThat(separate).contains("a#");
+        assertThat(own.execute(explain).toString()).doesNotContain("a#");
     }
 
     @Test

@@ -400,7 +400,8 @@ final class PostgresQueryMaker {
                     && oneIn(2)
                     && key.matches(".*r\\d.*")
                     && !items.contains(key)
-                    && !(rollsUp && !keys.isEmpty())) {
+                    // PostgreSQL 15 loses a row in an EXCEPT over the ROLLUP of a key that it folds to a constant.
+                    && !(rollsUp && (!keys.isEmpty() || key.matches(".*(coalesce|CASE|NULL).*")))) {
                 // A column of the input hides an alias of its name.
                 keys.add(any(List.of(
                         String.valueOf(items.size() + 1), from.contains(" AS c0") ? key : "c" + items.size(), key)));
