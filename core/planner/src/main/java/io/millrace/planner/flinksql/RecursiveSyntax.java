@@ -131,20 +131,21 @@ public final class RecursiveSyntax {
         edits.insertBefore(
                 start, "SELECT `$result`.* FROM (SELECT " + both + "(" + columns + ") AS `$link` FROM (" + casts);
         edits.blank(union, next);
-        edits.insertBefore(union, ") AS `$first` (" + columns + ") UNION ALL " + casts + withWorkingTable(type));
+        edits.insertBefore(
+                union,
+                ") AS `$first` (" + columns + ") UNION ALL " + "SELECT * FROM (" + withWorkingTable(type) + casts);
         edits.insertBefore(
                 table.close(),
-                ")) AS `$next` (" + columns + ")) AS `$terms`) AS `$both`, LATERAL TABLE("
+                ") AS `$next` (" + columns + "))) AS `$terms`) AS `$both`, LATERAL TABLE("
                         + declare(RecursionFunction.Role.ROWS, type) + "(`$both`.`$link`)) AS `$result` (" + columns
                         + ")");
         return edits.result();
     }
 
-    /** Leaves a parenthesis open for the recursive term. */
     private String withWorkingTable(RowType type) {
         return "WITH " + name.text() + " AS (SELECT * FROM LATERAL TABLE("
                 + declare(RecursionFunction.Role.WORKING, type) + "()) AS `$working` (" + quoted(type)
-                + ")) SELECT * FROM (";
+                + ")) ";
     }
 
     private String declare(RecursionFunction.Role role, RowType type) {
@@ -231,7 +232,7 @@ public final class RecursiveSyntax {
         RowType type = RowType.of(
                 first.getChildren().stream().map(RecursiveSyntax::widened).toArray(LogicalType[]::new), names);
         for (int round = 0; round < MAX_WIDENINGS; round++) {
-            RowType derived = typeOf.apply(query(next, table.close(), withWorkingTable(type)));
+            RowType derived = typeOf.apply(query(next, table.close(), withWorkingTable(type) + "("));
             requireColumns(names.length, derived, next);
             LogicalType[] common = new LogicalType[names.length];
             for (int i = 0; i < names.length; i++) {
@@ -312,7 +313,7 @@ public final class RecursiveSyntax {
         int kept = first;
         for (CommonTable last : lastOfClause.values()) {
             edits.blank(kept - first, last.with() - first);
-            edits.insertBefore(last.close() - first, ") SELECT * FROM (");
+            edits.insertBefore(last.close() - first, ") (");
             edits.blank(last.close() - first, last.close() + 1 - first);
             kept = last.close() + 1;
         }

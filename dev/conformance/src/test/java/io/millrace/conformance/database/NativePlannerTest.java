@@ -161,6 +161,15 @@ class NativePlannerTest {
     }
 
     @Test
+    void theTermsOfARecursionMayRepeatAColumnName() {
+        String sql =
+                "WITH few AS (SELECT * FROM items) SELECT * FROM (WITH RECURSIVE r (id, root) AS (SELECT id, id FROM few UNION SELECT i.id, r.id FROM few i JOIN r ON i.n = r.id) SELECT * FROM r)";
+        session.execute(MaintainedTable.statement("CREATE VIEW pairs AS " + sql));
+        assertThat(Explain.text(plan(sql))).contains("Recursion");
+        assertThat(Explain.text(plan("SELECT * FROM pairs"))).contains("Recursion");
+    }
+
+    @Test
     void aFilterStaysAboveSessions() {
         Plan plan = plan(
                 "SELECT id, COUNT(*) FROM SESSION(TABLE events PARTITION BY id, DESCRIPTOR(ts), INTERVAL '5' SECOND) WHERE n = 1 GROUP BY id, window_start, window_end");
