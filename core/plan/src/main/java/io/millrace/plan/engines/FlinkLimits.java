@@ -24,6 +24,7 @@ import io.millrace.plan.legacy.RankUpsertKeys;
 import io.millrace.plan.legacy.RecursionCalls;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.ExtraAggregate;
+import io.millrace.plan.spec.WindowBound;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -71,6 +72,11 @@ public final class FlinkLimits {
                                 && isTopN(plan, over, "RANK", "DENSE_RANK"))) {
             limits.add("Flink refuses a top-N by RANK or DENSE_RANK, and its windows rank equal rows differently");
         }
+        if (plan.nodes().stream()
+                .flatMap(node -> Aggregations.callsOf(node).stream())
+                .anyMatch(call -> call.isBuiltIn("$WELFORD_M2$1"))) {
+            limits.add("Flink cannot load a compiled plan with a variance or a standard deviation");
+        }
         plan.nodes().stream().flatMap(FlinkLimits::missingFunctions).distinct().forEach(limits::add);
         for (PlanNode root : plan.roots()) {
             if (!(root instanceof Sink sink) || !isServed.test(sink)) {
@@ -97,17 +103,27 @@ public final class FlinkLimits {
 
     private static Stream<String> missingFunctions(PlanNode node) {
         Stream<String> functions = Aggregations.callsOf(node).stream()
-                .filter(call ->
-                        ExtraAggregate.of(call).isPresent() || call.isBuiltIn("NTILE", "PERCENT_RANK", "CUME_DIST"))
+                .filter(call -> ExtraAggregate.of(call).isPresent()
+                        || call.isBuiltIn("LEAD", "NTILE", "PERCENT_RANK", "CUME_DIST"))
                 .map(call -> "Flink has no " + call.displayName()
-                        + (call.isBuiltIn("NTILE", "PERCENT_RANK", "CUME_DIST")
+                        + (call.isBuiltIn("LEAD", "NTILE", "PERCENT_RANK", "CUME_DIST")
                                 ? " in streaming mode"
                                 : " in this form"));
-        return node instanceof OverAggregate over && over.isOverChangingRows()
+        return node instanceof OverAggregate over && (over.isOverChangingRows() || !hasOperator(over))
                 ? Stream.concat(
                         functions,
                         Stream.of("Flink has no OVER window of this kind over rows that change: " + node.description()))
                 : functions;
+    }
+
+    /** Without a time, Flink computes only running values, by one ascending key. */
+    private static boolean hasOperator(OverAggregate over) {
+        return over.followsTime()
+                || over.groups().stream()
+                        .allMatch(group -> group.orderBy().size() == 1
+                                && group.orderBy().get(0).isAscending()
+                                && group.lowerBound() instanceof WindowBound.UnboundedPreceding
+                                && group.upperBound() instanceof WindowBound.CurrentRow);
     }
 
     /** Whether a window has only one of these functions, and its rows are filtered by that. */

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.conformance.Failures;
 import io.millrace.conformance.FlinkJobs;
 import io.millrace.conformance.oracle.Choices;
-import io.millrace.plan.OverAggregate;
 import io.millrace.plan.Plan;
 import io.millrace.plan.Sink;
 import io.millrace.plan.engines.FlinkDifference;
@@ -28,7 +27,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.planner.factories.TestValuesTableFactory;
@@ -210,11 +208,9 @@ class QueriesOnFlinkTest {
         return findings;
     }
 
-    /** Flink has few windows that do not follow time, never backtracks in a pattern, and cannot load a variance even from its own plan. */
+    /** Flink never backtracks in a pattern. */
     private static boolean isBeyondFlink(PlannedScript script) {
-        return Stream.of("PATTERN_QUANTIFIER", "WELFORD").anyMatch(script.planJson()::contains)
-                || PlanReader.read(script.planJson()).nodes().stream()
-                        .anyMatch(node -> node instanceof OverAggregate over && !over.followsTime());
+        return script.planJson().contains("PATTERN_QUANTIFIER");
     }
 
     private static String shown(PostgresView view, List<Row> rows) {
