@@ -2,9 +2,13 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.joran.JoranConfigurator;
-import ch.qos.logback.core.joran.spi.JoranException;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
+import io.millrace.app.command.ConsoleLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,11 +41,22 @@ class ConsoleLogTest {
                 .isTrue();
     }
 
-    private static LoggerContext configured() throws JoranException {
+    @Test
+    void passwordsAreHidden() {
+        Logger logger = configured().getLogger("io.millrace.connect");
+        ILoggingEvent event =
+                new LoggingEvent("", logger, Level.INFO, "Waiting for postgresql://ann:hunter22@db/shop", null, null);
+        assertThat(((ConsoleAppender<ILoggingEvent>) logger.getAppender("notices"))
+                        .getEncoder()
+                        .encode(event))
+                .asString()
+                .startsWith("Waiting for postgresql://")
+                .doesNotContain("hunter22");
+    }
+
+    private static LoggerContext configured() {
         LoggerContext context = new LoggerContext();
-        JoranConfigurator configurator = new JoranConfigurator();
-        configurator.setContext(context);
-        configurator.doConfigure(ConsoleLogTest.class.getResource("/logback.xml"));
+        ConsoleLog.install(context);
         return context;
     }
 }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Journal implements AutoCloseable {
     private static final long FULL_BYTES = 8L << 20;
-    /** Their notices are written for people, see {@code logback.xml}. */
+    /** Their notices are written for people, see {@code ConsoleLog}. */
     private static final List<String> HEARD =
             List.of("io.millrace.connect", "io.millrace.engine", "io.millrace.backbone");
 

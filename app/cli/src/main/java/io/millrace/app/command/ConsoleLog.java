@@ -1,0 +1,104 @@
+package io.millrace.app.command;
+
+import ch.qos.logback.classic.ClassicConstants;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import io.millrace.data.Secrets;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is logged to standard error, unless Logback has a configuration file. Libraries are silent without {@code -Dmillrace.log=LEVEL}. This is code
+ * because reading the same from XML loads about 500 classes in every command.
+ */
+public final class ConsoleLog extends ContextAwareBase implements Configurator {
+    /** These write for the user: what is waited for, what was lost, what is restarted. */
+    private static final Map<String, Level> NOTICES = Map.of(
+            "io.millrace.connect", Level.INFO,
+            "io.millrace.engine", Level.INFO,
+            "io.millrace.backbone", Level.INFO,
+            "io.millrace.serve.alert", Level.INFO,
+            "io.millrace.serve.log.FollowedTables", Level.WARN,
+            "io.millrace.app.pipeline.ReplayHolds", Level.WARN,
+            "io.millrace.sql", Level.INFO);
+
+    /** An exception that ends a thread or a request is always shown, with its stack trace. */
+    private static final Map<String, Level> DEFECTS = Map.of(
+            "io.millrace.base.Threads", Level.ERROR,
+            "io.millrace.serve.http", Level.WARN,
+            "io.millrace.registry", Level.WARN,
+            "io.millrace.access", Level.WARN);
+
+    @Override
+    public ExecutionStatus configure(LoggerContext loggers) {
+        if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null
+                || getClass().getResource("/" + ClassicConstants.TEST_AUTOCONFIG_FILE) != null
+                || getClass().getResource("/" + ClassicConstants.AUTOCONFIG_FILE) != null) {
+            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+        }
+        install(loggers);
+        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    public static void install(LoggerContext loggers) {
+        Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.setLevel(Level.toLevel(System.getProperty("millrace.log", "OFF")));
+        root.addAppender(appender(loggers, "stderr", "%d{HH:mm:ss.SSS} %-5level %logger{30} - %msg%n%ex"));
+        DEFECTS.forEach((name, level) -> loggers.getLogger(name).setLevel(level));
+        Appender<ILoggingEvent> notices = appender(loggers, "notices", "%msg%n%nopex");
+        NOTICES.forEach((name, level) -> {
+            Logger logger = loggers.getLogger(name);
+            logger.setLevel(level);
+            logger.setAdditive(false);
+            logger.addAppender(notices);
+        });
+    }
+
+    private static Appender<ILoggingEvent> appender(LoggerContext loggers, String name, String pattern) {
+        HidingLayout layout = new HidingLayout(pattern);
+        layout.setContext(loggers);
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+        encoder.setLayout(layout);
+        ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+        appender.setContext(loggers);
+        appender.setName(name);
+        appender.setTarget("System.err");
+        appender.setEncoder(encoder);
+        appender.start();
+        return appender;
+    }
+
+    /** Takes passwords out of each line. Most commands log nothing, so the pattern is compiled for the first one. */
+    private static final class HidingLayout extends LayoutBase<ILoggingEvent> {
+        private final String pattern;
+        private @Nullable PatternLayout compiled;
+
+        HidingLayout(String pattern) {
+            this.pattern = pattern;
+        }
+
+        @Override
+        public String doLayout(ILoggingEvent event) {
+            return Secrets.hide(compiled().doLayout(event));
+        }
+
+        private synchronized PatternLayout compiled() {
+            if (compiled == null) {
+                compiled = new PatternLayout();
+                compiled.setContext(getContext());
+                compiled.setPattern(pattern);
+                compiled.start();
+            }
+            return compiled;
+        }
+    }
+}
