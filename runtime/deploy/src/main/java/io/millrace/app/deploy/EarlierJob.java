@@ -23,9 +23,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.flink.table.api.config.OptimizerConfigOptions;
 
 /**
- * A Flink SQL job that Flink's optimizer has planned, as in earlier releases. Its state fits only that plan, so it keeps the plan while its SQL is
+ * A Flink SQL job that an earlier release has planned, with Flink's optimizer or in another join order. Its state fits only that plan, so it keeps the plan while its SQL is
  * unchanged. Its jar does not have the SQL, so the proof is a plan of today's SQL that has the same nodes.
  */
 public final class EarlierJob {
@@ -50,12 +51,15 @@ public final class EarlierJob {
     }
 
     PlannedScript planFor(String deployed, Script script, PlannedScript fresh) {
-        if (!changesOptimizer(deployed, fresh)) {
+        if (!isFinal(fresh.planJson())
+                || firstLike(deployed, () -> List.of(fresh)).isPresent()) {
             return fresh;
         }
         return firstLike(deployed, () -> Planner.cachedPlans(fresh.sql(), runtime.plannerOptions()))
-                .or(() -> firstLike(deployed, () -> List.of(byFlink(script))))
-                .or(() -> firstLike(deployed, () -> withSameFingerprints(deployed, fresh)))
+                .or(() -> firstLike(deployed, () -> List.of(asEarlier(deployed, script))))
+                .or(() -> isFinal(deployed)
+                        ? Optional.empty()
+                        : firstLike(deployed, () -> withSameFingerprints(deployed, fresh)))
                 .orElse(fresh);
     }
 
@@ -70,7 +74,7 @@ public final class EarlierJob {
     private Optional<PlannedScript> firstLike(String deployed, Supplier<List<PlannedScript>> candidates) {
         try {
             return candidates.get().stream()
-                    .filter(each -> !isFinal(each.planJson())
+                    .filter(each -> isFinal(each.planJson()) == isFinal(deployed)
                             && StateTransfer.areSame(
                                     deployed,
                                     FlinkPlan.ofCluster(FlinkDeployer.withCheckpoints(each), name, broker, 1)
@@ -81,9 +85,12 @@ public final class EarlierJob {
         }
     }
 
-    private PlannedScript byFlink(Script script) {
+    private PlannedScript asEarlier(String deployed, Script script) {
         PlannerOptions options = runtime.plannerOptions()
-                .withConfiguration(Map.of(OptimizerChoice.OPTION.key(), OptimizerChoice.FLINK.toString()));
+                .withConfiguration(
+                        isFinal(deployed)
+                                ? Map.of(OptimizerConfigOptions.TABLE_OPTIMIZER_JOIN_REORDER_ENABLED.key(), "false")
+                                : Map.of(OptimizerChoice.OPTION.key(), OptimizerChoice.FLINK.toString()));
         return StandaloneScript.plan(script, each -> Planner.plan(each, options));
     }
 

@@ -392,4 +392,26 @@ class FlinkDeployerTest {
         }
         assertThat(redeploy.apply(SQL.replace("SUM(", "MAX(")).lost()).isNotEmpty();
     }
+
+    @Test
+    void aJobKeepsItsEarlierJoinOrder() {
+        String sql = """
+                CREATE TABLE a (id INT PRIMARY KEY NOT ENFORCED, parent INT) WITH ('connector' = 'datagen');
+                CREATE TABLE b LIKE a;
+                CREATE TABLE c LIKE a;
+                CREATE TABLE sink (id INT) WITH ('connector' = 'blackhole');
+                INSERT INTO sink SELECT a.id FROM a JOIN b ON a.parent = b.id JOIN c ON b.parent = c.id WHERE c.parent > 0;
+                """;
+        Function<PlannedScript, String> sent =
+                script -> FlinkPlan.ofCluster(FlinkDeployer.withCheckpoints(script), "shop", NO_BROKER, 1)
+                        .planJson();
+        String deployed = sent.apply(
+                runtime.plan(Script.of("shop.sql", "SET 'table.optimizer.join-reorder-enabled' = 'false';" + sql)));
+        Script script = Script.of("shop.sql", sql);
+        PlannedScript fresh = runtime.plan(script);
+        PlannedScript chosen = new EarlierJob("shop", NO_BROKER, runtime).planFor(deployed, script, fresh);
+
+        assertThat(StateTransfer.of(deployed, sent.apply(fresh)).lost()).isNotEmpty();
+        assertThat(StateTransfer.of(deployed, sent.apply(chosen)).lost()).isEmpty();
+    }
 }
