@@ -211,6 +211,16 @@ public final class StatementText {
     }
 
     private static SqlError notGrouped(String expression, SqlStatement statement) {
+        if (expression.startsWith(SubqueriesOfGroups.ROWS)) {
+            return SqlError.in(
+                    statement,
+                    statement.tokens().stream()
+                            .filter(token -> token.isWord("GROUP"))
+                            .findFirst()
+                            .orElseThrow(),
+                    "A subquery refers to a column that is not in GROUP BY",
+                    "Write the subquery exactly as in GROUP BY, or add its outer columns there.");
+        }
         String column = expression.substring(expression.lastIndexOf('.') + 1).replace("`", "");
         SqlToken place = null;
         for (SqlToken token : statement.tokens()) {

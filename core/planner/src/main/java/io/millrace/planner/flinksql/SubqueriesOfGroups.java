@@ -78,6 +78,9 @@ final class SubqueriesOfGroups {
     private static final Set<String> SUFFIXES =
             Set.of("FILTER", "OVER", "WITHIN", "GROUP", "IGNORE", "RESPECT", "NULLS");
 
+    /** Begins the name of a table of rows before the grouping. Its columns have generated names. */
+    static final String ROWS = "rows of ";
+
     private final String text;
     private final List<SqlToken> tokens;
     private final QueryBlocks blocks;
@@ -128,7 +131,7 @@ final class SubqueriesOfGroups {
 
     /** The query over a table of its rows, which has the keys with subqueries and the columns in use. */
     private String withKeysSelected(Block block) {
-        String table = "`rows of " + block.select() + "`";
+        String table = "`" + ROWS + block.select() + "`";
         List<int[]> keys = new ArrayList<>();
         keys(block).forEach(key -> addKeysWithQuery(key, keys));
         Map<String, String> columns = new LinkedHashMap<>();

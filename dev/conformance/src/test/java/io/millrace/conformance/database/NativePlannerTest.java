@@ -56,6 +56,7 @@ class NativePlannerTest {
             LAG         | decimal places   | SELECT LAG(n, 1, 0.5) OVER (ORDER BY id) FROM items
             d)          | no watermark     | SELECT * FROM TUMBLE(TABLE accounts, DESCRIPTOR(d), INTERVAL '1' DAY)
             SYSTEM_TIME | primary key      | SELECT r.g FROM events e JOIN rates FOR SYSTEM_TIME AS OF e.ts r ON r.n = e.n
+            GROUP BY    | refers to a column | SELECT (SELECT MAX(n) FROM notes o WHERE o.id = i.n) FROM items i GROUP BY (SELECT MIN(n) FROM notes o WHERE o.id = i.n)
             TABLESAMPLE | is not supported | SELECT id FROM items TABLESAMPLE BERNOULLI(10)
             JOIN        | only one of      | SELECT 1 FROM items i FULL JOIN notes o ON i.n + o.n IN (SELECT n FROM lines)
             """)
