@@ -5,9 +5,9 @@ import static io.millrace.optimizer.logical.Lists.map;
 
 import io.millrace.optimizer.build.Relation;
 import io.millrace.optimizer.logical.Column;
-import io.millrace.optimizer.logical.NamedType;
 import io.millrace.optimizer.logical.SortNode;
 import io.millrace.optimizer.physical.TimeAttributes;
+import io.millrace.optimizer.type.NamedType;
 import io.millrace.plan.spec.SortField;
 import io.millrace.planner.flinksql.ViewOrder;
 import io.millrace.planner.postgres.Binder;

@@ -7,7 +7,7 @@ import static io.millrace.optimizer.logical.Scalars.cast;
 import static io.millrace.optimizer.logical.Scalars.nullOf;
 
 import io.millrace.optimizer.logical.Effects;
-import io.millrace.optimizer.logical.NamedType;
+import io.millrace.optimizer.type.NamedType;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;

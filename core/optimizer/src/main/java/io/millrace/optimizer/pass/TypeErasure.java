@@ -1,7 +1,7 @@
 package io.millrace.optimizer.pass;
 
 import static io.millrace.optimizer.logical.Lists.map;
-import static io.millrace.optimizer.logical.NamedType.erased;
+import static io.millrace.optimizer.type.NamedType.erased;
 
 import io.millrace.optimizer.logical.AggregateNode;
 import io.millrace.optimizer.logical.Aggregation;
@@ -11,7 +11,6 @@ import io.millrace.optimizer.logical.ExpandNode;
 import io.millrace.optimizer.logical.InsertNode;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.MatchNode;
-import io.millrace.optimizer.logical.NamedType;
 import io.millrace.optimizer.logical.OrdinalsNode;
 import io.millrace.optimizer.logical.ProcessFunctionNode;
 import io.millrace.optimizer.logical.ProjectNode;
@@ -26,6 +25,7 @@ import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.optimizer.logical.ValuesNode;
 import io.millrace.optimizer.logical.WindowNode;
 import io.millrace.optimizer.logical.WorkingTableNode;
+import io.millrace.optimizer.type.NamedType;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
 import java.util.LinkedHashMap;

@@ -7,7 +7,7 @@ import static io.millrace.optimizer.logical.Lists.range;
 import static io.millrace.optimizer.logical.Lists.zip;
 
 import io.millrace.optimizer.logical.Effects;
-import io.millrace.optimizer.logical.NamedType;
+import io.millrace.optimizer.type.NamedType;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
 import io.millrace.planner.postgres.catalog.Catalog;

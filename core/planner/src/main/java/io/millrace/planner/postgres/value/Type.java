@@ -3,7 +3,7 @@ package io.millrace.planner.postgres.value;
 import static io.millrace.optimizer.logical.Lists.zip;
 
 import io.millrace.data.NearestName;
-import io.millrace.optimizer.logical.NamedType;
+import io.millrace.optimizer.type.NamedType;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.util.List;
 import java.util.Locale;

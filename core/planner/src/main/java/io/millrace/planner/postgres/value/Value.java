@@ -3,9 +3,9 @@ package io.millrace.planner.postgres.value;
 import static io.millrace.optimizer.logical.Lists.map;
 
 import io.millrace.optimizer.logical.Column;
-import io.millrace.optimizer.logical.NamedType;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.physical.TimeAttributes;
+import io.millrace.optimizer.type.NamedType;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FunctionIdentifier;

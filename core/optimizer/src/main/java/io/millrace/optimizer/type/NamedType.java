@@ -1,4 +1,4 @@
-package io.millrace.optimizer.logical;
+package io.millrace.optimizer.type;
 
 import static io.millrace.optimizer.logical.Scalars.isSameType;
 import static io.millrace.optimizer.logical.Scalars.mapChildren;
