@@ -171,3 +171,7 @@ WITH RECURSIVE a AS (SELECT k FROM b), b AS (SELECT k FROM t) SELECT k FROM a --
 SELECT id, (r).k, r IS NULL AS empty, r IS NOT NULL AS filled, num_nulls(r) FROM (SELECT t.id, x AS r FROM t LEFT JOIN (SELECT k, n FROM u) x ON x.n IS NOT DISTINCT FROM t.n) y -- view only
 SELECT k, ((array_agg(t ORDER BY id DESC))[1]).name FROM t GROUP BY k -- view only
 SELECT x::text, count(*) OVER (ORDER BY x RANGE BETWEEN 'inf' PRECEDING AND 'inf' PRECEDING) AS a, count(*) OVER (ORDER BY x DESC RANGE BETWEEN 'inf' PRECEDING AND 'inf' FOLLOWING) AS b FROM (SELECT ratio * 'inf' FROM t UNION ALL SELECT ratio FROM u) v (x) -- view only
+SELECT u.id, z1.* FROM u, LATERAL (SELECT u.flag, count(*) FROM t GROUP BY ROLLUP (u.flag)) z1 -- view only
+SELECT u.id, z1.* FROM u LEFT JOIN LATERAL (SELECT NOT u.flag AS f, u.k + 1 AS k, count(*) FROM t WHERE u.k = 1 GROUP BY ROLLUP (u.flag, u.k + 1)) z1 ON true -- view only
+SELECT 1 AS z1 FROM (SELECT n FROM t ORDER BY id LIMIT 4) r ORDER BY 1 LIMIT 2 OFFSET 1
+SELECT z1.* FROM (SELECT DISTINCT k, flag FROM u) o, LATERAL (SELECT o.*, max(o.k + t.id), (SELECT o.k) AS inner_k FROM t GROUP BY CUBE (o.k, o.flag) HAVING o.flag IS NULL) z1 -- view only

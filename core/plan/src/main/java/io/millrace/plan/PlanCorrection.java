@@ -18,7 +18,8 @@ public enum PlanCorrection {
     FALLING_ROW(2, "a top-N, MIN or MAX can keep an outdated result after an update has moved a row down"),
     SESSION_FILTER(3, "a filter on the rows of session windows is applied before the sessions are formed"),
     BACKTRACKING(3, "a greedy quantifier in a pattern can miss a match, or give another one than the standard"),
-    PREVIOUS_ROW(3, "PREV in a pattern is read as LAST");
+    PREVIOUS_ROW(3, "PREV in a pattern is read as LAST"),
+    OUTER_KEY(4, "a column of an outer query keeps its value in the grouping sets that lack it");
 
     private final int revision;
     private final String fault;

@@ -65,7 +65,7 @@ public final class StoredFaults {
     public boolean has(PlanCorrection fault, boolean isNoted, Plan fresh) {
         return switch (fault) {
             case OFFSET -> isNoted && rankings(plan) < rankings(fresh);
-            case SUBQUERY, ELEMENT_ORDER, RETRACTION -> isNoted;
+            case SUBQUERY, ELEMENT_ORDER, RETRACTION, OUTER_KEY -> isNoted;
             case NULL_PARAMETER -> isNoted && !LegacyPlans.wouldMatchNulls(plan);
             case NULL_JOIN -> isNoted && LegacyPlans.wouldMatchNulls(plan);
             case REMOVED_JOIN -> isNoted && leftJoins(plan) < leftJoins(fresh);

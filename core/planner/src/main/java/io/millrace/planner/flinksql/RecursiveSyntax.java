@@ -136,7 +136,7 @@ public final class RecursiveSyntax {
                 ") AS `$first` (" + columns + ") UNION ALL " + "SELECT * FROM (" + withWorkingTable(type) + casts);
         edits.insertBefore(
                 table.close(),
-                ") AS `$next` (" + columns + "))) AS `$terms`) AS `$both`, LATERAL TABLE("
+                ") AS `$next` (" + columns + ")) AS `$step`) AS `$terms`) AS `$both`, LATERAL TABLE("
                         + declare(RecursionFunction.Role.ROWS, type) + "(`$both`.`$link`)) AS `$result` (" + columns
                         + ")");
         return edits.result();

@@ -86,6 +86,10 @@ final class ExpressionBinder {
         return Invalid.at(expr.at(), () -> {
             Value key = groupKey(expr);
             Value value = key != null ? key : value(expr);
+            Groups grouping = scope.grouping();
+            if (grouping != null && expr instanceof Expr.Name) {
+                value = grouping.outerColumn(value);
+            }
             if (sizeOf(value.expression()) > MAX_SIZE) {
                 throw new Invalid("This expression is too large", "Compute a part of it in a subquery.");
             }

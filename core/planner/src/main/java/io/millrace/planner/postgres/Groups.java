@@ -16,6 +16,7 @@ import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.logical.ProjectNode;
+import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
@@ -114,6 +115,16 @@ final class Groups implements Aggregates.Placement {
     Value key(Value value) {
         Key key = keys.get(identity(value));
         return key == null ? null : key.value;
+    }
+
+    /** A column of an outer query needs no grouping. But if it is a key, it is NULL in the sets that lack it. */
+    Value outerColumn(Value column) {
+        Key key = sets.size() < 2 || column.isConstant() ? null : keys.get(identity(column));
+        if (key == null || sets.stream().allMatch(set -> set.contains(key))) {
+            return column;
+        }
+        binding.catalog.noteCorrection(PlanCorrection.OUTER_KEY);
+        return key.value;
     }
 
     /** A key, or another column of a table whose primary key is grouped by. */

@@ -98,7 +98,7 @@ final class QueryBinder {
         }
         if (!isLimited) {
             return block;
-        } else if (block.order().isEmpty()) {
+        } else if (block.order().isEmpty() && !block.values().stream().allMatch(Value::isConstant)) {
             binding.requireKept(block.lostOrder(), "before this LIMIT");
         }
         Block rows = resolved(block).nestedInOrder(binding.context).inheriting(LostOrder.NONE);

@@ -249,7 +249,7 @@ final class SelectBinder implements ExpressionBinder.SelectList {
         if (grouping != null && grouped != null) {
             return Objects.requireNonNull(grouping.key(grouped));
         } else if (item.column != null && !rows.isLocal(item.expr)) {
-            return item.column.value();
+            return grouping == null ? item.column.value() : grouping.outerColumn(item.column.value());
         }
         return item.column != null
                 ? scope.visible(item.column, item.expr.at())

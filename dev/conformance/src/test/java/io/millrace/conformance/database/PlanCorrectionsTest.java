@@ -94,6 +94,16 @@ class PlanCorrectionsTest {
                         PlannerRevision.CURRENT, Stream.ofNullable(correction).toList()));
     }
 
+    @ParameterizedTest
+    @CsvSource({"ROLLUP (i.b), true", "i.b, false", "ROLLUP (o.g), false"})
+    void anOuterColumnInGroupingSetsNamesItsCorrection(String groups, boolean isCorrected) {
+        String sql = "SELECT x.* FROM items i, LATERAL (SELECT i.b, count(*) FROM notes o GROUP BY " + groups + ") x";
+        PlannerRevision revision =
+                session.planQuery(PostgresView.statement(sql), true).script().revision();
+
+        assertThat(revision.corrections().contains(PlanCorrection.OUTER_KEY)).isEqualTo(isCorrected);
+    }
+
     @Test
     void aLookupRetractsWhatItHasFound() {
         Names names = new Names();
