@@ -13,6 +13,7 @@ import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.millrace.data.Secrets;
+import java.net.URL;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -42,11 +43,18 @@ public final class ConsoleLog extends ContextAwareBase implements Configurator {
     public ExecutionStatus configure(LoggerContext loggers) {
         if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null
                 || getClass().getResource("/" + ClassicConstants.TEST_AUTOCONFIG_FILE) != null
-                || getClass().getResource("/" + ClassicConstants.AUTOCONFIG_FILE) != null) {
+                || isForeign(getClass().getResource("/" + ClassicConstants.AUTOCONFIG_FILE))) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         install(loggers);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** Maven does not delete resources, so a checkout that was built before can have an outdated file beside this class. */
+    private static boolean isForeign(@Nullable URL file) {
+        return file != null
+                && !String.valueOf(ConsoleLog.class.getResource("ConsoleLog.class"))
+                        .startsWith(file.toString().replace(ClassicConstants.AUTOCONFIG_FILE, "io/millrace/"));
     }
 
     public static void install(LoggerContext loggers) {
