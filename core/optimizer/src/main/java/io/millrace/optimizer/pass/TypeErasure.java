@@ -149,15 +149,7 @@ public final class TypeErasure {
     }
 
     private static List<Aggregation> calls(List<Aggregation> calls) {
-        return map(
-                calls,
-                call -> new Aggregation(
-                        column(call.result()),
-                        call.function(),
-                        call.arguments(),
-                        call.filter(),
-                        call.isDistinct(),
-                        call.ignoresNulls()));
+        return map(calls, call -> call.withResult(column(call.result())));
     }
 
     private static List<SortKey> order(List<SortKey> keys) {
