@@ -9,6 +9,7 @@ import io.millrace.flink.job.JobJar;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.OptimizerChoice;
+import io.millrace.planner.PlanCorrections;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.catalog.StandaloneScript;
@@ -55,12 +56,20 @@ public final class EarlierJob {
                 || firstLike(deployed, () -> List.of(fresh)).isPresent()) {
             return fresh;
         }
-        return firstLike(deployed, () -> Planner.cachedPlans(fresh.sql(), runtime.plannerOptions()))
+        return firstLike(deployed, () -> cached(fresh))
                 .or(() -> firstLike(deployed, () -> List.of(asEarlier(deployed, script))))
                 .or(() -> isFinal(deployed)
                         ? Optional.empty()
                         : firstLike(deployed, () -> withSameFingerprints(deployed, fresh)))
                 .orElse(fresh);
+    }
+
+    /** Not those of our optimizer with a fault that it has corrected since. */
+    private List<PlannedScript> cached(PlannedScript fresh) {
+        return Planner.cachedPlans(fresh.sql(), runtime.plannerOptions()).stream()
+                .filter(each -> !isFinal(each.planJson())
+                        || PlanCorrections.between(each, fresh).isEmpty())
+                .toList();
     }
 
     static boolean changesOptimizer(String deployed, PlannedScript fresh) {
