@@ -36,7 +36,7 @@ final class PostgresTables {
                 SELECT ?::oid, 0 UNION SELECT i.inhrelid, depth + 1 FROM pg_inherits i JOIN tree ON i.inhparent = tree.oid)
             SELECT c.oid, n.nspname || '.' || c.relname AS name, format('%I.%I', n.nspname, c.relname) AS sql_name,
                    quote_ident(n.nspname) AS sql_schema, quote_ident(current_user) AS sql_user,
-                   c.relkind, c.relpersistence, c.relreplident, c.relfilenode,
+                   c.relkind, c.relispartition, c.relpersistence, c.relreplident, c.relfilenode,
                    has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT') AS can_select,
                    pg_has_role(c.relowner, 'USAGE') AS is_owner, row_security_active(c.oid) AS hides_rows,
                    EXISTS (SELECT FROM pg_index i WHERE i.indrelid = c.oid AND i.indisprimary AND i.indimmediate) AS has_key,
@@ -110,6 +110,10 @@ final class PostgresTables {
             return root.text("sql_name");
         }
 
+        boolean isPartition() {
+            return root.is("relispartition");
+        }
+
         boolean isPartitioned() {
             return root.text("relkind").equals("p");
         }
@@ -127,11 +131,15 @@ final class PostgresTables {
         for (Row row : matching) {
             boolean isPartOfAnother =
                     List.of(row.text("ancestors").split(",")).stream().anyMatch(oids::contains);
-            if ("rp".contains(row.text("relkind")) && !isPartOfAnother) {
-                add(connection.rows(TREE, row.text("oid")), oids);
+            if (isTable(row) && !isPartOfAnother) {
+                List<Row> tree = connection.rows(TREE, row.text("oid"));
+                // The table may have been dropped or renamed since it was listed.
+                if (!tree.isEmpty() && tree.get(0).text("name").equals(row.text("name"))) {
+                    add(tree, oids);
+                }
             }
         }
-        if (tables.isEmpty() && !matching.isEmpty()) {
+        if (tables.isEmpty() && !matching.isEmpty() && !isTable(matching.get(0))) {
             findings.add(Finding.inDatabase(
                     matching.get(0).text("name") + " is a view or a foreign table, whose changes are not in the log",
                     "Declare the tables behind it, or read it with 'connector' = 'jdbc'."));
@@ -139,6 +147,10 @@ final class PostgresTables {
             findings.add(TablePattern.noTable(
                     selection.name(), all.stream().map(row -> row.text("name")).toList()));
         }
+    }
+
+    private static boolean isTable(Row relation) {
+        return "rp".contains(relation.text("relkind"));
     }
 
     List<Table> tables() {
@@ -150,9 +162,7 @@ final class PostgresTables {
     }
 
     private void add(List<Row> tree, Set<String> matching) throws SQLException {
-        if (tree.isEmpty()) {
-            return; // it was dropped a moment ago
-        }
+
         Row root = tree.get(0);
         boolean isPartitioned = root.text("relkind").equals("p");
         List<Row> columns = connection.rows(COLUMNS, root.text("oid"));

@@ -128,7 +128,7 @@ final class Publication {
         }
         List<String> repairs = repairs(tables);
         for (Table table : tables) {
-            if (repairs.isEmpty() && !members.containsKey(table.name())) {
+            if (table.isPartition() && repairs.isEmpty() && !members.containsKey(table.name())) {
                 findings.add(Finding.inDeclaration(
                         "publication " + name + " has the changes of " + table.name()
                                 + " under the name of its partitioned table",
