@@ -27,6 +27,11 @@ public interface Connector {
     /** The value of the option {@code connector}. */
     String identifier();
 
+    /** The clauses for sources and sinks that it keeps on the native engine. */
+    default Contract contract() {
+        return Contract.NONE;
+    }
+
     default Source createSource(SourceRequest request) {
         throw TableOptions.wrong(
                 "connector '" + identifier() + "' cannot be read from",

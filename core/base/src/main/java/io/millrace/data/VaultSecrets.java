@@ -89,7 +89,8 @@ public final class VaultSecrets {
         token().ifPresent(token -> request.header("X-Vault-Token", token.replaceAll("[^!-~]", "")));
         Optional.ofNullable(environment.get("VAULT_NAMESPACE"))
                 .ifPresent(space -> request.header("X-Vault-Namespace", space));
-        HttpResponse<byte[]> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        HttpResponse<byte[]> answer =
+                HttpClients.send(client, request.build(), HttpResponse.BodyHandlers.ofByteArray());
         return switch (answer.statusCode()) {
             case 200 -> new ObjectMapper().readTree(answer.body()).path("data");
             case 404 -> throw failure(ErrorCode.NOT_FOUND, name, "Vault has no such secret", null);

@@ -39,6 +39,9 @@ public final class RowMatcher implements AutoCloseable {
     private final SpillingMap expected;
     private final SpillingMap actual;
 
+    /** By key, a row that was found besides the one in {@link #actual}. */
+    private final SpillingMap duplicates;
+
     /** For a table without a key: by row, how often it is expected and how often it was found. */
     private final SpillingMap copies;
 
@@ -52,6 +55,7 @@ public final class RowMatcher implements AutoCloseable {
         this.expected = temporaryMap(table);
         this.actual = temporaryMap(table);
         this.copies = temporaryMap(table);
+        this.duplicates = temporaryMap(table);
     }
 
     /** A map whose memory is reported as that of a table's verification. */
@@ -100,6 +104,11 @@ public final class RowMatcher implements AutoCloseable {
         actual.put(key, row == null ? ABSENT : row);
     }
 
+    /** Adds a row of a scan. A key that has several counts as one extra row. */
+    public void scanned(byte[] key, byte[] row) {
+        (actual.get(key) == null ? actual : duplicates).put(key, row);
+    }
+
     /**
      * Adds a change that was made while the expected rows were read, which must be complete. The key is equal if any of its versions is the
      * expected one, and is skipped otherwise: the change has replaced whatever was wrong.
@@ -138,6 +147,7 @@ public final class RowMatcher implements AutoCloseable {
     /** Forgets all that was found. */
     public void clearFound() {
         actual.clear();
+        duplicates.clear();
     }
 
     /** Expects one more copy of a row, in a table without a key. */
@@ -168,6 +178,15 @@ public final class RowMatcher implements AutoCloseable {
         expected.forEach((key, row) -> tally.add(key, row, Objects.requireNonNullElse(actual.get(key), ABSENT)));
         actual.forEach((key, row) -> {
             if (row.length > 0 && !Arrays.equals(row, MATCHED) && expected.get(key) == null) {
+                tally.add(key, ABSENT, row);
+            }
+        });
+        duplicates.forEach((key, row) -> {
+            // A key that was written during the scan may have been on its way to another place.
+            byte[] first = actual.get(key);
+            if (!Arrays.equals(first, SKIPPED)
+                    && !Arrays.equals(first, MATCHED)
+                    && !Arrays.equals(expected.get(key), SKIPPED)) {
                 tally.add(key, ABSENT, row);
             }
         });
@@ -258,5 +277,6 @@ public final class RowMatcher implements AutoCloseable {
         expected.close();
         actual.close();
         copies.close();
+        duplicates.close();
     }
 }

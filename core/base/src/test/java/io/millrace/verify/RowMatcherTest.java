@@ -92,4 +92,14 @@ class RowMatcherTest {
 
         assertThat(counts(rows.result())).containsExactly(1L, 1L, 1L, 0L, 0L);
     }
+
+    @Test
+    void aSecondRowOfAKeyIsExtraUnlessTheKeyWasWrittenMeanwhile() {
+        for (int id : List.of(1, 1, 2, 2)) {
+            rows.scanned(key(id), json("{'a':1}"));
+            rows.expect(key(id), json("{'a':1}"));
+        }
+        rows.skip(key(2));
+        assertThat(counts(rows.result())).containsExactly(1L, 0L, 1L, 0L, 1L);
+    }
 }

@@ -14,4 +14,10 @@ public interface DestinationWatch {
 
     /** @param reason a clause for the log */
     void lost(String reason);
+
+    /** The same for a loss that may be intended. The user decides whether the rows are written again. */
+    void lostPerhapsOnPurpose(String reason);
+
+    /** Whether the journal has a row that the destination must have by now. Only within {@link Sink#watch}; it can read the whole journal. */
+    boolean expectsRows();
 }

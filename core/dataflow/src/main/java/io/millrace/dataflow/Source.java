@@ -1,5 +1,6 @@
 package io.millrace.dataflow;
 
+import io.millrace.data.Batch;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -70,6 +71,11 @@ public interface Source extends AutoCloseable {
      * @throws ChangedInputException when reading cannot go on where it was, with what has changed
      */
     default void recall(String notes) {}
+
+    /** The same for a reader that resumes at these splits, of which some may have been opened after the notes were taken. */
+    default void recall(String notes, Set<String> splits) {
+        recall(notes);
+    }
 
     /**
      * Where splits end at present, as far as that can be told; asked after {@link #recall}, before {@link #createReaders}. What a
@@ -164,6 +170,13 @@ public interface Source extends AutoCloseable {
     default boolean tagsSubstreams() {
         return false;
     }
+
+    /**
+     * Says, before {@link #createReaders}, which partitions of a table with {@code PARTITIONED BY} are needed. The source may read the others too.
+     *
+     * @param isNeeded gets one row of the produced type, of which it reads only those columns; from any thread
+     */
+    default void prunePartitions(Predicate<Batch> isNeeded) {}
 
     /** Whether it has been {@linkplain #markAsVersions marked}, and its watermark may follow the clock of its {@link #transactionLog}. */
     default boolean holdsVersions() {

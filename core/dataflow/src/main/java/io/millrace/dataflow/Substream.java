@@ -1,5 +1,10 @@
 package io.millrace.dataflow;
 
+import io.millrace.data.Batch;
+import io.millrace.data.Column;
+import io.millrace.data.LongColumn;
+import java.util.Arrays;
+
 /**
  * Describes the rows of a split that merges several sequences, each with a watermark of its own: the partitions that a feed has copied, for
  * example. A row's <i>tag</i> is a BIGINT in a column behind those of the request; see {@link Source#tagSubstreams}. A reader may start at any
@@ -24,6 +29,15 @@ public final class Substream {
     /** The watermark does not advance after this row, because older rows may follow from a substream that has had none yet. */
     public static long holding(long tag) {
         return tag | Long.MIN_VALUE;
+    }
+
+    /** The rows with a column of tags that all {@linkplain #holding hold} the watermark. */
+    public static Batch allHolding(Batch rows) {
+        long[] tags = new long[rows.size()];
+        Arrays.fill(tags, holding(NONE));
+        Column[] columns = Arrays.copyOf(rows.columns(), rows.columnCount() + 1);
+        columns[rows.columnCount()] = new LongColumn(tags, null, tags.length);
+        return rows.withColumns(columns);
     }
 
     public static boolean holds(long tag) {

@@ -4,6 +4,7 @@ import io.millrace.base.Job;
 import io.millrace.base.Scheduler;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.SourceProblem;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.recovery.StateKeeper;
 import io.millrace.engine.run.ClockAhead;
@@ -201,6 +202,11 @@ public final class NativePipeline implements AutoCloseable {
     /** Null unless its processing time is ahead of the machine's clock. */
     public @Nullable ClockAhead clockAhead() {
         return loop.clockAhead();
+    }
+
+    /** Null unless a sink has lost rows, and the user has to decide whether they are written again. */
+    public @Nullable SourceProblem lostRows() {
+        return loop.lostRows();
     }
 
     /** Whether an epoch is on its way to the sinks. */

@@ -7,6 +7,7 @@ import io.millrace.plan.EventTimeOptions;
 import io.millrace.plan.ObjectiveOption;
 import io.millrace.plan.OnChange;
 import io.millrace.plan.OnError;
+import io.millrace.plan.OnLostRows;
 import io.millrace.plan.OnOverflow;
 import io.millrace.plan.Recursion;
 import io.millrace.plan.RewindOptions;
@@ -173,6 +174,7 @@ final class Settings {
         options.put(RewindOptions.RETENTION.key(), RewindOptions.RETENTION);
         options.put(EventTimeOptions.MAX_AHEAD.key(), EventTimeOptions.MAX_AHEAD);
         options.put(EventTimeOptions.LATE_ROWS.key(), EventTimeOptions.LATE_ROWS);
+        options.put(OnLostRows.OPTION.key(), OnLostRows.OPTION);
         options.put(ObjectiveOption.OPTION.key(), ObjectiveOption.OPTION);
         for (Class<?> holder :
                 List.of(ExecutionConfigOptions.class, OptimizerConfigOptions.class, TableConfigOptions.class)) {

@@ -2,6 +2,7 @@ package io.millrace.app.command;
 
 import static io.millrace.app.command.ProjectOptions.count;
 
+import io.millrace.app.check.ContractNotes;
 import io.millrace.app.check.Diagnostic;
 import io.millrace.app.check.OfflineProject;
 import io.millrace.app.control.BrokerCheck;
@@ -92,6 +93,11 @@ final class CheckCommand implements Callable<Integer> {
             found.forEach(diagnostic -> System.out.println(diagnostic.render()));
             long errors = found.stream().filter(Diagnostic::isError).count();
             long warnings = found.size() - errors;
+            if (errors == 0) {
+                project.offline(() ->
+                                ContractNotes.of(project.plans().values(), new TableTraits(runtime.userClasses())))
+                        .forEach(System.err::println);
+            }
             Optional<String> cluster = login.brokers(broker);
             if (errors == 0 && cluster.isPresent()) {
                 errors = checkBroker(cluster.get(), project, runtime);

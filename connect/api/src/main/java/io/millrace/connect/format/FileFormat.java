@@ -24,6 +24,11 @@ public interface FileFormat {
      */
     Reading begin(byte[] bytes, int from, int to, boolean whole);
 
+    /** False if no record in a part of a file, which has a character for each byte of its UTF-8, gives this column a value. */
+    default boolean mayHaveColumn(String part, String name) {
+        return true;
+    }
+
     /** The rows of a file that is no text, and then needs nothing of the above; null if it is one. */
     default @Nullable RowFile open(Path file) throws IOException {
         return null;

@@ -1,5 +1,7 @@
 package io.millrace.connect.cdc;
 
+import io.millrace.connect.Clause;
+import io.millrace.connect.Contract;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.feed.FeedIdentity;
 import io.millrace.connect.feed.FeedTable;
@@ -54,6 +56,17 @@ abstract class DatabaseConnector extends FedConnector {
     @Override
     public final String identifier() {
         return identifier;
+    }
+
+    @Override
+    public final Contract contract() {
+        return Contract.SOURCE
+                .lacking(
+                        Clause.BACKFILL,
+                        "A copy reads rows in the order of their key, so windows can drop some as late.")
+                .limiting(
+                        Clause.LAG,
+                        "The lag counts only the changes that the feed has copied; a stream that falls far behind is unhealthy.");
     }
 
     @Override

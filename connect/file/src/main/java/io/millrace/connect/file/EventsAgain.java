@@ -57,7 +57,7 @@ final class EventsAgain implements AutoCloseable {
         if (records != null && records.count() <= batch.from()) {
             return records;
         }
-        Records again = Records.of(FileLocation.of(split), settings);
+        Records again = Records.of(FileSplit.parse(split).file(), settings);
         Records behind = open.put(split, again);
         if (behind != null) {
             behind.close();

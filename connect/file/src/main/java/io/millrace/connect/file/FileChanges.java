@@ -96,7 +96,7 @@ final class FileChanges {
     /** Compares a file that has been read with what it was then. */
     void check(Path file) throws IOException {
         String name = file.toString();
-        FileNote read = notes.of(name);
+        FileNote read = notes.of(notes.splitOf(file));
         try {
             if (read == null) {
                 report(file, "is not read, because a deleted file had its name", RENAME);

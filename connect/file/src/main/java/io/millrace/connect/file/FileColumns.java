@@ -21,8 +21,12 @@ import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.flink.table.types.logical.VarCharType;
 
-/** The columns of metadata that a table asks for, behind its physical columns: what a row's file is called and so on. */
-record FileColumns(int first, List<Key> keys) {
+/**
+ * The columns of metadata that a table asks for, behind its physical columns: what a row's file is called and so on.
+ *
+ * @param partitions the columns that no decoder writes; they are NULL until {@link FolderColumns} fills them
+ */
+record FileColumns(int first, List<Key> keys, int[] partitions) {
     /** Flink's names of the metadata. */
     enum Key {
         PATH("file.path"),
@@ -55,7 +59,7 @@ record FileColumns(int first, List<Key> keys) {
         return types;
     }
 
-    static FileColumns of(SourceRequest request) {
+    static FileColumns of(SourceRequest request, int[] partitions) {
         List<Key> keys = new ArrayList<>();
         int first = request.physicalColumnCount();
         for (int i = 0; i < request.metadataKeys().size(); i++) {
@@ -67,7 +71,7 @@ record FileColumns(int first, List<Key> keys) {
             }
             keys.add(key);
         }
-        return new FileColumns(first, List.copyOf(keys));
+        return new FileColumns(first, List.copyOf(keys), partitions);
     }
 
     /** The values of one file, made once. */
@@ -83,6 +87,9 @@ record FileColumns(int first, List<Key> keys) {
     /** What to append to every row of a file. */
     record Values(FileColumns columns, byte[] path, byte[] name, long size, long modifiedMillis) {
         void append(BatchBuilder into) {
+            for (int partition : columns.partitions()) {
+                into.column(partition).appendNull();
+            }
             for (int i = 0; i < columns.keys().size(); i++) {
                 ColumnBuilder column = into.column(columns.first() + i);
                 switch (columns.keys().get(i)) {

@@ -1,12 +1,13 @@
 package io.millrace.connect.file;
 
+import io.millrace.connect.Clause;
 import io.millrace.connect.Connector;
+import io.millrace.connect.Contract;
 import io.millrace.connect.Reread;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.EncoderRequest;
 import io.millrace.connect.format.Formats;
-import io.millrace.data.NotNativeException;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.Source;
@@ -65,6 +66,12 @@ public final class FileConnector implements Connector {
     }
 
     @Override
+    public Contract contract() {
+        return Contract.SOURCE.with(
+                new Contract.Limitation(Clause.LAG, true, table -> !isBounded(table), "No lag is reported."));
+    }
+
+    @Override
     public boolean isRereadOnRestart(TableDefinition table) {
         return isBounded(table);
     }
@@ -89,16 +96,15 @@ public final class FileConnector implements Connector {
     @Override
     public Source createSource(SourceRequest request) {
         TableOptions options = new TableOptions(request.table());
-        if (!request.table().partitionKeys().isEmpty()) {
-            throw new NotNativeException(
-                    "reading the partitions of table " + request.table().name());
-        }
-        PartitionCommits.refuse(options);
+        var unused = PartitionCommits.of(options); // the table may be written, too
+
         options.withoutEffect(FactoryUtil.SOURCE_PARALLELISM, "up to four files are read at a time");
         String path = common(options);
         Formats.Chosen format = format(options);
-        FileColumns metadata = FileColumns.of(request);
-        RowType declared = request.table().physicalType();
+        FolderColumns folders = new FolderColumns(
+                request, PathPattern.of(path).root(), options.get(FileSystemConnectorOptions.PARTITION_DEFAULT_NAME));
+        FileColumns metadata = FileColumns.of(request, folders.partitionColumns());
+        RowType declared = folders.storedType();
         FileSource.Settings settings = new FileSource.Settings(
                 PathPattern.of(path),
                 pattern(options),
@@ -107,10 +113,8 @@ public final class FileConnector implements Connector {
                 format.files(DecoderRequest.of(request, declared.getFieldNames(), declared)),
                 format.identifier(),
                 metadata,
-                new AbsentColumns(
-                        request,
-                        PathPattern.of(path).root(),
-                        options.get(FileSystemConnectorOptions.PARTITION_DEFAULT_NAME)),
+                folders,
+                new AbsentColumns(folders),
                 request.limit());
         options.checkAllRead();
         return new FileSource(settings);

@@ -32,10 +32,10 @@ record FileHistory(PathPattern path, Pattern filter, boolean isWatched) {
         }
         Map<String, FileNote> notes = notes(coverage);
         for (String split : read(coverage)) {
-            Path file = FileLocation.of(split);
+            Path file = FileSplit.parse(split).file();
             String change = selects(file) ? change(file, notes.get(split)) : null;
             if (change != null) {
-                return new Reread.Incomplete("file " + split + " " + change + " after its rows were read");
+                return new Reread.Incomplete("file " + file + " " + change + " after its rows were read");
             }
         }
         return Reread.COMPLETE;
@@ -45,7 +45,9 @@ record FileHistory(PathPattern path, Pattern filter, boolean isWatched) {
     static boolean includes(SourceCoverage one, SourceCoverage other) {
         DeletedFiles read = FileNotes.deleted(one.notes()).with(read(one));
         return read.containsAll(FileNotes.deleted(other.notes()))
-                && read(other).stream().allMatch(split -> read.contains(split) || Files.exists(FileLocation.of(split)));
+                && read(other).stream()
+                        .allMatch(split -> read.contains(split)
+                                || (FileSplit.parse(split).generation() == 1 && Files.exists(FileLocation.of(split))));
     }
 
     private static Map<String, FileNote> notes(SourceCoverage coverage) {

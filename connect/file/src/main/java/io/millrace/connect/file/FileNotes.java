@@ -8,13 +8,17 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,10 +34,21 @@ final class FileNotes {
     /** The same with {@link DeletedFiles} before the first note. */
     private static final String VERSION_WITH_DELETED = "files 2";
 
+    /** The same, where a split can be a later {@link FileSplit}, and the note of a file that was seen to be deleted ends with a mark. */
+    private static final String VERSION_WITH_MARKS = "files 3";
+
+    private static final String DELETED_MARK = " deleted";
+
     /** Between entries, and between a file's note and its path: no path has it. */
     private static final String BREAK = "\0";
 
     private final NavigableMap<String, FileNote> bySplit = new ConcurrentSkipListMap<>();
+    /** The splits that were read to their end, and then missing in a scan. */
+    private final Set<String> marked = ConcurrentHashMap.newKeySet();
+
+    /** By path, its newest file, unless that is the first. */
+    private final Map<String, FileSplit> successors = new ConcurrentHashMap<>();
+
     private final AtomicLong changes = new AtomicLong();
     private volatile DeletedFiles deleted = DeletedFiles.NONE;
     private long changesInText = -1;
@@ -51,6 +66,55 @@ final class FileNotes {
     void put(String split, FileNote note) {
         bySplit.put(split, note);
         changes.incrementAndGet();
+    }
+
+    /** The split of the file that a path has now. */
+    String splitOf(Path file) {
+        FileSplit later = successors.get(file.toString());
+        return later == null ? file.toString() : later.name();
+    }
+
+    void register(String split) {
+        FileSplit file = FileSplit.parse(split);
+        if (file.generation() > 1) {
+            successors.merge(file.path(), file, BinaryOperator.maxBy(Comparator.comparingInt(FileSplit::generation)));
+        }
+    }
+
+    void markDeleted(Set<String> present) {
+        bySplit.forEach((split, note) -> {
+            if (note.isWhole() && !present.contains(split) && marked.add(split)) {
+                changes.incrementAndGet();
+            }
+        });
+    }
+
+    boolean wasDeleted(Path file) {
+        return marked.contains(splitOf(file));
+    }
+
+    /** Whether a file has the path of a deleted one, and is not known to begin with the same bytes. */
+    boolean isReplacement(Path file) throws IOException {
+        return wasDeleted(file) && difference(file, Objects.requireNonNull(of(splitOf(file)))) != null;
+    }
+
+    /**
+     * Takes a settled file with the path of a deleted one for that one again, or gives it a new split.
+     *
+     * @return false if it could be either
+     */
+    boolean readmit(Path file) throws IOException {
+        String split = splitOf(file);
+        FileNote read = Objects.requireNonNull(of(split));
+        boolean differs = isReplacement(file);
+        boolean hasChecksum = read.bytes() >= read.size(); // see RowRecords
+        if (differs && (hasChecksum || Files.size(file) != read.size())) {
+            register(FileSplit.parse(split).next().name());
+            return true;
+        }
+        marked.remove(split);
+        changes.incrementAndGet();
+        return !differs;
     }
 
     /** Notes a file that will be read; one that is gone again is missed when it is. */
@@ -84,7 +148,12 @@ final class FileNotes {
         }
         List<String> forgotten = gone.subList(0, gone.size() - DELETED_NOTES_KEPT);
         deleted = deleted.with(forgotten);
-        forgotten.forEach(bySplit::remove);
+        for (String split : forgotten) {
+            bySplit.remove(split);
+            marked.remove(split);
+            FileSplit file = FileSplit.parse(split);
+            successors.remove(file.path(), file);
+        }
         changes.incrementAndGet();
         return forgotten;
     }
@@ -94,10 +163,13 @@ final class FileNotes {
         long now = changes.get();
         if (now != changesInText) {
             StringBuilder all = new StringBuilder();
-            bySplit.forEach((split, note) ->
-                    all.append(BREAK).append(note).append(BREAK).append(split));
+            bySplit.forEach((split, note) -> all.append(BREAK)
+                    .append(note)
+                    .append(marked.contains(split) ? DELETED_MARK : "")
+                    .append(BREAK)
+                    .append(split));
             DeletedFiles gone = deleted; // after the notes, so that a file that is being forgotten is in one of them
-            text = (gone.size() == 0 ? VERSION : VERSION_WITH_DELETED + BREAK + gone.text()) + all;
+            text = VERSION_WITH_MARKS + BREAK + gone.text() + all;
             changesInText = now;
         }
         return text;
@@ -111,16 +183,25 @@ final class FileNotes {
     void recall(String text, boolean mayGo) throws IOException {
         deleted = deleted(text);
         changes.incrementAndGet();
-        for (Map.Entry<String, FileNote> note : parse(text).entrySet()) {
-            check(FileLocation.of(note.getKey()), note.getValue(), mayGo);
+        Map<String, FileNote> notes = parse(text, marked);
+        notes.keySet().forEach(this::register);
+        for (Map.Entry<String, FileNote> note : notes.entrySet()) {
+            Path file = FileSplit.parse(note.getKey()).file();
+            if (!mayGo || (splitOf(file).equals(note.getKey()) && !wasDeleted(file))) {
+                check(file, note.getValue(), mayGo);
+            }
             put(note.getKey(), note.getValue());
         }
     }
 
     /** What {@link #text} said, by split. */
     static Map<String, FileNote> parse(String text) {
+        return parse(text, new HashSet<>());
+    }
+
+    private static Map<String, FileNote> parse(String text, Set<String> marked) {
         String[] parts = text.split(BREAK, -1);
-        boolean hasDeleted = parts[0].equals(VERSION_WITH_DELETED);
+        boolean hasDeleted = parts[0].equals(VERSION_WITH_DELETED) || parts[0].equals(VERSION_WITH_MARKS);
         if (!hasDeleted && !parts[0].equals(VERSION)) {
             throw new MillraceException(
                     ErrorCode.DATA,
@@ -131,13 +212,16 @@ final class FileNotes {
         Map<String, FileNote> notes = new TreeMap<>();
         for (int i = hasDeleted ? 2 : 1; i + 1 < parts.length; i += 2) {
             notes.put(parts[i + 1], FileNote.parse(parts[i]));
+            if (parts[i].endsWith(DELETED_MARK)) {
+                marked.add(parts[i + 1]);
+            }
         }
         return notes;
     }
 
     /** The files that {@link #text} has no notes of any more. */
     static DeletedFiles deleted(String text) {
-        return text.startsWith(VERSION_WITH_DELETED + BREAK)
+        return text.startsWith(VERSION_WITH_DELETED + BREAK) || text.startsWith(VERSION_WITH_MARKS + BREAK)
                 ? DeletedFiles.parse(text.split(BREAK, 3)[1])
                 : DeletedFiles.NONE;
     }

@@ -1,6 +1,7 @@
 package io.millrace.connect.file;
 
 import io.millrace.connect.format.DecodeException;
+import io.millrace.data.Batch;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.Limits;
 import io.millrace.dataflow.DeadLetter;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /** Reads one file, record by record, into batches. */
 final class FileReader implements AutoCloseable {
@@ -24,7 +26,7 @@ final class FileReader implements AutoCloseable {
     private final FileNote now;
     private final long limit;
     private final Records records;
-    private final AbsentColumns columns;
+    private final UnaryOperator<Batch> folderValues;
     private final BatchBuilder builder;
     private List<DeadLetter> deadLetters = new ArrayList<>();
 
@@ -35,7 +37,7 @@ final class FileReader implements AutoCloseable {
         this.now = FileNote.of(file);
         this.before = Objects.requireNonNullElse(notes.of(split), now);
         this.limit = settings.limit();
-        this.columns = settings.columns();
+        this.folderValues = settings.folders().filler(file);
         this.builder = new BatchBuilder(settings.type());
         this.records = Records.of(file, settings);
     }
@@ -121,7 +123,7 @@ final class FileReader implements AutoCloseable {
                 split,
                 from,
                 to,
-                builder.isEmpty() ? null : columns.fill(file, builder.build()),
+                builder.isEmpty() ? null : folderValues.apply(builder.build()),
                 deadLetters,
                 Long.MIN_VALUE,
                 Long.MIN_VALUE));

@@ -128,6 +128,7 @@ final class FileRecords implements Records {
         int read = in.readNBytes(bytes, end, wanted);
         end += read;
         ended = read < wanted;
+        settings.columns().search(file, settings.format(), bytes, start, end);
     }
 
     @Override

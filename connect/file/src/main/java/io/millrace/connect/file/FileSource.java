@@ -3,6 +3,7 @@ package io.millrace.connect.file;
 import io.millrace.connect.InitialScans;
 import io.millrace.connect.format.DecodingSource;
 import io.millrace.connect.format.FileFormat;
+import io.millrace.data.Batch;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
@@ -22,19 +23,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file, or all files below a directory. Every file is a split, named by its path; the position in it is the number of
+ * A file, or all files below a directory. Every file is a {@link FileSplit}; the position in it is the number of
  * records before. Files whose name or directory begins with a dot or an underscore are in the making and are left alone,
  * as in Flink. With {@code source.monitor-interval} the directory is looked at again and again, and files that have come
  * are read; a change to a file that has been read is reported.
@@ -54,6 +58,7 @@ final class FileSource implements DecodingSource {
             FileFormat format,
             String formatName,
             FileColumns metadata,
+            FolderColumns folders,
             AbsentColumns columns,
             long limit) {
         /** What to do about files that are not in UTF-8. */
@@ -69,6 +74,7 @@ final class FileSource implements DecodingSource {
     private final InitialScans initialScans = new InitialScans();
     private volatile Map<String, Long> snapshotted = Map.of();
     private volatile boolean closed;
+    private volatile @Nullable Predicate<Batch> neededPartitions;
 
     FileSource(Settings settings) {
         this.settings = settings;
@@ -90,7 +96,7 @@ final class FileSource implements DecodingSource {
             throw missing("file or directory does not exist", root);
         }
         List<Path> files = list();
-        if (files.isEmpty() && settings.path().matcher() != null) {
+        if (files.isEmpty() && neededPartitions == null && settings.path().matcher() != null) {
             throw missing("no file matches this pattern", settings.path());
         }
         int readers = Math.min(
@@ -118,7 +124,7 @@ final class FileSource implements DecodingSource {
         return new MillraceException(ErrorCode.NOT_FOUND, what, "Check the option 'path'.", null).with("path", path);
     }
 
-    private static Map<String, Long> missing(Map<String, Long> positions, List<Path> files) {
+    private Map<String, Long> missing(Map<String, Long> positions, List<Path> files) {
         Map<String, Long> missing = new TreeMap<>(positions);
         files.forEach(file -> missing.remove(split(file)));
         return missing;
@@ -130,7 +136,7 @@ final class FileSource implements DecodingSource {
             if (output.endOfBatch(file.getKey(), file.getValue()) == Long.MAX_VALUE) {
                 continue;
             } else if (settings.monitorInterval() == null) {
-                throw FileNotes.changed(FileLocation.of(file.getKey()), "it is gone");
+                throw FileNotes.changed(FileSplit.parse(file.getKey()).file(), "it is gone");
             }
             throw new MillraceException(
                             ErrorCode.NOT_FOUND,
@@ -142,7 +148,7 @@ final class FileSource implements DecodingSource {
     }
 
     private void readAll(List<Path> files, Map<String, Long> positions, SplitOutput output) throws Exception {
-        output.open(files.stream().map(FileSource::split).toList());
+        output.open(files.stream().map(this::split).toList());
         Map<String, Long> from = new HashMap<>(positions);
         List<Path> begun = new ArrayList<>();
         List<Path> others = new ArrayList<>();
@@ -166,27 +172,22 @@ final class FileSource implements DecodingSource {
 
     private void monitor(Duration interval, Map<String, Long> positions, SplitOutput output) throws Exception {
         Set<String> seen = new HashSet<>();
-        checkUnneeded(missing(positions, scan()), output);
+        List<Path> atStart = scan();
+        for (Iterator<Path> each = atStart.iterator(); each.hasNext(); ) {
+            if (notes.isReplacement(each.next())) {
+                each.remove();
+            }
+        }
+        checkUnneeded(missing(positions, atStart), output);
         while (!closed) {
             List<Path> files = scan();
             if (Files.exists(settings.path().root())) {
-                Set<String> present = files.stream().map(FileSource::split).collect(Collectors.toSet());
+                Set<String> present = files.stream().map(this::split).collect(Collectors.toSet());
+                notes.markDeleted(present);
                 notes.forgetDeleted(present, snapshotted).forEach(seen::remove);
-                changes.retain(present);
+                changes.retain(files.stream().map(Path::toString).collect(Collectors.toSet()));
             }
-            List<Path> unread = new ArrayList<>();
-            for (Path file : files) {
-                if (seen.contains(split(file)) || notes.hasForgotten(split(file))) {
-                    changes.check(file);
-                } else {
-                    unread.add(file);
-                }
-            }
-            unread.removeAll(changes.unsettled(
-                    unread.stream()
-                            .filter(file -> !positions.containsKey(split(file)))
-                            .toList(),
-                    Thread::sleep));
+            List<Path> unread = unread(files, seen, positions.keySet());
             for (Path file : unread) {
                 seen.add(split(file));
                 notes.found(split(file), file);
@@ -195,6 +196,39 @@ final class FileSource implements DecodingSource {
             settings.columns().report();
             Thread.sleep(initialScans.scanned(unread.size()) ? 0 : interval.toMillis());
         }
+    }
+
+    /**
+     * The files that can be read now.
+     *
+     * @param seen the splits that this run has read
+     * @param begun those that an earlier one has opened
+     */
+    private List<Path> unread(List<Path> files, Set<String> seen, Set<String> begun)
+            throws IOException, InterruptedException {
+        Set<Path> unsettled = changes.unsettled(
+                files.stream()
+                        .filter(file -> notes.wasDeleted(file)
+                                || !(seen.contains(split(file))
+                                        || begun.contains(split(file))
+                                        || notes.hasForgotten(split(file))))
+                        .toList(),
+                Thread::sleep);
+        List<Path> unread = new ArrayList<>();
+        for (Path file : files) {
+            if (unsettled.contains(file)) {
+                continue;
+            }
+            if (notes.wasDeleted(file) && !notes.readmit(file)) {
+                seen.add(split(file));
+            }
+            if (seen.contains(split(file)) || notes.hasForgotten(split(file))) {
+                changes.check(file);
+            } else {
+                unread.add(file);
+            }
+        }
+        return unread;
     }
 
     @Override
@@ -245,6 +279,11 @@ final class FileSource implements DecodingSource {
     }
 
     @Override
+    public void prunePartitions(Predicate<Batch> isNeeded) {
+        neededPartitions = isNeeded;
+    }
+
+    @Override
     public boolean hasForgotten(String split) {
         return notes.hasForgotten(split);
     }
@@ -260,7 +299,13 @@ final class FileSource implements DecodingSource {
 
     @Override
     public void recall(String text) {
+        recall(text, Set.of());
+    }
+
+    @Override
+    public void recall(String text, Set<String> splits) {
         try {
+            splits.forEach(notes::register);
             notes.recall(text, settings.monitorInterval() != null);
         } catch (IOException e) {
             throw new MillraceException(ErrorCode.IO, "files that were read cannot be checked: " + reason(e), null, e)
@@ -278,8 +323,8 @@ final class FileSource implements DecodingSource {
         }
     }
 
-    private static String split(Path file) {
-        return file.toString();
+    private String split(Path file) {
+        return notes.splitOf(file);
     }
 
     private static String reason(IOException failure) {
@@ -327,7 +372,16 @@ final class FileSource implements DecodingSource {
         }
         try {
             List<Path> files = new ArrayList<>(path.files());
-            files.removeIf(file -> !matches(settings.pattern(), file));
+            files.removeIf(file ->
+                    !matches(settings.pattern(), file) || !settings.folders().isInPartition(file));
+            Predicate<Batch> isNeeded = neededPartitions;
+            if (isNeeded != null) {
+                Map<Path, Boolean> byFolder = new HashMap<>();
+                files.removeIf(file -> notes.of(split(file)) == null
+                        && !byFolder.computeIfAbsent(
+                                Objects.requireNonNull(file.getParent()),
+                                folder -> isNeeded.test(settings.folders().row(file))));
+            }
             return files;
         } catch (IOException | UncheckedIOException e) {
             throw notListed(e);

@@ -70,7 +70,7 @@ final class PartitionCommits {
     }
 
     /** For a table of which no partitions are committed: options that say how are left to Flink, they are not ignored. */
-    static void refuse(TableOptions options) {
+    private static void refuse(TableOptions options) {
         options.notNative(OF_COMMITS);
         options.notNative(OF_PARTITION_TIME);
     }

@@ -1,9 +1,12 @@
 package io.millrace.connect.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.dataflow.ChangedInputException;
 import io.millrace.dataflow.SourceCoverage;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -69,7 +72,7 @@ class FileNotesTest {
         String before = notes.text();
 
         assertThat(notes.forgetDeleted(Set.of(), positions)).isEmpty();
-        assertThat(notes.text()).isEqualTo(before).startsWith("files 1\0");
+        assertThat(notes.text()).isEqualTo(before);
     }
 
     @Test
@@ -78,5 +81,32 @@ class FileNotesTest {
 
         assertThat(FileNotes.deleted(text).contains("/in/a.csv")).isTrue();
         assertThat(FileNotes.parse(text)).containsOnlyKeys("/in/b.csv");
+    }
+
+    @Test
+    void theFirstFormatOpens() {
+        assertThat(FileNotes.parse("files 1\0" + "9 1 9 0 3 9 1\0/in/b.csv")).containsOnlyKeys("/in/b.csv");
+    }
+
+    @Test
+    void theThirdFormatKnowsDeletedFilesAndTheirSuccessors() throws IOException {
+        Path file = Files.writeString(Path.of(split(0)), "third");
+        notes.recall(
+                "files 3\0\0" + "9 1 9 0 3 9 1 deleted\0" + file + "\0" + "9 2 9 0 3 9 1 deleted\0" + file + "//2",
+                true);
+        assertThat(notes.readmit(file)).isTrue();
+        assertThat(notes.splitOf(file)).isEqualTo(file + "//3");
+    }
+
+    @Test
+    void aSuccessorThatWasOpenedAfterTheSnapshotIsNoChange() throws IOException {
+        read(1);
+        Files.writeString(Path.of(split(0)), "second");
+        assertThatThrownBy(() -> new FileNotes().recall(notes.text(), true)).isInstanceOf(ChangedInputException.class);
+
+        FileNotes afterCrash = new FileNotes();
+        afterCrash.register(split(0) + "//2");
+        afterCrash.recall(notes.text(), true);
+        assertThat(afterCrash.splitOf(Path.of(split(0)))).endsWith("//2");
     }
 }

@@ -9,7 +9,6 @@ import io.millrace.data.NotNativeException;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkRequest;
 import io.millrace.dataflow.SinkWriter;
-import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.testkit.TestRow;
@@ -19,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -257,11 +255,6 @@ class PartitionedFilesTest {
         assertThatThrownBy(() -> sink(Map.of("sink.rolling-policy.check-interval", "0 s")))
                 .isInstanceOf(MillraceException.class)
                 .hasMessageStartingWith("sink.rolling-policy.check-interval is less than a millisecond");
-        SourceRequest read =
-                new SourceRequest(table(Map.of()), TYPE, List.of(), Collections.nCopies(3, true), Long.MAX_VALUE);
-        assertThatThrownBy(() -> registry.createSource(read))
-                .isInstanceOf(NotNativeException.class)
-                .hasMessage("reading the partitions of table t");
     }
 
     private void assertNotNative(Map<String, String> options, String reason) {

@@ -19,25 +19,41 @@ final class EpochProperty {
     private static final String WRITER = "millrace.pipeline";
 
     private final Lineage lineage;
+    private final String ofPipeline;
+    private final String ofDeclaration;
+    private final boolean isShared;
     private long last;
     private @Nullable Runnable onRollback;
     private @Nullable Long reportedSnapshot;
 
-    EpochProperty(Lineage lineage, Table table) {
+    /**
+     * @param declaration the table's name in the SQL
+     * @param isShared whether another declaration in the pipeline may be the same table; each then has a property of its own
+     */
+    EpochProperty(Lineage lineage, Table table, String declaration, boolean isShared) {
         this.lineage = lineage;
+        this.ofPipeline = PREFIX + lineage.pipeline();
+        this.ofDeclaration = ofPipeline + "/" + declaration;
+        this.isShared = isShared;
         this.last = read(table);
     }
 
     String name() {
-        return PREFIX + lineage.pipeline();
+        return isShared ? ofDeclaration : ofPipeline;
     }
 
     String value(long epoch) {
         return epoch + " of " + lineage.id();
     }
 
+    /** An edit may have added or removed the other declaration. */
     private long read(Table table) {
-        String value = table.properties().get(name());
+        return Math.max(
+                epoch(table.properties().get(ofPipeline)),
+                epoch(table.properties().get(ofDeclaration)));
+    }
+
+    private long epoch(@Nullable String value) {
         return value != null && value.endsWith(" of " + lineage.id())
                 ? Long.parseLong(value.substring(0, value.indexOf(' ')))
                 : 0;

@@ -6,6 +6,7 @@ import io.millrace.data.MillraceException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +36,9 @@ import org.slf4j.LoggerFactory;
 final class IcebergCatalog implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(IcebergCatalog.class);
 
+    /** How long a catalog may be silent while an answer is due. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
     private final IcebergOptions options;
     private final List<VendedCredentials> vended = new CopyOnWriteArrayList<>();
     private @Nullable Catalog catalog;
@@ -63,9 +67,20 @@ final class IcebergCatalog implements Closeable {
                 case "hadoop" -> new FolderCatalog(access.get(CatalogProperties.WAREHOUSE_LOCATION));
                 case "jdbc" -> {
                     access.putIfAbsent("jdbc.schema-version", "V1");
+                    // PostgreSQL's driver counts seconds, and those of MySQL and MariaDB milliseconds.
+                    String uri = access.getOrDefault(CatalogProperties.URI, "");
+                    if (uri.matches("jdbc:(postgresql|mysql|mariadb):.*")) {
+                        access.putIfAbsent(
+                                "jdbc.socketTimeout",
+                                Long.toString(
+                                        uri.startsWith("jdbc:postgresql:") ? TIMEOUT.toSeconds() : TIMEOUT.toMillis()));
+                    }
                     yield new JdbcCatalog();
                 }
-                default -> new RestCatalog();
+                default -> {
+                    access.putIfAbsent("rest.client.socket-timeout-ms", Long.toString(TIMEOUT.toMillis()));
+                    yield new RestCatalog();
+                }
             };
             if (!(catalog instanceof FolderCatalog)) {
                 catalog.initialize(options.catalog(), access);

@@ -1,6 +1,8 @@
 package io.millrace.connect.iceberg;
 
+import io.millrace.connect.Clause;
 import io.millrace.connect.Connector;
+import io.millrace.connect.Contract;
 import io.millrace.connect.Reread;
 import io.millrace.connect.TableOptions;
 import io.millrace.dataflow.Sink;
@@ -20,6 +22,19 @@ public final class IcebergConnector implements Connector {
     @Override
     public String identifier() {
         return "iceberg";
+    }
+
+    @Override
+    public Contract contract() {
+        return Contract.SOURCE_AND_KEYED_SINK
+                .with(new Contract.Limitation(Clause.LAG, true, table -> !isBounded(table), "No lag is reported."))
+                .limiting(
+                        Clause.ONE_ROW_PER_KEY,
+                        table -> !Boolean.parseBoolean(table.options().get("write.upsert.enabled")),
+                        "A query that only inserts appends its rows, unless `write.upsert.enabled` is set.")
+                .limiting(
+                        Clause.LOST_ROWS,
+                        "Only `millrace verify` finds rows that another writer has deleted, and a rollback whose snapshots have expired.");
     }
 
     @Override

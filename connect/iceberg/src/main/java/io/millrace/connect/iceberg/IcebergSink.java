@@ -42,8 +42,8 @@ final class IcebergSink implements Sink {
     private @Nullable EpochProperty epochs;
     private @Nullable SnapshotThread thread;
 
-    /** An earlier table of the pipeline that is the same Iceberg table. Each would take the other's epochs for its own. */
-    private @Nullable String otherWriter;
+    /** Whether another table of the pipeline may be the same Iceberg table, perhaps by another address of its catalog. */
+    private boolean isShared;
 
     /** Since when rows wait, by the clock of epochs; Long.MAX_VALUE: none do. */
     private long waitingSinceMillis = Long.MAX_VALUE;
@@ -61,18 +61,15 @@ final class IcebergSink implements Sink {
     public boolean join(Sink earlier) {
         if (earlier instanceof IcebergSink other
                 && !other.request.table().name().equals(request.table().name())
-                && other.place().equals(place())) {
-            otherWriter = other.request.table().name();
+                && other.catalog
+                        .options()
+                        .table()
+                        .toString()
+                        .equalsIgnoreCase(catalog.options().table().toString())) {
+            isShared = true;
+            other.isShared = true;
         }
         return false;
-    }
-
-    private List<Object> place() {
-        Map<String, String> given = request.table().options();
-        return List.of(
-                catalog.options().table(),
-                given.getOrDefault("uri", ""),
-                given.getOrDefault("warehouse", "").replaceAll("^file:/*(?=/)|/+$", ""));
     }
 
     @Override
@@ -183,13 +180,8 @@ final class IcebergSink implements Sink {
 
     @Override
     public OptionalLong resume(Lineage lineage) {
-        if (otherWriter != null) {
-            throw wrong(
-                    "table " + otherWriter + " of the same pipeline also writes the Iceberg table "
-                            + catalog.options().table(),
-                    "Declare it once, and name the columns of each INSERT: INSERT INTO t (id, amount) SELECT ...");
-        }
-        EpochProperty found = new EpochProperty(lineage, table());
+        EpochProperty found =
+                new EpochProperty(lineage, table(), request.table().name(), isShared);
         epochs = found;
         return OptionalLong.of(found.last());
     }

@@ -18,6 +18,8 @@ final class Database {
     /** Between attempts of a statement that failed transiently, as in a deadlock. */
     static final Backoff RETRY_BACKOFF = Backoff.exponential(Duration.ofMillis(100), Duration.ofSeconds(5));
 
+    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(10);
+
     /** The host in an address, behind what the driver wants there. */
     private static final Pattern HOST = Pattern.compile("jdbc:[a-z]+://(\\[[^]]*]|[^:/]*).*", Pattern.DOTALL);
 
@@ -70,6 +72,11 @@ final class Database {
 
     /** A new connection. Whoever reads or writes much has it made ready by the dialect. */
     Connection connect() throws SQLException {
+        return connect(ANSWER_TIMEOUT);
+    }
+
+    /** @param timeout how long the database may be silent while an answer is due, unless the URL has a {@code socketTimeout} */
+    Connection connect(Duration timeout) throws SQLException {
         Properties properties = new Properties();
         if (options.user() != null && options.password() != null) {
             properties.setProperty("user", options.user());
@@ -83,6 +90,14 @@ final class Database {
                             null,
                             null)
                     .with("table", options.table());
+        }
+        try {
+            if (connection.getNetworkTimeout() == 0) {
+                connection.setNetworkTimeout(Runnable::run, (int) timeout.toMillis());
+            }
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
         }
         return connection;
     }

@@ -182,10 +182,17 @@ final class EpochWriter implements AutoCloseable {
                 return;
             }
             isUncertain = false;
+            for (SinkTable table : tables) {
+                table.watch().beforeWrite(on);
+            }
             if (mode == Mode.BATCHES) {
                 rows.write(session);
             } else {
                 writeCarefully(session);
+                rows.deleteOutdated(session);
+            }
+            for (SinkTable table : tables) {
+                table.watch().beforeCommit(on, batches.containsKey(table), rows.mayHaveDeleted());
             }
             for (SinkTable table : batches.keySet()) {
                 List<DeadLetter> letters = rows.letters(table);
@@ -248,6 +255,7 @@ final class EpochWriter implements AutoCloseable {
         }
 
         void committed() {
+            tables.forEach(table -> table.watch().committed());
             refused.forEach((table, letters) -> {
                 table.refusals().add(letters);
                 if (table.epochs() != null) {

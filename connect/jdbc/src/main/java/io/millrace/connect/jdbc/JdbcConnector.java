@@ -1,6 +1,8 @@
 package io.millrace.connect.jdbc;
 
+import io.millrace.connect.Clause;
 import io.millrace.connect.Connector;
+import io.millrace.connect.Contract;
 import io.millrace.connect.LookupCaches;
 import io.millrace.connect.Reread;
 import io.millrace.connect.TableOptions;
@@ -47,6 +49,19 @@ public final class JdbcConnector implements Connector {
     @Override
     public String identifier() {
         return IDENTIFIER;
+    }
+
+    @Override
+    public Contract contract() {
+        return Contract.SOURCE_AND_KEYED_SINK
+                .without(Clause.GAPS)
+                .without(Clause.LAG)
+                .limiting(
+                        Clause.ONE_ROW_PER_KEY,
+                        "A refused update leaves the old row in a view, in a table with undeclared columns or incoming foreign keys, and without the right to delete.")
+                .limiting(
+                        Clause.LOST_ROWS,
+                        "An emptied table is noticed at the next write or start. Only `millrace verify` finds single deleted rows.");
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.millrace.connect.format.Encoder;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
+import io.millrace.dataflow.DestinationWatch;
 import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkRequest;
@@ -47,17 +48,17 @@ final class JdbcSink implements Sink {
 
     @Override
     public void open() throws InterruptedException {
-        TableWriter writer = database.ask(database.atStart(), connection -> {
+        table = database.ask(database.atStart(), connection -> {
             StoredTable stored = StoredTable.look(connection, database.options());
             TableKeys keys = TableKeys.read(connection, stored);
             List<String> primaryKey = request.table().primaryKey();
             if (!primaryKey.isEmpty() && !request.insertOnly() && keys.allowsDuplicates(stored.names(primaryKey))) {
                 throw keyIsNotUnique(stored);
             }
-            return new TableWriter(
+            TableWriter writer = new TableWriter(
                     database, stored, keys, request.consumedType(), primaryKey, options.batchRows(), encoders.get());
+            return new SinkTable(database, writer, null, refusals, new TableWatch(stored, keys), options.retries());
         });
-        table = new SinkTable(database, writer, null, refusals, options.retries());
     }
 
     /** MariaDB and MySQL would add a row for each update, without an error. */
@@ -81,8 +82,16 @@ final class JdbcSink implements Sink {
                 new EpochTable(database, lineage, writer.keys().name().schema());
         EpochTable.Last last = database.ask(database.atStart(), epochs::takeOver);
         refusals.addKept(last.refused());
-        table = new SinkTable(database, writer, epochs, refusals, options.retries());
+        table = new SinkTable(database, writer, epochs, refusals, table().watch(), options.retries());
         return OptionalLong.of(last.epoch());
+    }
+
+    /** A view need not show the rows that are written through it. */
+    @Override
+    public void watch(DestinationWatch watch) throws InterruptedException {
+        if (!table().writer().keys().isView()) {
+            table().watch().start(database, watch);
+        }
     }
 
     SinkTable table() {

@@ -17,6 +17,7 @@ final class JdbcSource implements Source {
     private final Database database;
     private final SourceRequest request;
     private final ScanOptions options;
+    private boolean tagsSubstreams;
     private volatile List<SplitReader> readers = List.of();
 
     JdbcSource(Database database, SourceRequest request, ScanOptions options) {
@@ -39,11 +40,22 @@ final class JdbcSource implements Source {
             for (int split = i; split < splits.size(); split += count) {
                 share.add(splits.get(split));
             }
-            created.add(
-                    new SplitReader(database, query, request.producedType(), share, positions, options.fetchRows()));
+            created.add(new SplitReader(
+                    database, query, request.producedType(), share, positions, options.fetchRows(), tagsSubstreams));
         }
         readers = created;
         return List.copyOf(created);
+    }
+
+    /** Rows come in the order of their key, not of time, so the watermark waits for the end. */
+    @Override
+    public void tagSubstreams() {
+        tagsSubstreams = true;
+    }
+
+    @Override
+    public boolean tagsSubstreams() {
+        return tagsSubstreams;
     }
 
     /** The names of splits say how they are read: with another key, positions mean other rows. */

@@ -9,7 +9,12 @@ import org.jspecify.annotations.Nullable;
  * @param retries how often a transaction is retried after a deadlock
  */
 record SinkTable(
-        Database database, TableWriter writer, @Nullable EpochTable epochs, Refusals refusals, int retries) {
+        Database database,
+        TableWriter writer,
+        @Nullable EpochTable epochs,
+        Refusals refusals,
+        TableWatch watch,
+        int retries) {
     boolean references(SinkTable other) {
         return writer.keys().references(other.writer.keys());
     }

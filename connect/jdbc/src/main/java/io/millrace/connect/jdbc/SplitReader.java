@@ -8,8 +8,10 @@ import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceReader;
 import io.millrace.dataflow.SplitOutput;
+import io.millrace.dataflow.Substream;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,11 +21,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads parts of a table one after the other. A connection that breaks is made anew, and reading goes on at the same row. */
 final class SplitReader implements SourceReader {
+    /** The database may have to sort the table before it sends the first row. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofHours(2);
+
     private final Database database;
     private final TableQuery query;
     private final List<TableSplit> splits;
     private final Map<String, Long> positions;
     private final int fetchRows;
+    private final boolean holdsWatermark;
     private final Patience patience;
     private final BatchBuilder builder;
     private List<DeadLetter> deadLetters = new ArrayList<>();
@@ -40,7 +46,9 @@ final class SplitReader implements SourceReader {
             RowType type,
             List<TableSplit> splits,
             Map<String, Long> positions,
-            int fetchRows) {
+            int fetchRows,
+            boolean holdsWatermark) {
+        this.holdsWatermark = holdsWatermark;
         this.database = database;
         this.query = query;
         this.splits = splits;
@@ -102,7 +110,7 @@ final class SplitReader implements SourceReader {
     }
 
     private TableRows open(TableSplit split) throws SQLException {
-        Connection opened = database.connect();
+        Connection opened = database.connect(ANSWER_TIMEOUT);
         connection = opened;
         try {
             TableRows rows = new TableRows(database, opened, query, split, position(split), fetchRows);
@@ -139,7 +147,7 @@ final class SplitReader implements SourceReader {
                 split.name(),
                 from,
                 to,
-                builder.isEmpty() ? null : builder.build(),
+                builder.isEmpty() ? null : holdsWatermark ? Substream.allHolding(builder.build()) : builder.build(),
                 deadLetters,
                 Long.MIN_VALUE,
                 Long.MIN_VALUE));

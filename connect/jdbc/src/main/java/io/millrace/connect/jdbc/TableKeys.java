@@ -16,7 +16,8 @@ import java.util.Set;
  *
  * @param uniqueKeys the columns of each unique index, the primary key included
  */
-record TableKeys(Name name, boolean isView, List<Set<String>> uniqueKeys, List<ForeignKey> foreignKeys) {
+record TableKeys(
+        Name name, boolean isView, boolean isReferenced, List<Set<String>> uniqueKeys, List<ForeignKey> foreignKeys) {
     /** A table as the database's catalog spells it. In MariaDB and MySQL, the schema is the database. */
     record Name(String schema, String table) {}
 
@@ -30,6 +31,7 @@ record TableKeys(Name name, boolean isView, List<Set<String>> uniqueKeys, List<F
         return new TableKeys(
                 name,
                 isView(catalog, name, dialect),
+                isReferenced(catalog, name, dialect),
                 uniqueKeys(catalog, name, dialect),
                 foreignKeys(catalog, name, dialect));
     }
@@ -38,6 +40,12 @@ record TableKeys(Name name, boolean isView, List<Set<String>> uniqueKeys, List<F
         try (ResultSet views =
                 catalog.getTables(dialect.catalog(name), name.schema(), name.table(), new String[] {"VIEW"})) {
             return views.next();
+        }
+    }
+
+    private static boolean isReferenced(DatabaseMetaData catalog, Name name, Dialect dialect) throws SQLException {
+        try (ResultSet keys = catalog.getExportedKeys(dialect.catalog(name), name.schema(), name.table())) {
+            return keys.next();
         }
     }
 

@@ -27,6 +27,7 @@ final class TableWriter {
     private final RowType type;
     private final int[] keyColumns;
     private final int batchRows;
+    private final boolean ownsRows;
     private final Encoder encoder;
     private final SelfReferences selfReferences;
     private final Statement insertion;
@@ -50,6 +51,10 @@ final class TableWriter {
         this.type = type;
         this.keyColumns = primaryKey.stream().mapToInt(type::getFieldIndex).toArray();
         this.batchRows = batchRows;
+        this.ownsRows = !primaryKey.isEmpty()
+                && !keys.isView()
+                && !keys.isReferenced()
+                && table.columns().size() == type.getFieldCount();
         this.encoder = encoder;
         Dialect dialect = database.dialect();
         List<String> columns = table.names(type.getFieldNames());
@@ -89,6 +94,15 @@ final class TableWriter {
 
     boolean hasKey() {
         return keyColumns.length > 0;
+    }
+
+    /** Whether a row holds nothing but what this writes, so that its deletion costs no data of others. */
+    boolean ownsRows() {
+        return ownsRows;
+    }
+
+    void delete(WriteSession session, Changes.Change row) throws SQLException {
+        execute(session, deletion, List.of(row));
     }
 
     /** The net changes of these batches, in an order that references within the table allow. */

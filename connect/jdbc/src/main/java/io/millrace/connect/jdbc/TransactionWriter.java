@@ -101,6 +101,36 @@ final class TransactionWriter {
         current = null;
     }
 
+    /** After {@link #writeCarefully}: deletes the old rows of refused updates, so that they do not pass for current. */
+    void deleteOutdated(WriteSession session) throws SQLException {
+        Connection connection = session.connection();
+        for (Refused row : refused) {
+            if (row.row().isAddition() && row.table().writer().ownsRows()) {
+                current = row.table();
+                Savepoint before = connection.setSavepoint();
+                try {
+                    row.table().writer().delete(session, row.row());
+                } catch (SQLException e) {
+                    FailureKind kind = FailureKind.of(e);
+                    if (kind == FailureKind.AWAY || kind == FailureKind.AGAIN) {
+                        throw e;
+                    }
+                    connection.rollback(before); // the key itself is invalid, or the user may not delete
+                }
+                connection.releaseSavepoint(before);
+            }
+        }
+        refused = retry(session, refused); // the deletions may have freed unique values
+        current = null;
+    }
+
+    boolean mayHaveDeleted() {
+        return !refused.isEmpty()
+                || steps.stream()
+                        .anyMatch(step ->
+                                !step.rows().isEmpty() && !step.rows().get(0).isAddition());
+    }
+
     /** Retries rows that conflict with other rows until a pass writes none of them. Returns the rows that are left. */
     private List<Refused> retry(WriteSession session, List<Refused> rows) throws SQLException {
         List<Refused> left = new ArrayList<>();

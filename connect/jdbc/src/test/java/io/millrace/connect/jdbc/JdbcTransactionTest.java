@@ -130,8 +130,7 @@ class JdbcTransactionTest {
                     .hasSize(2)
                     .allMatch(reason -> reason.contains("one_email"));
         }
-        assertThat(database.rows("SELECT * FROM users ORDER BY id"))
-                .containsExactly("1|family|Ada", "3|other|Cem", "4|own|Dov");
+        assertThat(database.rows("SELECT * FROM users ORDER BY id")).containsExactly("1|family|Ada", "4|own|Dov");
     }
 
     @Test

@@ -142,7 +142,8 @@ final class EventDecoder {
                 decode(
                         writerSchemas == null
                                 ? valueDecoder
-                                : writerSchemas.decoderOf(fetched.headers(next), valueDecoder),
+                                : writerSchemas.decoderOf(
+                                        fetched.partition().topic(), fetched.headers(next), valueDecoder),
                         fetched.valueArray(next),
                         fetched.valueStart(next),
                         size,

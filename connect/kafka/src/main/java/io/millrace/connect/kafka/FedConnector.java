@@ -1,7 +1,9 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.base.PublicApi;
+import io.millrace.connect.Clause;
 import io.millrace.connect.Connector;
+import io.millrace.connect.Contract;
 import io.millrace.connect.Reread;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.feed.FeedEvent;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions;
 import org.apache.flink.table.factories.FactoryUtil;
@@ -45,6 +48,17 @@ import org.jspecify.annotations.Nullable;
  */
 @PublicApi
 public abstract class FedConnector implements KafkaBackedConnector {
+    /** For the {@link #contract} of a feed that cannot tell what its source has left. */
+    protected static final Contract.Limitation LAG_OF_FEED = new Contract.Limitation(
+            Clause.LAG, false, table -> true, "The lag counts only the events that the feed has copied.");
+
+    /** For one that {@link #mergesPartitions}. */
+    protected static final Contract.Limitation WATERMARKS_OF_FEED = new Contract.Limitation(
+            Clause.BACKFILL,
+            false,
+            table -> new TableOptions(table).get(FedOptions.PARTITIONS) > 1,
+            "With more than one of `log.partitions`, the first events of a backfill can be late.");
+
     private ClassLoader userClasses = FedConnector.class.getClassLoader();
 
     /** The jars of users, for formats and whatever else a feed looks for by name. */
@@ -124,6 +138,11 @@ public abstract class FedConnector implements KafkaBackedConnector {
         return false;
     }
 
+    /** The option that lists independent inputs, such as topics, so that an edit can add some and keep the history; null if there is none. */
+    protected @Nullable ConfigOption<List<String>> inputsOption() {
+        return null;
+    }
+
     private static boolean isOfFeed(String key, TableOptions options) {
         String format = options.table().options().get(FactoryUtil.FORMAT.key());
         return !key.startsWith(ClientProperties.PREFIX)
@@ -156,13 +175,31 @@ public abstract class FedConnector implements KafkaBackedConnector {
 
     @Override
     public List<String> sourceTopics(TableDefinition table) {
-        TableOptions options = new TableOptions(table);
-        FeedDirectory directory = new FeedDirectory(identifier(), options, identity(options));
         try {
-            return List.of(directory.find(client(options), null, null).topic());
+            return feeds(table, client(new TableOptions(table)), false, null).stream()
+                    .map(feed -> feed.entry().topic())
+                    .toList();
         } catch (InterruptedException e) {
             throw TopicHistory.interrupted(e);
         }
+    }
+
+    private record TableFeed(FeedDirectory directory, FeedDirectory.Entry entry) {}
+
+    /** The oldest first; there are several only after an edit has added {@link FeedInputs}. */
+    private List<TableFeed> feeds(
+            TableDefinition table, ClientProperties broker, boolean registers, @Nullable StreamAssignment streams)
+            throws InterruptedException {
+        TableOptions options = new TableOptions(table);
+        ConfigOption<List<String>> inputs = inputsOption();
+        FeedDirectory directory = new FeedDirectory(
+                identifier(), options, identity(options), inputs == null ? null : new FeedInputs(this, table, inputs));
+        FeedDirectory.Entry entry =
+                directory.find(broker, registers ? name -> topic(name, options, read(options)) : null, streams);
+        TableDefinition rest = directory.rest(entry);
+        List<TableFeed> feeds = rest == null ? new ArrayList<>() : feeds(rest, broker, registers, streams);
+        feeds.add(new TableFeed(directory, entry));
+        return feeds;
     }
 
     /** The history of the table is that of its feed's topic. */
@@ -170,13 +207,13 @@ public abstract class FedConnector implements KafkaBackedConnector {
     public Reread reread(TableDefinition table, @Nullable SourceCoverage coverage, boolean needsVersions) {
         TableOptions options = new TableOptions(table);
         FeedTable fed = read(options);
-        String topic = sourceTopics(table).get(0);
+        List<String> topics = sourceTopics(table);
+        String topic = String.join(";", topics);
         boolean hasMoved = coverage != null
                 && coverage.reached().entrySet().stream()
                         .anyMatch(split -> split.getValue() > 0
-                                && !PartitionSplit.partitionOf(split.getKey())
-                                        .topic()
-                                        .equals(topic));
+                                && !topics.contains(PartitionSplit.partitionOf(split.getKey())
+                                        .topic()));
         if (hasMoved && (needsVersions || !fed.isKeyed())) {
             return new Reread.Incomplete(
                     "the earlier events of table " + table.name() + " are not in topic '" + topic + "'");
@@ -230,9 +267,8 @@ public abstract class FedConnector implements KafkaBackedConnector {
         options.checkAllRead();
         ClientProperties properties = client(options);
         String bootstrapServers = properties.bootstrapServers();
-        FeedDirectory directory = new FeedDirectory(identifier(), options, identity(options));
         StreamSharing sharing = sharing(options);
-        DecodingSource unconnected = sourceOfTopic(request, fed, preferred, bootstrapServers, false);
+        DecodingSource unconnected = sourceOfTopic(request, fed, List.of(preferred), bootstrapServers, false);
         return new FedSource(
                 unconnected,
                 sharing != null,
@@ -241,31 +277,44 @@ public abstract class FedConnector implements KafkaBackedConnector {
                     StreamAssignment streams = sharing == null || !registers
                             ? null
                             : new StreamAssignment(identifier(), sharing, bootstrapServers, isNative);
-                    FeedDirectory.Entry feed =
-                            directory.find(properties, registers ? name -> topic(name, options, fed) : null, streams);
-                    NewTopic topic = topic(feed.topic(), options, fed);
-                    TableDefinition tableOfFeed = directory.tableOfFeed(feed);
-                    Map<String, String> ofFeed = new HashMap<>(table.options());
-                    ofFeed.keySet()
-                            .removeIf(key -> !isOfFeed(key, options)
-                                    || (sharing != null && sharing.isOfTable().test(key)));
-                    FeedSubscription.Setup setup = new FeedSubscription.Setup(
-                            ofFeed,
-                            userClasses,
-                            read(new TableOptions(tableOfFeed)).feed(),
-                            () -> new FeedLog(topic, feed, table.name(), properties));
+                    List<FedSource.Part> parts = feeds(table, properties, registers, streams).stream()
+                            .map(feed -> part(feed, fed, sharing, properties))
+                            .toList();
+                    List<NewTopic> topics = parts.stream()
+                            .map(part -> part.subscription().topic())
+                            .toList();
                     return new FedSource.Found(
                             bootstrapServers,
-                            feed,
                             sourceOfTopic(
                                     tagsSubstreams ? request.withSubstreams() : request,
                                     fed,
-                                    topic,
+                                    topics,
                                     bootstrapServers,
                                     holdsVersions),
-                            new FeedSubscription(table, tableOfFeed, topic, setup),
-                            new FeedPresence(properties, feed.writer()));
+                            parts);
                 });
+    }
+
+    private FedSource.Part part(
+            TableFeed found, FeedTable fed, @Nullable StreamSharing sharing, ClientProperties properties) {
+        FeedDirectory.Entry feed = found.entry();
+        TableDefinition table = found.directory().ownPart(feed);
+        TableOptions options = new TableOptions(table);
+        NewTopic topic = topic(feed.topic(), options, fed);
+        TableDefinition tableOfFeed = found.directory().tableOfFeed(feed);
+        Map<String, String> ofFeed = new HashMap<>(table.options());
+        ofFeed.keySet()
+                .removeIf(key -> !isOfFeed(key, options)
+                        || (sharing != null && sharing.isOfTable().test(key)));
+        FeedSubscription.Setup setup = new FeedSubscription.Setup(
+                ofFeed,
+                userClasses,
+                read(new TableOptions(tableOfFeed)).feed(),
+                () -> new FeedLog(topic, feed, table.name(), properties));
+        return new FedSource.Part(
+                feed.writer(),
+                new FeedSubscription(table, tableOfFeed, topic, setup),
+                new FeedPresence(properties, feed.writer()));
     }
 
     private static List<ConfigOption<?>> optionsOfTopic(FeedTable fed) {
@@ -304,11 +353,19 @@ public abstract class FedConnector implements KafkaBackedConnector {
     }
 
     private KafkaSource sourceOfTopic(
-            SourceRequest request, FeedTable fed, NewTopic topic, String bootstrapServers, boolean holdsVersions) {
+            SourceRequest request,
+            FeedTable fed,
+            List<NewTopic> topics,
+            String bootstrapServers,
+            boolean holdsVersions) {
         TableOptions options = new TableOptions(request.table());
         KafkaConnector connector = connectorOfTopic(fed);
         SourceRequest ofTopic = new SourceRequest(
-                tableOfTopic(request.table(), fed, topic.name(), bootstrapServers),
+                tableOfTopic(
+                        request.table(),
+                        fed,
+                        topics.stream().map(NewTopic::name).collect(Collectors.joining(";")),
+                        bootstrapServers),
                 request.producedType(),
                 request.paths(),
                 // Sources with equal keys share their decoding.
@@ -319,12 +376,18 @@ public abstract class FedConnector implements KafkaBackedConnector {
                 request.neededFields(),
                 request.limit());
         KafkaSource source = connector.createSource(
-                ofTopic, topics -> topics.create(topic), metadata(request, options, holdsVersions));
+                ofTopic,
+                directory -> {
+                    for (NewTopic topic : topics) {
+                        directory.create(topic);
+                    }
+                },
+                metadata(request, options, holdsVersions));
         if (fed.isKeyed()) {
             source.configureDecoders(EventDecoder::deletingUndecodableRows);
         }
-        source.configureDecoders(decoder -> decoder.usingWriterSchemas(() ->
-                new FeedSchemas(client(options), topic.name(), request.table().name())));
+        source.configureDecoders(decoder -> decoder.usingWriterSchemas(
+                () -> new FeedSchemas(client(options), request.table().name())));
         return source;
     }
 

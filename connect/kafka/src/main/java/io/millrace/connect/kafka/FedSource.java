@@ -8,6 +8,7 @@ import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.InitialRead;
 import io.millrace.dataflow.LastEvent;
 import io.millrace.dataflow.LogEnds;
+import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceBatch;
 import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.SourceReader;
@@ -16,8 +17,11 @@ import io.millrace.dataflow.TransactionLog;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -43,15 +47,27 @@ final class FedSource implements DecodingSource {
     private @Nullable Boolean leavesFeed;
     private @Nullable Predicate<String> restriction;
     private volatile @Nullable TransactionLog transactions;
-    private @Nullable RunningFeed feed;
+    private final Map<Part, RunningFeed> running = new LinkedHashMap<>();
 
-    /** A table's feed. */
-    record Found(
-            String bootstrapServers,
-            FeedDirectory.Entry feed,
-            DecodingSource topic,
-            FeedSubscription subscription,
-            FeedPresence presence) {}
+    /** A table's feeds, and the source that reads their topics. */
+    record Found(String bootstrapServers, DecodingSource topic, List<Part> parts) implements Source.Ingestion {
+        @Override
+        public boolean isReadable() throws Exception {
+            boolean areAll = true;
+            for (Part part : parts) {
+                areAll &= part.subscription().isReadable();
+            }
+            return areAll;
+        }
+
+        @Override
+        public void delivered(Map<String, Long> positions) {
+            parts.forEach(part -> part.subscription().delivered(positions));
+        }
+    }
+
+    /** @param writer see {@link FeedDirectory.Entry#writer} */
+    record Part(String writer, FeedSubscription subscription, FeedPresence presence) {}
 
     interface Lookup {
         /**
@@ -101,7 +117,7 @@ final class FedSource implements DecodingSource {
         requireSameTopic(own, positions);
         List<SourceReader> readers = new ArrayList<>(topic.createReaders(positions));
         startFeed(own, positions);
-        readers.add(new Watch(own.subscription()));
+        own.parts().forEach(part -> readers.add(new Watch(part.subscription())));
         return readers;
     }
 
@@ -110,37 +126,55 @@ final class FedSource implements DecodingSource {
         Found own = find(true);
         requireSameTopic(own, positions);
         startFeed(own, positions);
-        return own.subscription();
+        return own;
     }
 
     private void startFeed(Found own, Map<String, Long> positions) throws Exception {
-        own.presence().announce();
-        RunningFeed taken = RunningFeed.take(
-                RunningFeed.place(own.bootstrapServers(), own.feed().writer()), own.subscription());
-        if (tracksTransactions) {
-            transactions = taken.boundaries();
-            own.subscription().trackCopies(taken.boundaries(), positions);
-        }
-        synchronized (this) {
-            feed = taken;
+        for (Part part : own.parts()) {
+            if (own.parts().size() > 1
+                    && FeedPresence.isGuest()
+                    && part.presence().runsElsewhere()) {
+                part.subscription().admit();
+                continue;
+            }
+            part.presence().announce();
+            RunningFeed taken =
+                    RunningFeed.take(RunningFeed.place(own.bootstrapServers(), part.writer()), part.subscription());
+            if (tracksTransactions) {
+                transactions = taken.boundaries();
+                part.subscription().trackCopies(taken.boundaries(), positions);
+            }
+            synchronized (this) {
+                running.put(part, taken);
+            }
         }
     }
 
     /** Whether another process runs the feed: this is a part of a job, or a query's source. Asked once. */
     private boolean leavesFeedToAnother() throws InterruptedException {
         if (leavesFeed == null) {
-            leavesFeed = restriction != null
-                    || (FeedPresence.isGuest() && find(false).presence().runsElsewhere());
+            leavesFeed = restriction != null || (FeedPresence.isGuest() && runsElsewhere(find(false)));
         }
         return leavesFeed;
+    }
+
+    private static boolean runsElsewhere(Found own) throws InterruptedException {
+        for (Part part : own.parts()) {
+            if (!part.presence().runsElsewhere()) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** In earlier releases, tables of the same name shared a topic although they read different sources. */
     private static void requireSameTopic(Found own, Map<String, Long> positions) {
         for (String split : positions.keySet()) {
-            if (!own.feed().topic().equals(split.substring(0, split.lastIndexOf('-')))) {
+            String read = split.substring(0, split.lastIndexOf('-'));
+            if (own.parts().stream()
+                    .noneMatch(part -> part.subscription().topic().name().equals(read))) {
                 throw new ChangedInputException(
-                        "table " + own.subscription().table().name() + " had read " + split
+                        "table " + own.parts().get(0).subscription().table().name() + " had read " + split
                                 + ", which has the events of another source");
             }
         }
@@ -248,7 +282,7 @@ final class FedSource implements DecodingSource {
             own = found;
         }
         if (own != null && restriction == null) {
-            own.subscription().delivered(positions);
+            own.delivered(positions);
         }
     }
 
@@ -290,34 +324,41 @@ final class FedSource implements DecodingSource {
 
     @Override
     public synchronized @Nullable String waitingFor() {
-        String waiting = feed == null ? null : feed.waitingFor();
-        return waiting != null ? waiting : topic.waitingFor();
+        return running.values().stream()
+                .map(RunningFeed::waitingFor)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(topic.waitingFor());
     }
 
     @Override
     public synchronized @Nullable SourceProblem problem() {
-        return feed == null || found == null ? null : feed.problem(found.subscription());
+        return running.entrySet().stream()
+                .map(feed -> feed.getValue().problem(feed.getKey().subscription()))
+                .filter(Objects::nonNull)
+                .min(Comparator.comparing(SourceProblem::isStarting))
+                .orElse(null);
     }
 
     @Override
     public void close() {
         topic.close();
-        RunningFeed taken;
+        Map<Part, RunningFeed> taken;
         Found own;
         synchronized (this) {
             own = found;
-            taken = feed;
-            feed = null;
+            taken = new LinkedHashMap<>(running);
+            running.clear();
         }
-        if (taken != null && own != null) {
-            taken.leave(own.subscription());
-            own.presence().close();
-            if (isStreamed) {
+        taken.forEach((part, feed) -> {
+            feed.leave(part.subscription());
+            part.presence().close();
+            if (isStreamed && own != null) {
                 ProjectFeeds.stopped(
                         own.bootstrapServers(),
-                        own.feed().writer(),
-                        own.subscription().setup());
+                        part.writer(),
+                        part.subscription().setup());
             }
-        }
+        });
     }
 }

@@ -27,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -54,6 +55,7 @@ final class FeedDirectory {
     private final TableOptions options;
     private final FeedIdentity identity;
     private final String source;
+    private final @Nullable FeedInputs inputs;
 
     /**
      * A feed.
@@ -65,6 +67,7 @@ final class FeedDirectory {
      * @param project the project or program that last ran it
      * @param assignment changes whenever the feed moves to another stream
      * @param former the {@link #writer} before that move
+     * @param added the only {@link FeedInputs} that it reads, if an earlier feed has the others; otherwise null
      */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Entry(
@@ -87,10 +90,28 @@ final class FeedDirectory {
             String assignment,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String former) {
+            String former,
+
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            List<String> added) {
         /** Without a stream. */
         Entry(String topic, String name, String source, String server, @Nullable String session) {
-            this(topic, name, source, server, session, null, null, null, null, null);
+            this(topic, name, source, server, session, null, null, null, null, null, null);
+        }
+
+        Entry adding(List<String> inputs) {
+            return new Entry(
+                    topic,
+                    name,
+                    source,
+                    server,
+                    session,
+                    stream,
+                    group,
+                    project,
+                    assignment,
+                    former,
+                    inputs.isEmpty() ? null : inputs);
         }
 
         /** The name under which its position is stored. */
@@ -106,11 +127,22 @@ final class FeedDirectory {
                 @Nullable String newAssignment,
                 @Nullable String newFormer) {
             return new Entry(
-                    topic, name, source, server, newSession, newStream, newGroup, newProject, newAssignment, newFormer);
+                    topic,
+                    name,
+                    source,
+                    server,
+                    newSession,
+                    newStream,
+                    newGroup,
+                    newProject,
+                    newAssignment,
+                    newFormer,
+                    added);
         }
     }
 
-    FeedDirectory(String connector, TableOptions options, FeedIdentity identity) {
+    FeedDirectory(String connector, TableOptions options, FeedIdentity identity, @Nullable FeedInputs inputs) {
+        this.inputs = inputs;
         this.options = options;
         this.identity = identity;
         this.source = digest(connector, identity);
@@ -124,9 +156,20 @@ final class FeedDirectory {
         return UUID.nameUUIDFromBytes(json(values)).toString();
     }
 
+    /** The table with only the inputs that its feed reads. */
+    TableDefinition ownPart(Entry feed) {
+        return inputs == null || feed.added() == null ? options.table() : inputs.only(feed.added());
+    }
+
+    /** The table with the other inputs; null if there are none. */
+    @Nullable
+    TableDefinition rest(Entry feed) {
+        return inputs == null || feed.added() == null ? null : inputs.without(feed.added());
+    }
+
     /** The table as its feed sees it: with the feed's name, topic and session. */
     TableDefinition tableOfFeed(Entry feed) {
-        TableDefinition table = options.table();
+        TableDefinition table = ownPart(feed);
         Map<String, String> given = new HashMap<>(table.options());
         given.put(FedOptions.TOPIC.key(), feed.topic());
         if (feed.session() != null && identity.sessionOption() != null) {
@@ -216,7 +259,14 @@ final class FeedDirectory {
         List<Entry> others = entries.stream()
                 .filter(entry -> !entry.topic().equals(topic) && existing.contains(entry.topic()))
                 .toList();
-        return new Entry(topic, name(topic, others, isTaken), source, identity.server(), session(topic, others));
+        Entry feed = new Entry(topic, name(topic, others, isTaken), source, identity.server(), session(topic, others));
+        if (inputs == null || !isTaken) {
+            return feed;
+        }
+        return feed.adding(inputs.addedTo(others.stream()
+                .filter(other -> (other.topic() + ".").startsWith(preferred + "."))
+                .map(Entry::source)
+                .collect(Collectors.toSet())));
     }
 
     private String name(String topic, List<Entry> others, boolean isTaken) {

@@ -3,6 +3,7 @@ package io.millrace.connect.kafka;
 import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.TableDefinition;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import org.jspecify.annotations.Nullable;
 
 /** The last time that a feed's source had lost unread events. It is stored beside the feed's position, as the time, a space and the reason. */
@@ -24,7 +25,7 @@ record FeedGap(Instant noticed, String reason) {
     @Nullable
     SourceProblem problem(TableDefinition table) {
         String option = FedOptions.ACCEPTED_GAP.key();
-        return noticed.toString().equals(table.options().get(option))
+        return isAccepted(table.options().get(option))
                 ? null
                 : new SourceProblem(
                         "Table " + table.name() + " may lack events: " + reason + ".",
@@ -32,5 +33,14 @@ record FeedGap(Instant noticed, String reason) {
                                 + "' = '" + noticed + "' to the table.",
                         noticed.toEpochMilli(),
                         false);
+    }
+
+    /** A table can have several feeds, so a time also accepts earlier gaps. */
+    private boolean isAccepted(@Nullable String time) {
+        try {
+            return time != null && !noticed.isAfter(Instant.parse(time));
+        } catch (DateTimeParseException e) {
+            return false;
+        }
     }
 }

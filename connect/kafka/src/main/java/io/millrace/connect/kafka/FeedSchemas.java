@@ -21,14 +21,16 @@ import org.jspecify.annotations.Nullable;
 /** The schemas with which the values of a feed were written. They are stored beside its position, as a JSON array that only grows. */
 final class FeedSchemas {
     private final ClientProperties properties;
-    private final String topic;
+
     private final BrokerRetries retries;
-    private final Map<ByteBuffer, Decoder> decoders = new HashMap<>();
+    private final Map<Version, Decoder> decoders = new HashMap<>();
+
+    private record Version(String topic, ByteBuffer number) {}
 
     /** For one reader. */
-    FeedSchemas(ClientProperties properties, String topic, String table) {
+    FeedSchemas(ClientProperties properties, String table) {
         this.properties = properties;
-        this.topic = topic;
+
         this.retries = BrokerRetries.whileReading(properties, table);
     }
 
@@ -45,20 +47,17 @@ final class FeedSchemas {
     }
 
     /** @param plain decodes events that name no schema */
-    Decoder decoderOf(Headers headers, Decoder plain) {
+    Decoder decoderOf(String topic, Headers headers, Decoder plain) {
         Header header = headers.lastHeader(FeedEvent.SCHEMA);
         if (header == null) {
             return plain;
         }
-        Decoder decoder = decoders.get(ByteBuffer.wrap(header.value()));
-        if (decoder == null) {
-            decoder = create(Integer.parseInt(new String(header.value(), StandardCharsets.UTF_8)), plain);
-            decoders.put(ByteBuffer.wrap(header.value()), decoder);
-        }
-        return decoder;
+        return decoders.computeIfAbsent(
+                new Version(topic, ByteBuffer.wrap(header.value())),
+                version -> create(topic, Integer.parseInt(new String(header.value(), StandardCharsets.UTF_8)), plain));
     }
 
-    private Decoder create(int number, Decoder plain) {
+    private Decoder create(String topic, int number, Decoder plain) {
         List<String> all;
         try {
             all = parse(

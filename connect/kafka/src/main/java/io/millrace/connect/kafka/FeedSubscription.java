@@ -3,7 +3,6 @@ package io.millrace.connect.kafka;
 import io.millrace.connect.feed.Feed;
 import io.millrace.connect.feed.FeedReader;
 import io.millrace.data.MillraceException;
-import io.millrace.dataflow.Source;
 import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.TableDefinition;
 import java.util.Map;
@@ -17,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One source's share in a {@link RunningFeed}, and how to run the feed with that table's options. Used from any thread. */
-final class FeedSubscription implements FeedReader, Source.Ingestion {
+final class FeedSubscription implements FeedReader {
     private static final Logger LOG = LoggerFactory.getLogger(FeedSubscription.class);
 
     private final TableDefinition table;
@@ -82,8 +81,7 @@ final class FeedSubscription implements FeedReader, Source.Ingestion {
         copies = new CopyDelivery(() -> boundaries.lastEnds(topic.name()), positions);
     }
 
-    @Override
-    public void delivered(Map<String, Long> positions) {
+    void delivered(Map<String, Long> positions) {
         CopyDelivery tracked = copies;
         if (tracked != null) {
             tracked.onCommit(positions);
@@ -139,8 +137,7 @@ final class FeedSubscription implements FeedReader, Source.Ingestion {
         return reported != null || tracked == null ? reported : tracked.problem();
     }
 
-    @Override
-    public boolean isReadable() throws Exception {
+    boolean isReadable() throws Exception {
         if (hasFailed()) {
             awaitFailure();
         }

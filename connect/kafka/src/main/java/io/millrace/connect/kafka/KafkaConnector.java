@@ -13,6 +13,8 @@ import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOp
 import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.TRANSACTIONAL_ID_PREFIX;
 import static org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.TRANSACTION_NAMING_STRATEGY;
 
+import io.millrace.connect.Clause;
+import io.millrace.connect.Contract;
 import io.millrace.connect.Reread;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.EncoderRequest;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.streaming.connectors.kafka.table.KafkaConnectorOptions.ScanBoundedMode;
 import org.apache.flink.table.factories.FactoryUtil;
 import org.apache.flink.table.types.logical.RowType;
@@ -86,6 +89,27 @@ public final class KafkaConnector implements KafkaBackedConnector {
     @Override
     public String identifier() {
         return upsert ? "upsert-kafka" : "kafka";
+    }
+
+    @Override
+    public Contract contract() {
+        Contract reading = (upsert ? Contract.SOURCE_AND_KEYED_SINK : Contract.SOURCE)
+                .limiting(
+                        Clause.GAPS,
+                        table -> !table.options()
+                                .getOrDefault("properties.auto.offset.reset", "none")
+                                .equals("none"),
+                        "With `properties.auto.offset.reset`, events that expire unread are only logged.");
+        return !upsert
+                ? reading
+                : reading.limiting(
+                                Clause.ONE_ROW_PER_KEY,
+                                KafkaConnector::avoidsTransactions,
+                                "Without transactions, an update that the broker refuses leaves the old row.")
+                        .limiting(
+                                Clause.LOST_ROWS,
+                                "Rows that the topic's retention deletes are not noticed; a recreated topic is, unless the table writes several.")
+                        .lacking(Clause.READ_BACK, "`millrace verify` does not read the topic back.");
     }
 
     @Override
@@ -296,5 +320,12 @@ public final class KafkaConnector implements KafkaBackedConnector {
                 throw new NotNativeException("the partitioner class '" + partitioner + "' of table "
                         + options.table().name());
         };
+    }
+
+    private static boolean avoidsTransactions(TableDefinition table) {
+        TableOptions options = new TableOptions(table);
+        return options.find(DELIVERY_GUARANTEE)
+                .map(given -> given != DeliveryGuarantee.EXACTLY_ONCE)
+                .orElseGet(() -> !ClientProperties.of(options).allowsTransactions());
     }
 }

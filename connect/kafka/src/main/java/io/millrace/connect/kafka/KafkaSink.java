@@ -1,6 +1,7 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.dataflow.DeadLetter;
+import io.millrace.dataflow.DestinationWatch;
 import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Sink;
@@ -10,6 +11,7 @@ import io.millrace.kafka.LocalLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
@@ -40,6 +42,7 @@ final class KafkaSink implements Sink {
     private volatile @Nullable EpochDelivery delivery;
     private @Nullable String servedTopic;
     private volatile @Nullable TableEnds ends;
+    private volatile @Nullable TopicWatch topicWatch;
 
     /**
      * What is written where.
@@ -122,6 +125,16 @@ final class KafkaSink implements Sink {
                 : OptionalLong.empty();
     }
 
+    @Override
+    public void watch(DestinationWatch watch) throws InterruptedException {
+        if (!isServed() && target.topics().isSingleTopic()) {
+            topicWatch = new TopicWatch(
+                    new TopicDirectory(properties, BrokerRetries.whileWriting(properties, target.table())),
+                    Set.copyOf(target.topics().topics()),
+                    watch);
+        }
+    }
+
     /** Writes in transactions from now on, whatever the table says; see {@link Transactions#takeOver}. */
     long joinTransactions(Lineage lineage, @Nullable StagedEvents announcement) throws InterruptedException {
         BrokerRetries retries = BrokerRetries.whileWriting(properties, target.table());
@@ -183,6 +196,7 @@ final class KafkaSink implements Sink {
                 writer,
                 markers,
                 new Refusals(properties, target.table()),
+                target.upsert() || isServed(),
                 servedTopic,
                 shares ? transactionalId("") : null);
     }
@@ -296,6 +310,7 @@ final class KafkaSink implements Sink {
 
     @Override
     public void close() {
+        Optional.ofNullable(topicWatch).ifPresent(TopicWatch::close);
         EpochDelivery opened = delivery;
         if (opened != null) {
             opened.close();

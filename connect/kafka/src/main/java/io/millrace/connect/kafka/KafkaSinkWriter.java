@@ -65,8 +65,8 @@ final class KafkaSinkWriter implements SinkWriter {
                     throw e;
                 }
                 staged.refuse(List.of(refused(batch, row, e)));
+                deleteKey(batch, row);
                 if (sink.isServed()) {
-                    deleteKey(batch, row);
                     refused.accept(row);
                 }
             }

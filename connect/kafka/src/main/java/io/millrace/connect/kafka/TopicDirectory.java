@@ -122,21 +122,25 @@ final class TopicDirectory implements AutoCloseable {
     /** Those of the topics that exist. */
     Map<String, TopicDescription> describe(Set<String> topics) throws InterruptedException {
         LocalTopics local = local().orElse(null);
+        return local != null ? local.describe(topics) : retries.retry(() -> describeOnce(topics));
+    }
+
+    /** The same without a retry. */
+    Map<String, TopicDescription> describeOnce(Set<String> topics) throws InterruptedException {
+        LocalTopics local = local().orElse(null);
         if (local != null) {
             return local.describe(topics);
         }
-        return retries.retry(() -> {
-            Map<String, TopicDescription> found = new HashMap<>();
-            for (Map.Entry<String, KafkaFuture<TopicDescription>> topic :
-                    admin().describeTopics(topics).topicNameValues().entrySet()) {
-                try {
-                    found.put(topic.getKey(), topicAdmin().await(topic.getValue()));
-                } catch (UnknownTopicOrPartitionException e) {
-                    // It is left out.
-                }
+        Map<String, TopicDescription> found = new HashMap<>();
+        for (Map.Entry<String, KafkaFuture<TopicDescription>> topic :
+                admin().describeTopics(topics).topicNameValues().entrySet()) {
+            try {
+                found.put(topic.getKey(), topicAdmin().await(topic.getValue()));
+            } catch (UnknownTopicOrPartitionException e) {
+                // It is left out.
             }
-            return found;
-        });
+        }
+        return found;
     }
 
     /** The partitions of topics, in order of topic and number. */

@@ -109,7 +109,7 @@ final class TransactionAttempt {
                 left.add(event);
             } else {
                 part.refused().add(part.table().refusals().letter(event, reason));
-                if (part.table().servedTopic() != null && event.key() != null && event.value() != null) {
+                if (part.table().deletesRefusedKeys() && event.key() != null && event.value() != null) {
                     // The previous row of the key must not pass for the current one.
                     left.add(new ProducerRecord<>(
                             event.topic(), event.partition(), event.timestamp(), event.key(), null, event.headers()));

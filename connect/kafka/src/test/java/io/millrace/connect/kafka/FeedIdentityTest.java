@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.base.Json;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.feed.Feed;
 import io.millrace.connect.feed.FeedEvent;
@@ -30,6 +31,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
+import org.apache.flink.configuration.ConfigOptions;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -187,9 +189,31 @@ class FeedIdentityTest extends KafkaSourceCase {
         TableOptions options = new TableOptions(KafkaFixture.table(TYPE, List.of(), "own.room", "hall"));
         FeedDirectory.Entry stored = new FeedDirectory.Entry(
                 "millrace.feed.old", "old", "a342fd6b-efcc-3836-8dc3-a9ffd9643a5b", "house", null);
-        assertThat(new FeedDirectory("rooms", options, rooms.identity(options))
+        assertThat(new FeedDirectory("rooms", options, rooms.identity(options), null)
                         .choose(List.of(stored), Set.of(stored.topic())))
                 .isEqualTo(stored);
+    }
+
+    @Test
+    void addedInputsGetAFeedBesideTheOneThatTheTableHad() throws IOException {
+        TableOptions options = new TableOptions(KafkaFixture.table(TYPE, List.of(), "own.room", "attic;hall;porch"));
+        FeedDirectory directory = new FeedDirectory(
+                "rooms",
+                options,
+                rooms.identity(options),
+                new FeedInputs(
+                        rooms,
+                        options.table(),
+                        ConfigOptions.key("own.room").stringType().asList().noDefaultValue()));
+        FeedDirectory.Entry hall = new FeedDirectory.Entry(
+                FedOptions.topic(options), "old", "a342fd6b-efcc-3836-8dc3-a9ffd9643a5b", "house", null);
+        FeedDirectory.Entry stored = Json.mapper().readValue("""
+        {"topic":"t","name":"n","source":"s","server":"house","added":["attic","porch"]}""", FeedDirectory.Entry.class);
+
+        assertThat(directory.choose(List.of(hall), Set.of(hall.topic())).added())
+                .isEqualTo(stored.added());
+        assertThat(directory.tableOfFeed(stored).options()).containsEntry("own.room", "attic;porch");
+        assertThat(directory.rest(stored).options()).containsEntry("own.room", "hall");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.millrace.connect.kinesis;
 
+import io.millrace.connect.Contract;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.feed.FeedIdentity;
 import io.millrace.connect.feed.FeedTable;
@@ -23,6 +24,11 @@ public final class KinesisConnector extends FedConnector {
     @Override
     public String identifier() {
         return "kinesis";
+    }
+
+    @Override
+    public Contract contract() {
+        return Contract.SOURCE.with(WATERMARKS_OF_FEED).with(LAG_OF_FEED);
     }
 
     @Override

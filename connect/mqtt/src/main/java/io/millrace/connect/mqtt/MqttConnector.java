@@ -1,5 +1,7 @@
 package io.millrace.connect.mqtt;
 
+import io.millrace.connect.Clause;
+import io.millrace.connect.Contract;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.feed.FeedIdentity;
 import io.millrace.connect.feed.FeedTable;
@@ -41,6 +43,15 @@ public final class MqttConnector extends FedConnector {
     }
 
     @Override
+    public Contract contract() {
+        return Contract.SOURCE
+                .with(LAG_OF_FEED)
+                .limiting(
+                        Clause.GAPS,
+                        "A lost session is reported. Messages that are dropped from the broker's full queue, at QoS 0, or with a `session.expiry` of 0 are not.");
+    }
+
+    @Override
     public @Nullable String placeholder(String option) {
         return option.equals("url") ? "mqtt://placeholder.invalid:1883" : null;
     }
@@ -74,6 +85,11 @@ public final class MqttConnector extends FedConnector {
                 FeedIdentity.given(options, Set.of(clientId, BrokerOptions.USERNAME.key())::contains);
         selection.put(TOPIC.key(), String.join(";", new TreeSet<>(options.get(TOPIC))));
         return new FeedIdentity(broker.host() + ":" + broker.port(), selection, clientId);
+    }
+
+    @Override
+    protected ConfigOption<List<String>> inputsOption() {
+        return TOPIC;
     }
 
     @Override

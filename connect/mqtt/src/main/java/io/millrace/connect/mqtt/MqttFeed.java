@@ -6,8 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Brings messages into the log. The broker is told that it has one when the log has it; until then it keeps it, also while nobody is
@@ -15,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * session still has them when the table names others, and asking once more would bring all retained messages again.
  */
 final class MqttFeed implements Feed {
-    private static final Logger LOG = LoggerFactory.getLogger(MqttFeed.class);
+
     private static final String SEPARATOR = "\n";
 
     private final BrokerOptions options;
@@ -33,12 +31,9 @@ final class MqttFeed implements Feed {
         Inbox inbox = new Inbox(options.table());
         try (BrokerConnection connection = BrokerConnection.create(options, inbox)) {
             boolean goesOn = BrokerConnection.await(connection.connect());
-            if (!goesOn && position != null) {
-                LOG.warn(
-                        "{} does not know '{}' any more: table {} lacks the messages that were sent while it was disconnected.",
-                        options.server(),
-                        options.clientId(),
-                        options.table());
+            if (!goesOn && position != null && !options.sessionExpiry().isZero()) {
+                output.reportGap(options.server() + " has lost the session '" + options.clientId()
+                        + "', with the messages that were sent while it was disconnected");
             }
             subscribe(connection, goesOn ? position : null, output);
             isConnected = true;

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,6 +21,9 @@ final class BackingIndexes {
 
     private static final int LOOKUPS_AT_ONCE = 5_000;
 
+    /** A refill would create a deleted index, so whoever wants to give it a mapping gets this long. */
+    private static final long MAX_ABSENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final SearchServer server;
     private final String name;
     private volatile @Nullable DestinationWatch watch;
@@ -29,6 +33,7 @@ final class BackingIndexes {
 
     private boolean isAlias;
     private boolean isKnown;
+    private @Nullable Long existedNanos;
     private long checkedNanos = System.nanoTime();
 
     BackingIndexes(SearchServer server, String name) {
@@ -39,6 +44,21 @@ final class BackingIndexes {
     /** From any thread. */
     void watch(DestinationWatch newWatch) {
         watch = newWatch;
+    }
+
+    void requestRefill(String reason) {
+        Optional.ofNullable(watch).ifPresent(known -> known.lost(reason));
+    }
+
+    /** Whether the index is known to have no document. A missing index has none. From any thread. */
+    boolean isEmpty() throws InterruptedException {
+        try {
+            SearchServer.Answer answer =
+                    server.send("GET", SearchServer.pathOf(name) + "/_count?terminate_after=1", null);
+            return answer.status() == 404 || answer.body().path("count").asLong(1) == 0;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /**
@@ -73,6 +93,12 @@ final class BackingIndexes {
         DestinationWatch known = watch;
         if (known != null && ids.size() == 1) {
             known.identify("the index " + name, ids.values().iterator().next());
+        }
+        if (answer.status() != 404) {
+            existedNanos = System.nanoTime();
+        } else if (known != null && existedNanos != null && System.nanoTime() - existedNanos > MAX_ABSENCE_NANOS) {
+            existedNanos = null;
+            known.lost("the index " + name + " was deleted");
         }
         Set<String> before = older;
         older = unwritten.size() < ids.size() ? unwritten : Set.of();

@@ -44,6 +44,9 @@ final class BulkDelivery implements AutoCloseable {
     private final Set<DocumentChange.Place> outdated = new LinkedHashSet<>();
 
     private int failuresInARow;
+    private boolean hasTakenDocument;
+    private long refusals;
+    private String lastRefusal = "";
 
     /**
      * @param isOneIndex whether all documents go to the same one
@@ -79,7 +82,14 @@ final class BulkDelivery implements AutoCloseable {
         Map<DocumentChange.Place, DocumentChange> newest = new LinkedHashMap<>();
         epochs.forEach(changes -> changes.forEach(change -> newest.put(change.place(), change)));
         do {
+            long refusedBefore = refusals;
             send(newest.values());
+            hasTakenDocument = hasTakenDocument
+                    || newest.values().stream()
+                                    .filter(change -> change.action() != DocumentChange.Action.DELETE)
+                                    .count()
+                            > refusals - refusedBefore;
+            requireUsableMapping();
             List<DocumentChange> deletions = outdated.stream()
                     .map(place -> DocumentChange.deletion(place.index(), place.id()))
                     .toList();
@@ -87,6 +97,20 @@ final class BulkDelivery implements AutoCloseable {
             send(deletions);
         } while (indexes != null && !removeOlderCopies(indexes, newest.values()));
         outdated.clear();
+    }
+
+    /** Called before the old documents of refused updates are deleted. */
+    private void requireUsableMapping() {
+        if (!hasTakenDocument && refusals > options.maxInitialRefusals()) {
+            if (indexes != null) {
+                indexes.requestRefill("its index has refused all rows");
+            }
+            throw server.refusal(
+                    ErrorCode.DATA,
+                    "all " + refusals + " rows since the start; the last one: " + lastRefusal,
+                    "Correct the mapping or the query. To make such rows dead letters, raise '"
+                            + SearchOptions.MAX_INITIAL_REFUSALS.key() + "'.");
+        }
     }
 
     /** False if the alias has rolled over meanwhile: it is not known which index has got the changes, so they have to be sent again. */
@@ -113,7 +137,7 @@ final class BulkDelivery implements AutoCloseable {
         List<DocumentChange> portion = new ArrayList<>();
         long bytes = 0;
         for (DocumentChange change : changes) {
-            long more = change.bytes();
+            long more = change.bytes(form);
             if (more > maxRequestBytes) {
                 refuse(
                         change,
@@ -213,6 +237,8 @@ final class BulkDelivery implements AutoCloseable {
         } else if (change.action() == DocumentChange.Action.UPDATE) {
             outdated.add(change.place());
         }
+        refusals++;
+        lastRefusal = reason;
         byte[] row = change.action() == DocumentChange.Action.DELETE
                 ? change.id().getBytes(StandardCharsets.UTF_8)
                 : change.document();

@@ -44,8 +44,9 @@ record DocumentChange(
     }
 
     /** How much of a request it takes, at most. */
-    long bytes() {
-        return FRAME_BYTES + document.length + 6L * (index.length() + id.length());
+    long bytes(DocumentForm form) {
+        long copies = action == Action.UPDATE && form.beforeCopy().length > 0 ? 2 : 1;
+        return FRAME_BYTES + copies * document.length + 6L * (index.length() + id.length());
     }
 
     /** Appends its lines to the body of a bulk request. */
@@ -63,6 +64,10 @@ record DocumentChange(
         if (action == Action.UPDATE) {
             into.put(form.beforeUpdate());
             into.put(document);
+            if (form.beforeCopy().length > 0) {
+                into.put(form.beforeCopy());
+                into.put(document);
+            }
             into.put(form.afterUpdate());
             into.put((byte) '\n');
         } else if (action == Action.CREATE) {

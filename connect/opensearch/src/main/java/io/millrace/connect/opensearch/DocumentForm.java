@@ -19,9 +19,11 @@ import org.apache.flink.table.types.logical.RowType;
  * are no columns of the table stay as they are, so that several tables can fill one document.
  *
  * @param beforeUpdate what stands before the document in an update
+ * @param beforeCopy what stands before a second copy of it; empty if there is none
  * @param afterUpdate what stands behind it
  */
-record DocumentForm(Supplier<Encoder> encoders, RowType type, byte[] beforeUpdate, byte[] afterUpdate) {
+record DocumentForm(
+        Supplier<Encoder> encoders, RowType type, byte[] beforeUpdate, byte[] beforeCopy, byte[] afterUpdate) {
     private static final String JSON = "json";
 
     /** Replaces each column as a whole. An update by document would add the entries of a map to those that were there. */
@@ -40,10 +42,11 @@ record DocumentForm(Supplier<Encoder> encoders, RowType type, byte[] beforeUpdat
                 ? new DocumentForm(
                         encoders,
                         type,
-                        utf8("{\"scripted_upsert\":true,\"upsert\":{},\"script\":{\"source\":\"" + REPLACE_COLUMNS
-                                + "\",\"params\":{\"columns\":" + names(type) + ",\"row\":"),
-                        utf8("}}}"))
-                : new DocumentForm(encoders, type, utf8("{\"doc_as_upsert\":true,\"doc\":"), utf8("}"));
+                        utf8("{\"script\":{\"source\":\"" + REPLACE_COLUMNS + "\",\"params\":{\"columns\":"
+                                + names(type) + ",\"row\":"),
+                        utf8("}},\"upsert\":"), // an ingest pipeline sees only this one
+                        utf8("}"))
+                : new DocumentForm(encoders, type, utf8("{\"doc_as_upsert\":true,\"doc\":"), new byte[0], utf8("}"));
     }
 
     /** Whether the table alone decides which fields a document can have. */

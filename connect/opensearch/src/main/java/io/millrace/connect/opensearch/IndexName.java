@@ -41,6 +41,7 @@ final class IndexName {
     private final List<Part> parts;
     private final List<String> columns;
     private final boolean isByClock;
+    private final String wildcard;
 
     /** A piece of the name. */
     @FunctionalInterface
@@ -48,7 +49,8 @@ final class IndexName {
         String of(Batch batch, int row);
     }
 
-    private IndexName(List<Part> parts, List<String> columns, boolean isByClock) {
+    private IndexName(List<Part> parts, List<String> columns, boolean isByClock, String wildcard) {
+        this.wildcard = wildcard;
         this.parts = parts;
         this.columns = columns;
         this.isByClock = isByClock;
@@ -77,7 +79,7 @@ final class IndexName {
             }
         }
         addText(options, parts, pattern.substring(end));
-        return new IndexName(parts, columns, isByClock);
+        return new IndexName(parts, columns, isByClock, place.replaceAll("*"));
     }
 
     private static void addText(TableOptions options, List<Part> parts, String text) {
@@ -200,5 +202,10 @@ final class IndexName {
     /** Of an index that {@link #isFixed}. */
     String fixedName() {
         return of(Batch.of(1), 0);
+    }
+
+    /** Matches all its names, and perhaps others. */
+    String wildcard() {
+        return wildcard;
     }
 }

@@ -1,6 +1,8 @@
 package io.millrace.connect.opensearch;
 
+import io.millrace.connect.Clause;
 import io.millrace.connect.Connector;
+import io.millrace.connect.Contract;
 import io.millrace.connect.ReadBack;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.Decoder;
@@ -49,6 +51,22 @@ abstract class SearchConnector implements Connector {
     }
 
     @Override
+    public final Contract contract() {
+        return Contract.KEYED_SINK
+                .limiting(
+                        Clause.ONE_ROW_PER_KEY,
+                        table -> !isIdempotent(table),
+                        "With `now()` in `index`, a key can have a document in each index.")
+                .limiting(
+                        Clause.LOST_ROWS,
+                        "Only `millrace verify` finds deleted documents, and the deletion of a dynamic index or of one among several of an alias.")
+                .limiting(
+                        Clause.READ_BACK,
+                        table -> readBack(table) == null,
+                        "An `index` that has `now()` or begins with a column is not read back.");
+    }
+
+    @Override
     public final boolean isIdempotent(TableDefinition table) {
         return !table.primaryKey().isEmpty()
                 && !IndexName.read(new TableOptions(table)).isByClock();
@@ -65,11 +83,11 @@ abstract class SearchConnector implements Connector {
         return new SearchSink(read, index, id, form, request);
     }
 
-    /** A pattern for dynamic indexes could match those of others. */
+    /** A name that begins with a column could be that of any index in the cluster. */
     @Override
     public final @Nullable TableDefinition readBack(TableDefinition table) {
-        return !table.primaryKey().isEmpty()
-                        && IndexName.read(new TableOptions(table)).isFixed()
+        return isIdempotent(table)
+                        && !IndexName.read(new TableOptions(table)).wildcard().startsWith("*")
                 ? table
                 : null;
     }
@@ -82,7 +100,7 @@ abstract class SearchConnector implements Connector {
                 .get();
         return new ReadBack(new IndexScan(
                 new SearchServer(SearchOptions.read(options, product)),
-                IndexName.read(options).fixedName(),
+                IndexName.read(options),
                 request.producedType(),
                 decoder));
     }

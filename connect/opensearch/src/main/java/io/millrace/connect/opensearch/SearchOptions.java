@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param patience how long the server may be away; null if the user does not say
  * @param bulkActions documents that go with one request at most
  * @param bulkBytes bytes that do
+ * @param maxInitialRefusals the sink stops if more documents than this are refused before one is taken
  */
 record SearchOptions(
         String product,
@@ -37,7 +38,11 @@ record SearchOptions(
         @Nullable Duration patience,
         int bulkActions,
         long bulkBytes,
+        int maxInitialRefusals,
         Retries retries) {
+
+    static final ConfigOption<Integer> MAX_INITIAL_REFUSALS =
+            ConfigOptions.key("sink.max-initial-refusals").intType().defaultValue(100);
     static final ConfigOption<Duration> PATIENCE =
             ConfigOptions.key("connection.max-retry-timeout").durationType().noDefaultValue();
 
@@ -103,6 +108,7 @@ record SearchOptions(
                 options.find(PATIENCE).orElse(null),
                 actions <= 0 ? Integer.MAX_VALUE : actions,
                 bytes <= 0 ? Long.MAX_VALUE : bytes,
+                options.get(MAX_INITIAL_REFUSALS),
                 Retries.read(options));
     }
 

@@ -22,7 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests, to the next of the server's addresses when one does not answer. Used by one thread at a time. */
+/** Sends requests, to the next of the server's addresses when one does not answer. Thread-safe. */
 final class SearchServer {
     private static final ObjectMapper JSON = Json.exactMapper();
 
@@ -31,7 +31,7 @@ final class SearchServer {
 
     private final SearchOptions options;
     private final HttpClient client;
-    private int current;
+    private volatile int current;
 
     SearchServer(SearchOptions options) {
         this.options = options;
@@ -129,11 +129,12 @@ final class SearchServer {
     Answer send(String method, String path, byte @Nullable [] body) throws IOException, InterruptedException {
         IOException failure = new IOException("no address");
         for (int i = 0; i < options.hosts().size(); i++) {
+            int host = current;
             try {
-                return send(options.hosts().get(current), method, path, body);
+                return send(options.hosts().get(host), method, path, body);
             } catch (IOException e) {
                 failure = new IOException(HttpFailure.reason(e, options.connectTimeout(), options.requestTimeout()), e);
-                current = (current + 1) % options.hosts().size();
+                current = (host + 1) % options.hosts().size();
             }
         }
         throw failure;

@@ -57,9 +57,12 @@ final class SearchSink implements Sink {
     }
 
     @Override
-    public void watch(DestinationWatch watch) {
+    public void watch(DestinationWatch watch) throws InterruptedException {
         if (indexes != null) {
             indexes.watch(watch);
+            if (indexes.isEmpty() && watch.expectsRows()) {
+                watch.lost("the index " + index.fixedName() + " is empty");
+            }
         }
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.connect.plugin;
 
+import io.millrace.connect.Clause;
+import io.millrace.connect.Contract;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.feed.FeedIdentity;
 import io.millrace.connect.feed.FeedTable;
@@ -29,6 +31,20 @@ public final class PluginConnector extends FedConnector {
     @Override
     public String identifier() {
         return "kafka-connect";
+    }
+
+    @Override
+    public Contract contract() {
+        String ofPlugin = "This depends on the plugin.";
+        return Contract.SOURCE_AND_KEYED_SINK
+                .lacking(Clause.BACKFILL, "All partitions of the plugin's source share one watermark.")
+                .lacking(Clause.GAPS, ofPlugin)
+                .lacking(Clause.WHOLE_INPUT, ofPlugin)
+                .with(LAG_OF_FEED)
+                .lacking(Clause.ONE_ROW_PER_KEY, ofPlugin)
+                .lacking(Clause.LOST_ROWS, "The destination cannot be read.")
+                .lacking(Clause.READ_BACK, "The destination cannot be read.")
+                .limiting(Clause.FAULTS, "The plugin sets its own timeouts.");
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.millrace.connect.pulsar;
 
+import io.millrace.connect.Clause;
+import io.millrace.connect.Contract;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.feed.FeedIdentity;
 import io.millrace.connect.feed.FeedTable;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
@@ -29,6 +32,16 @@ public final class PulsarConnector extends FedConnector {
     @Override
     public String identifier() {
         return "pulsar";
+    }
+
+    @Override
+    public Contract contract() {
+        return Contract.SOURCE
+                .with(WATERMARKS_OF_FEED)
+                .with(LAG_OF_FEED)
+                .limiting(
+                        Clause.GAPS,
+                        "Deleted messages are noticed only at a reconnect, and only if their producer continues with consecutive sequence ids.");
     }
 
     @Override
@@ -72,6 +85,11 @@ public final class PulsarConnector extends FedConnector {
                 options, key -> key.startsWith("source.start.") || key.equals("source.subscription-name"));
         selection.put("topics", String.join(";", new TreeSet<>(service.topics())));
         return new FeedIdentity(service.url(), selection, null);
+    }
+
+    @Override
+    protected ConfigOption<List<String>> inputsOption() {
+        return ServiceOptions.TOPICS;
     }
 
     @Override

@@ -15,7 +15,7 @@ record ServiceOptions(String table, String url, List<String> topics, Map<String,
     static final String CLIENT = "pulsar.client.";
     private static final ConfigOption<String> URL = text("service-url");
     private static final ConfigOption<String> ADMIN_URL = text("admin-url");
-    private static final ConfigOption<List<String>> TOPICS =
+    static final ConfigOption<List<String>> TOPICS =
             ConfigOptions.key("topics").stringType().asList().noDefaultValue();
 
     ServiceOptions {

@@ -1,6 +1,8 @@
 package io.millrace.connect.redis;
 
+import io.millrace.connect.Clause;
 import io.millrace.connect.Connector;
+import io.millrace.connect.Contract;
 import io.millrace.connect.LookupCaches;
 import io.millrace.connect.ReadBack;
 import io.millrace.connect.TableOptions;
@@ -29,6 +31,18 @@ public final class RedisConnector implements Connector {
     @Override
     public String identifier() {
         return "redis";
+    }
+
+    @Override
+    public Contract contract() {
+        return Contract.KEYED_SINK
+                .limiting(
+                        Clause.LOST_ROWS,
+                        "Evicted and deleted keys are not noticed, nor is any loss with a `ttl` or without the permission for `INFO`.")
+                .limiting(
+                        Clause.READ_BACK,
+                        table -> readBack(table) == null,
+                        "Tables with a `ttl` or of type `string` are not read back.");
     }
 
     @Override

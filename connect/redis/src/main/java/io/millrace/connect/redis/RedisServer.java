@@ -8,6 +8,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +29,8 @@ import redis.clients.jedis.util.Pool;
 /** Connects to the server of a table, or to its cluster, when it is first asked. For all threads. */
 final class RedisServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RedisServer.class);
+
+    private static final Pattern FLUSHES = Pattern.compile("cmdstat_(flushall|flushdb|swapdb):calls=[1-9]\\d*");
 
     private final RedisOptions options;
     private @Nullable UnifiedJedis client;
@@ -99,8 +104,8 @@ final class RedisServer implements AutoCloseable {
         }
     }
 
-    /** By server, an id that changes with each start. Those that do not answer, or do not allow INFO, are left out. */
-    Map<String, String> runIds() {
+    /** For each server, an id that changes with each start, and one that changes with each flush. Those that do not answer, or do not allow INFO, are left out. */
+    Map<String, String> identities() {
         Map<String, String> ids = new TreeMap<>();
         Map<String, Pool<Connection>> pools = new TreeMap<>();
         try {
@@ -119,6 +124,13 @@ final class RedisServer implements AutoCloseable {
                         .lines()
                         .filter(line -> line.startsWith("run_id:"))
                         .forEach(id -> ids.put(name, id));
+                ids.put(
+                        "a database of " + name,
+                        FLUSHES.matcher(node.info("commandstats"))
+                                .results()
+                                .map(MatchResult::group)
+                                .sorted()
+                                .collect(Collectors.joining(" ")));
             } catch (JedisException e) {
                 LOG.debug("{} does not give its run_id.", name, e);
             }

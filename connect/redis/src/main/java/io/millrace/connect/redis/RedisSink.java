@@ -73,7 +73,7 @@ final class RedisSink implements Sink {
     @Override
     public void watch(DestinationWatch newWatch) {
         if (ttlMillis == null) {
-            server.runIds().forEach(newWatch::identify);
+            server.identities().forEach(newWatch::identify);
             watch = newWatch;
         }
     }
@@ -140,7 +140,7 @@ final class RedisSink implements Sink {
         }
         DestinationWatch known = watch;
         if (known != null && System.nanoTime() - checkedNanos >= TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS)) {
-            server.runIds().forEach(known::identify);
+            server.identities().forEach(known::identify);
             checkedNanos = System.nanoTime();
         }
     }

@@ -6,11 +6,13 @@ import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.UserPrincipalLookupService;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +29,9 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 
 /** A bucket. */
 final class S3FileSystem extends FileSystem {
+    private static final Duration UPLOAD_TIMEOUT = Duration.ofMinutes(2);
+    private static final long SLOWEST_UPLOAD_BYTES_PER_SECOND = 100_000;
+
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
     private static final int FORBIDDEN = 403;
@@ -196,9 +201,15 @@ final class S3FileSystem extends FileSystem {
 
     /** Makes an object of a file on this machine, in one step. */
     void put(S3Path path, Path from) throws IOException {
+        // The socket's timeout covers only reads, so an upload that stalls needs a deadline.
+        Duration deadline = UPLOAD_TIMEOUT.plusSeconds(Files.size(from) / SLOWEST_UPLOAD_BYTES_PER_SECOND);
         var unused = ask(
                 path,
-                () -> client.putObject(request -> request.bucket(name).key(path.key()), RequestBody.fromFile(from)));
+                () -> client.putObject(
+                        request -> request.bucket(name)
+                                .key(path.key())
+                                .overrideConfiguration(settings -> settings.apiCallAttemptTimeout(deadline)),
+                        RequestBody.fromFile(from)));
     }
 
     void create(Path path) throws IOException {

@@ -1,11 +1,13 @@
 package io.millrace.connect.s3;
 
+import io.millrace.base.Threads;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
@@ -39,6 +41,9 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
  */
 final class S3Settings {
     private static final String PREFIX = "s3.";
+
+    /** The SDK's own executor outlives a client that is closed during a request. */
+    private static final ScheduledExecutorService TIMEOUTS = Threads.timerOnDemand("s3 timeouts");
 
     private S3Settings() {}
 
@@ -76,6 +81,7 @@ final class S3Settings {
                 given.get(PREFIX + "path-style-access"));
         S3ClientBuilder client = S3Client.builder()
                 .httpClientBuilder(UrlConnectionHttpClient.builder())
+                .overrideConfiguration(settings -> settings.scheduledExecutorService(TIMEOUTS))
                 .region(region(given, own))
                 .credentialsProvider(credentials)
                 .forcePathStyle(pathStyle == null ? endpoint != null : Boolean.parseBoolean(pathStyle))

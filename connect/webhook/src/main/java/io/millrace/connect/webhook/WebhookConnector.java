@@ -1,6 +1,8 @@
 package io.millrace.connect.webhook;
 
+import io.millrace.connect.Clause;
 import io.millrace.connect.Connector;
+import io.millrace.connect.Contract;
 import io.millrace.connect.RefusedRows;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.ByteSink;
@@ -34,6 +36,16 @@ public final class WebhookConnector implements Connector {
     @Override
     public String identifier() {
         return IDENTIFIER;
+    }
+
+    @Override
+    public Contract contract() {
+        return Contract.KEYED_SINK
+                .limiting(
+                        Clause.ONE_ROW_PER_KEY,
+                        "Deletions are not sent, so the receiver keeps a row that was deleted or whose update it has refused.")
+                .lacking(Clause.LOST_ROWS, "The destination cannot be read.")
+                .lacking(Clause.READ_BACK, "The destination cannot be read.");
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.dataflow.SpilledConversion;
+import io.millrace.engine.delivery.DeliveredFolder;
 import io.millrace.engine.delivery.Destination;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphEdge;
@@ -91,6 +92,7 @@ public final class StateMigration implements StateCopy.Renaming {
             migration = new StateMigration(mapping, source, spill, moves);
             snapshot = StateCopy.copy(source, migration.from.keys(), target, migration);
         }
+        StateLinks.linkAll(source.path(), DeliveredFolder.DESTINATIONS, target);
         for (String table : journals) {
             Map<String, String> columns = mapping.isUnchanged(table) ? mapping.renamedColumns(table) : Map.of();
             if (columns.isEmpty()) {

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The folder of a record is written once, and counts while the {@link Index} names it.
  */
 public final class DeliveredFolder {
+    /** What sinks have said of their destinations. It is in a state folder, and goes with the journal to the next version. */
+    public static final String DESTINATIONS = "destinations.json";
+
     private static final String RECORD = "record.json";
 
     private final Path folder;
@@ -184,10 +187,13 @@ public final class DeliveredFolder {
         }
     }
 
+    public StateFiles files(DeliveryRecord record) throws IOException {
+        return StateFiles.of(folderOf(record));
+    }
+
     /** The rows that a keyed destination has. */
     public RowJournal journal(DeliveryRecord record, JournalLayout layout) throws IOException {
-        return new RowJournal(
-                StateFiles.of(folderOf(record)), record.destination().table(), layout);
+        return new RowJournal(files(record), record.destination().table(), layout);
     }
 
     /** In place of any record of the same destination. */
@@ -211,6 +217,7 @@ public final class DeliveredFolder {
         AtomicFile.createDirectories(temporary);
         if (journals != null) {
             StateLinks.linkAll(journals, RowJournal.prefix(record.destination().table()), temporary);
+            StateLinks.linkAll(journals, DESTINATIONS, temporary);
         }
         AtomicFile.write(temporary.resolve(RECORD), Json.mapper().writeValueAsBytes(record));
         AtomicFile.rename(temporary, folder.resolve(name));

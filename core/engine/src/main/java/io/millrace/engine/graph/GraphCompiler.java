@@ -56,6 +56,7 @@ public final class GraphCompiler implements AutoCloseable {
     private final Map<String, String> settings;
     private final Connectors connectors;
     private final OnError onError;
+    private final ExpressionCompiler expressions;
     private final OperatorTable table;
     private final ColumnUse columnUse;
     private final Recursions loops;
@@ -81,8 +82,8 @@ public final class GraphCompiler implements AutoCloseable {
         this.settings = configuration.toMap();
         this.sound = SoundPlan.of(planned, this::rowKinds, this::takesUpdates, settings);
         this.plan = sound.plan();
-        this.table =
-                new OperatorTable(sound, connectors, configuration, new ExpressionCompiler(configuration, functions));
+        this.expressions = new ExpressionCompiler(configuration, functions);
+        this.table = new OperatorTable(sound, connectors, configuration, expressions);
         this.columnUse = new ColumnUse(plan);
         this.loops = new Recursions(plan);
         for (PlanNode node : plan.nodes()) {
@@ -235,6 +236,7 @@ public final class GraphCompiler implements AutoCloseable {
                 source.tagSubstreams();
             }
             try {
+                PartitionFilter.of(plan, scan, planned, expressions).ifPresent(source::prunePartitions);
                 return new Prepared(source, table.behindScan(scan, planned, source.holdsVersions()), null);
             } catch (RuntimeException e) {
                 source.close();

@@ -39,6 +39,10 @@ final class ScanFilter {
         return fold("AND", conditions);
     }
 
+    static @Nullable Expression or(List<Expression> conditions) {
+        return fold("OR", conditions);
+    }
+
     /**
      * Whether a row is in one of the partitions; null if these are all.
      *
@@ -55,7 +59,7 @@ final class ScanFilter {
                 alternatives.add(all);
             }
         }
-        Expression any = fold("OR", alternatives);
+        Expression any = or(alternatives);
         return any == null ? new Literal(false, new BooleanType(false)) : any;
     }
 

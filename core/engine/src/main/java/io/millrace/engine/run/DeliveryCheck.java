@@ -56,7 +56,7 @@ public final class DeliveryCheck {
     /** The splits that still have the events that were read, and not those of a new topic or an edited file. */
     private static Set<String> intactSplits(Graph graph, String key, Frontier read) {
         int same = graph.keys().indexOf(key);
-        if (same >= 0 && !recalls((GraphNode.SourceNode) graph.nodes().get(same), read.notes())) {
+        if (same >= 0 && !recalls((GraphNode.SourceNode) graph.nodes().get(same), read)) {
             return Set.of();
         } else if (read.lastEvents().isEmpty()) {
             return read.positions().keySet();
@@ -77,9 +77,9 @@ public final class DeliveryCheck {
         return intact;
     }
 
-    private static boolean recalls(GraphNode.SourceNode node, String notes) {
+    private static boolean recalls(GraphNode.SourceNode node, Frontier read) {
         try {
-            node.source().recall(notes);
+            node.source().recall(read.notes(), read.positions().keySet());
             return true;
         } catch (ChangedInputException | IllegalArgumentException | IndexOutOfBoundsException e) {
             return false; // the latter two: the table had another connector

@@ -4,6 +4,7 @@ import io.millrace.base.Job;
 import io.millrace.base.Scheduler;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.SourceProblem;
 import io.millrace.engine.align.Cut;
 import io.millrace.engine.epoch.EpochRecord;
 import io.millrace.engine.graph.Graph;
@@ -561,6 +562,11 @@ public final class EpochLoop implements AutoCloseable {
     /** Rows that the sources have given so far; cheaper to ask for than {@link #counters}. */
     public long rowsIn() {
         return counters.rowsIn();
+    }
+
+    public @Nullable SourceProblem lostRows() {
+        Switchover known = switchover;
+        return known == null ? null : known.lostRows().problem();
     }
 
     public boolean isDelivering() {

@@ -21,9 +21,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -297,27 +295,14 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
 
     /** Connects the keyed sinks with what is known of their destinations; before the first epoch. */
     LostRows watchDestinations(Runnable onLoss) throws IOException {
-        Outputs outputs = settings.outputs();
-        Set<String> keyed = new TreeSet<>();
-        if (outputs != null && !isWarmUp()) {
-            outputs.destinations().stream()
-                    .filter(destination -> destination.kind() == Destination.Kind.KEYED)
-                    .forEach(destination -> keyed.add(destination.table()));
-        }
-        LostRows lost = new LostRows(settings.folder(), keyed, onLoss);
         SavedState from = saved;
-        for (String table : keyed) {
-            for (GraphNode.SinkNode node : graph.sinksOf(table)) {
-                TableCalls.write(table, () -> {
-                    node.sink().watch(lost.watchOf(table));
-                    return true;
-                });
-            }
-            if (from != null && !holds.pending(Destination.Kind.KEYED).containsKey(table)) {
-                journals.recall(table, from.arrived());
-            }
-        }
-        return lost;
+        return DestinationWatches.connect(
+                graph,
+                settings,
+                journals,
+                holds.pending(Destination.Kind.KEYED),
+                from == null ? null : from.arrived(),
+                onLoss);
     }
 
     /** The number of the next epoch that is new. */

@@ -3,6 +3,7 @@ package io.millrace.engine.run;
 import io.millrace.engine.delivery.DeliveredFolder;
 import io.millrace.engine.delivery.Destination;
 import io.millrace.engine.recovery.InputProgress;
+import io.millrace.plan.OnLostRows;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -20,7 +21,16 @@ public record Outputs(
         List<Destination> destinations,
         DeliveredFolder delivered,
         @Nullable WarmUp warmUp,
-        Runnable afterSnapshot) {
+        Runnable afterSnapshot,
+        OnLostRows onLostRows) {
+
+    public Outputs(
+            List<Destination> destinations,
+            DeliveredFolder delivered,
+            @Nullable WarmUp warmUp,
+            Runnable afterSnapshot) {
+        this(destinations, delivered, warmUp, afterSnapshot, OnLostRows.REPORT);
+    }
 
     /**
      * A run that only builds up state and journals. It does not connect to keyed destinations or to the predecessor's logs, and it does not

@@ -86,7 +86,7 @@ public final class SliceInput implements AutoCloseable {
         }
         positions.restore(setup.from());
         setup.from().forEach((source, at) -> {
-            node(source).source().recall(at.notes());
+            node(source).source().recall(at.notes(), at.positions().keySet());
             Set<String> replaced = TableCalls.read(
                     node(source).table(), () -> node(source).source().replaced(at.lastEvents()));
             if (!replaced.isEmpty()) {

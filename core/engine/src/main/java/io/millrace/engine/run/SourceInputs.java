@@ -15,7 +15,7 @@ record SourceInputs(Graph graph) implements SavedState.Inputs {
     public Map<String, Long> ends(int source, Frontier at) {
         GraphNode.SourceNode node = node(source);
         return TableCalls.read(node.table(), () -> {
-            node.source().recall(at.notes());
+            node.source().recall(at.notes(), at.positions().keySet());
             return node.source().ends(at.positions().keySet());
         });
     }

@@ -115,6 +115,10 @@ final class Switchover implements AutoCloseable {
         return warmUp == null && (holds.isAnyPending() || !replacement.isShown());
     }
 
+    LostRows lostRows() {
+        return lost;
+    }
+
     TableReplacement replacement() {
         return replacement;
     }

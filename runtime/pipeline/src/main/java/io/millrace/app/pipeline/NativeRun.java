@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A pipeline on the native engine. */
@@ -120,6 +121,7 @@ final class NativeRun implements RunningPipeline {
             status = status.withSourceProblem(
                     new PipelineStatus.Problem(ahead.message(), ahead.hint(name), ahead.noticedMillis(), null));
         }
+        status = SourceProblems.addTo(status, Stream.ofNullable(pipeline.lostRows()));
         status = SourceProblems.addTo(status, graph);
         StateKeeper keeper = pipeline.keeper();
         LostInput lost = keeper == null ? null : keeper.lostInput();

@@ -178,7 +178,7 @@ public final class SinkComparison {
                 }
                 Batch read = batch.rows();
                 for (int row = 0; read != null && row < read.size(); row++) {
-                    rows.found(keys.of(read, row), values.of(read, row));
+                    rows.scanned(keys.of(read, row), values.of(read, row));
                 }
                 pace.throttle(batch.rowCount());
             }

@@ -25,6 +25,7 @@ import io.millrace.engine.recovery.StoredProgress;
 import io.millrace.engine.recovery.Transition;
 import io.millrace.engine.run.DeliveryCheck;
 import io.millrace.engine.run.Outputs;
+import io.millrace.plan.OnLostRows;
 import io.millrace.plan.RewindOptions;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -182,7 +183,8 @@ public final class StateTransitions {
                 destinations,
                 delivered(pipeline),
                 warmUp,
-                () -> addPoint(pipeline, id, resumes ? retention : Duration.ZERO));
+                () -> addPoint(pipeline, id, resumes ? retention : Duration.ZERO),
+                Configuration.fromMap(script.configuration()).get(OnLostRows.OPTION));
     }
 
     private void addPoint(String pipeline, String id, Duration retention) {

@@ -2,6 +2,7 @@ package io.millrace.app.pipeline;
 
 import io.millrace.connect.Connector;
 import io.millrace.connect.ConnectorRegistry;
+import io.millrace.connect.Contract;
 import io.millrace.connect.OptionalLibraries;
 import io.millrace.connect.Reread;
 import io.millrace.connect.feed.ResourceOwner;
@@ -17,6 +18,7 @@ import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.engine.graph.OptionMeaning;
 import io.millrace.engine.graph.VersionedTables;
+import io.millrace.plan.TableSourceScan;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -128,6 +130,31 @@ public final class TableTraits {
      */
     public FeedComparison comparison(PlannedTable table, String bootstrapServers) {
         return ((FedConnector) Objects.requireNonNull(connector(table))).comparison(connected(table, bootstrapServers));
+    }
+
+    /** What the connector does not promise for the script's use of a table. */
+    public List<Contract.Limitation> limitations(PlannedTable table) {
+        Connector connector = table.isSource() || table.isSink() ? connector(table) : null;
+        return connector == null
+                ? List.of()
+                : connector.contract().limitations().stream()
+                        .filter(each -> each.clause()
+                                        .concerns(
+                                                table.isSource(),
+                                                table.isSink()
+                                                        && !table.primaryKey().isEmpty())
+                                && each.applies().test(withSecrets(table, Map.of())))
+                        .toList();
+    }
+
+    public boolean hasWatermark(PlannedScript script, PlannedTable source) {
+        return PlanReader.read(script.planJson(), script.classLoader(userClasses)).nodes().stream()
+                .flatMap(node -> node instanceof TableSourceScan scan
+                        ? Stream.of(scan.source().table())
+                        : Stream.empty())
+                .filter(table -> table.displayName().equals(source.identifier()))
+                .flatMap(table -> Stream.ofNullable(table.definition()))
+                .anyMatch(table -> !table.watermarks().isEmpty());
     }
 
     /** See {@link Connector#readBack}. */

@@ -27,6 +27,12 @@ final class JsonFileFormat implements FileFormat {
         return charset;
     }
 
+    /** A name with other characters may be written with escapes. */
+    @Override
+    public boolean mayHaveColumn(String part, String name) {
+        return !name.matches("[\\w .-]+") || part.contains('"' + name + '"');
+    }
+
     /** How the events of a file are told apart that begins with these bytes. */
     static Framing framing(byte[] bytes, int from, int to) {
         byte lineEnd = LineFraming.lineEnd(bytes, from, to);
