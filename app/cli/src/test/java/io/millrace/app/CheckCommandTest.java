@@ -222,4 +222,26 @@ class CheckCommandTest {
         assertThat(project.run("check", "--strict").exitCode()).isZero();
         assertThat(places(project.run("check", "-D", "LIMIT=y"))).containsExactly("more/a.sql:1:45: error");
     }
+
+    @Test
+    void notesTheLimitationsThatConcernATableAndStillPasses() throws IOException {
+        CommandRun run = project.with("a.sql", """
+        CREATE TABLE lasting (x INT PRIMARY KEY NOT ENFORCED) WITH ('connector' = 'redis', 'host' = '${H}');
+        CREATE TABLE expiring WITH ('ttl' = '1 h') LIKE lasting;
+        CREATE TABLE hook (x INT) WITH ('connector' = 'webhook', 'url' = 'http://example.invalid');
+        CREATE TABLE plain (x INT, ts TIMESTAMP(3)) WITH ('connector' = 'kafka-connect', 'config.connector.class' = 'Any');
+        CREATE TABLE timed (WATERMARK FOR ts AS ts) LIKE plain;
+        INSERT INTO lasting VALUES (1) ON CONFLICT DO DEDUPLICATE;
+        INSERT INTO expiring VALUES (1) ON CONFLICT DO DEDUPLICATE;
+        INSERT INTO hook SELECT x FROM plain UNION ALL SELECT x FROM timed;
+        """).run("check", "--strict");
+
+        assertThat(run.exitCode()).as(run.out()).isZero();
+        assertThat(run.err())
+                .contains(
+                        "note: expiring, lasting (redis, lost rows): ",
+                        "note: expiring (redis, read-back): ",
+                        "note: timed (kafka-connect, backfill): ")
+                .doesNotContain("webhook");
+    }
 }

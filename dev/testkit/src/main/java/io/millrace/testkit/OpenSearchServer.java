@@ -9,7 +9,7 @@ import java.util.List;
 public final class OpenSearchServer {
 
     /** All that a test needs of those that come along; each takes time to load. */
-    private static final List<String> MODULES = List.of("transport-netty4", "lang-painless");
+    private static final List<String> MODULES = List.of("transport-netty4", "lang-painless", "ingest-common");
 
     private static final String LOG_TO_CONSOLE = """
             appender.console.type = Console

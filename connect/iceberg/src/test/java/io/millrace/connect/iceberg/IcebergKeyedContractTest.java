@@ -1,36 +1,71 @@
 package io.millrace.connect.iceberg;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.connect.Connector;
 import io.millrace.connect.testkit.KeyedSinkContract;
+import io.millrace.connect.testkit.KillContract;
 import io.millrace.connect.testkit.SqlRun;
+import io.millrace.connect.testkit.StallingProxy;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.engine.NativePipeline;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.util.SnapshotUtil;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** With a warehouse folder; {@link IcebergCatalogsContractTest} has the other catalogs. */
 @Tag("slow")
-class IcebergKeyedContractTest extends KeyedSinkContract {
+class IcebergKeyedContractTest extends KeyedSinkContract implements KillContract {
     @TempDir
-    private Path warehouse;
+    Path warehouse;
 
     @Override
-    protected Connector connector() {
-        return new IcebergConnector();
+    protected String connector() {
+        return "iceberg";
+    }
+
+    Map<String, String> catalog() {
+        return Map.of("catalog-type", "hadoop", "warehouse", warehouse.toString());
+    }
+
+    Table load() {
+        return TestTables.load(warehouse);
+    }
+
+    @Override
+    protected List<String> storedRows(Map<String, String> options) throws IOException {
+        return TestTables.rows(load()).stream()
+                .map(row -> row.replace('|', ' '))
+                .toList();
+    }
+
+    @Override
+    protected @Nullable Map<String, String> through(StallingProxy proxy) {
+        return null;
+    }
+
+    @Override
+    public Log createLog(Path folder) {
+        return new Log(
+                TestTables.define(catalog(), "n INT", "sink.commit-interval", "50 ms")
+                        .options(),
+                true,
+                () -> TestTables.rows(load()));
     }
 
     /** The table asks for upserts by its own property. */
     @Override
     protected Map<String, String> create(String name) throws Exception {
         TableDefinition table = TestTables.define(
-                warehouse,
+                catalog(),
                 COLUMNS + " NOT NULL",
                 "key",
                 "a,b",
@@ -56,7 +91,7 @@ class IcebergKeyedContractTest extends KeyedSinkContract {
 
     @Override
     protected void loseRows(String name) {
-        Table table = TestTables.load(warehouse);
+        Table table = load();
         table.manageSnapshots()
                 .rollbackTo(SnapshotUtil.oldestAncestor(table).snapshotId())
                 .commit();
@@ -85,13 +120,20 @@ class IcebergKeyedContractTest extends KeyedSinkContract {
     }
 
     @Test
-    void twoDeclarationsOfOneTableAreRefused() {
-        String table =
-                " (n INT) WITH ('connector' = 'iceberg', 'catalog-name' = 'lake', 'catalog-type' = 'hadoop', 'catalog-table' = 't', 'warehouse' = '"
-                        + warehouse + "');";
-        SqlRun run = new SqlRun("CREATE TABLE a" + table + "CREATE TABLE b" + table
-                + "INSERT INTO a VALUES (1); INSERT INTO b VALUES (2);");
-
-        assertThatThrownBy(() -> start(run)).hasMessageContaining("table a of the same pipeline also writes");
+    void twoDeclarationsOfOneTableBothWrite() throws Exception {
+        Map<String, String> options =
+                TestTables.define(catalog(), "n INT", "catalog-table", "t").options();
+        String table = " (n INT)" + SqlRun.with(options);
+        SqlRun run = new SqlRun(
+                "CREATE TABLE one_row (n INT) WITH ('connector' = 'datagen', 'number-of-rows' = '1'); CREATE TABLE a"
+                        + table + "CREATE TABLE b" + table
+                        + "INSERT INTO a SELECT 1 FROM one_row; INSERT INTO b SELECT 2 FROM one_row;");
+        for (int start = 0; start < 2; start++) {
+            try (NativePipeline pipeline = start(run)) {
+                pipeline.await();
+            }
+            assertThat(storedRows(options)).containsExactly("1", "2");
+        }
+        assertThat(load().properties()).containsKeys("millrace.epoch.test/a", "millrace.epoch.test/b");
     }
 }

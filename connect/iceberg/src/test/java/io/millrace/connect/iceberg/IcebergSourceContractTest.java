@@ -1,6 +1,5 @@
 package io.millrace.connect.iceberg;
 
-import io.millrace.connect.kafka.DefaultBroker;
 import io.millrace.connect.testkit.SourceContract;
 import io.millrace.testkit.TestRow;
 import java.nio.file.Path;
@@ -9,8 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.flink.types.RowKind;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,15 +16,9 @@ class IcebergSourceContractTest extends SourceContract {
     @TempDir
     private Path folder;
 
-    /** A materialized view is planned with a broker. Its rows stay in memory, so nothing connects. */
-    @BeforeAll
-    static void nameBroker() {
-        System.setProperty(DefaultBroker.PROPERTY, "unused.invalid:9092");
-    }
-
-    @AfterAll
-    static void forgetBroker() {
-        System.clearProperty(DefaultBroker.PROPERTY);
+    @Override
+    protected String connector() {
+        return "iceberg";
     }
 
     @Override

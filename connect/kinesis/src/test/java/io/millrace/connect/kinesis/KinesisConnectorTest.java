@@ -9,6 +9,7 @@ import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.EncoderRequest;
 import io.millrace.connect.format.Formats;
 import io.millrace.connect.kafka.DefaultBroker;
+import io.millrace.connect.testkit.KillContract;
 import io.millrace.connect.testkit.SourceContract;
 import io.millrace.connect.testkit.SqlRun;
 import io.millrace.data.BatchBuilder;
@@ -26,6 +27,7 @@ import io.millrace.testkit.TestRow;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +57,7 @@ import software.amazon.awssdk.services.kinesis.model.PutRecordsResultEntry;
 import software.amazon.awssdk.services.kinesis.model.StreamStatus;
 
 @Tag("programs")
-class KinesisConnectorTest extends SourceContract {
+class KinesisConnectorTest extends SourceContract implements KillContract {
     private static final RowType TYPE = RowType.of(
             false, new LogicalType[] {new IntType(), VarCharType.STRING_TYPE}, new String[] {"n", "customer"});
 
@@ -64,7 +66,7 @@ class KinesisConnectorTest extends SourceContract {
 
     @BeforeAll
     static void start() throws Exception {
-        kinesis = KinesisEmulator.start("orders:2,busy:1,backfill:2,values:2,gap:2");
+        kinesis = KinesisEmulator.start("orders:2,busy:1,backfill:2,values:2,gap:2,killed:1");
         log = EmbeddedBroker.start(BrokerOptions.onAnyPort());
         System.setProperty(DefaultBroker.PROPERTY, log.bootstrapServers());
     }
@@ -95,6 +97,11 @@ class KinesisConnectorTest extends SourceContract {
             options.put(more[i], more[i + 1]);
         }
         return new TableDefinition("`c`.`d`.`" + stream + "`", stream, TYPE, List.of(), partitionedBy, options);
+    }
+
+    @Override
+    protected String connector() {
+        return "kinesis";
     }
 
     @Override
@@ -135,6 +142,23 @@ class KinesisConnectorTest extends SourceContract {
     @Override
     protected boolean appendWithGap(String name, List<Event> lost, List<Event> later) {
         return false;
+    }
+
+    @Override
+    public Log createLog(Path folder) throws Exception {
+        append("killed", List.of());
+        return new Log(create("killed"), false, () -> {
+            try (KinesisClient client =
+                    StreamClient.create(StreamOptions.read(new TableOptions(table("killed", List.of()))))) {
+                String first = client.getShardIterator(request -> request.streamName("killed")
+                                .shardId("shardId-000000000000")
+                                .shardIteratorType("TRIM_HORIZON"))
+                        .shardIterator();
+                return client.getRecords(request -> request.shardIterator(first)).records().stream()
+                        .map(record -> record.data().asUtf8String())
+                        .toList();
+            }
+        });
     }
 
     private static Sink sink(TableDefinition table) {

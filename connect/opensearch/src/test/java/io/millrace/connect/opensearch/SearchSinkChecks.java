@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.millrace.connect.Connector;
 import io.millrace.connect.testkit.KeyedSinkContract;
+import io.millrace.connect.testkit.KillContract;
 import io.millrace.connect.testkit.SqlRun;
+import io.millrace.connect.testkit.StallingProxy;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.engine.NativePipeline;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tables are written to a real search engine; what holds for all of them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("programs")
-abstract class SearchSinkChecks extends KeyedSinkContract {
+abstract class SearchSinkChecks extends KeyedSinkContract implements KillContract {
     static final ObjectMapper JSON = new ObjectMapper();
     private static final int ROWS = 4_000;
 
@@ -219,8 +221,33 @@ abstract class SearchSinkChecks extends KeyedSinkContract {
     }
 
     @Override
-    protected Connector connector() {
-        return new SearchConnectors.OpenSearch();
+    protected String connector() {
+        return connector;
+    }
+
+    @Override
+    protected List<String> storedRows(Map<String, String> options) throws Exception {
+        return documents(options.get("index").replace("{v}", "*")).stream()
+                .filter(document -> document.has("a"))
+                .map(document -> text(document))
+                .toList();
+    }
+
+    private List<JsonNode> documents(String index) throws Exception {
+        server.ask("POST", "/" + index + "/_refresh", "");
+        return get("/" + index + "/_search?size=10000").findValues("_source");
+    }
+
+    @Override
+    protected Map<String, String> through(StallingProxy proxy) {
+        return Map.of("hosts", proxy.before(server.url()), "socket.timeout", "5 s");
+    }
+
+    @Override
+    public Log createLog(Path temporary) {
+        return new Log(optionsOf("log"), true, () -> documents("log").stream()
+                .map(JsonNode::toString)
+                .toList());
     }
 
     @Override
@@ -247,7 +274,7 @@ abstract class SearchSinkChecks extends KeyedSinkContract {
     @Override
     protected void loseRows(String name) throws Exception {
         server.ask("DELETE", "/" + name, "");
-        put("/" + name, "{}");
+        create(name);
     }
 
     @Test
@@ -273,6 +300,37 @@ abstract class SearchSinkChecks extends KeyedSinkContract {
                 send("k", "1", value);
                 awaitRows(pipeline, optionsOf("jobs-*"), "k 1 " + value);
             }
+        }
+    }
+
+    @Test
+    void dynamicIndexesAreReadBackWithoutTheDocumentsOfOthers() throws Exception {
+        put("/tier-first", "{\"aliases\": {\"tier-1\": {}}}");
+        put("/tier-archive/_doc/1", "{\"v\": \"1\"}");
+        checkReadBack(optionsOf("tier-{v}"));
+    }
+
+    @Test
+    void aMappingThatRefusesEveryRowStopsThePipelineAndCostsNoRow() throws Exception {
+        Map<String, String> options = create("numeric");
+        SqlRun run = copyTo(options);
+        for (int key = 0; key <= 100; key++) {
+            send("k", "" + key, "\"text\"");
+        }
+        try (NativePipeline pipeline = start(run)) {
+            Await.until("the pipeline stops", () -> pipeline.failure() != null);
+            assertThat(pipeline.failure())
+                    .hasMessageContaining("all 101 rows")
+                    .hasMessageContaining("failed to parse field [v]");
+        }
+        server.ask("DELETE", "/numeric", "");
+        try (NativePipeline pipeline = start(run)) {
+            awaitRows(
+                    pipeline,
+                    options,
+                    IntStream.rangeClosed(0, 100)
+                            .mapToObj(key -> "k " + key + " text")
+                            .toArray(String[]::new));
         }
     }
 }

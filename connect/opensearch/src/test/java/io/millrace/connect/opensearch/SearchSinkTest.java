@@ -30,4 +30,15 @@ class SearchSinkTest extends SearchSinkChecks {
         assertThat(document("words", "1"))
                 .isEqualTo(JSON.readTree("{\"id\": 1, \"words\": {\"new\": 1}, \"note\": \"by hand\"}"));
     }
+
+    @Test
+    void anIngestPipelineSeesTheFieldsOfARowWithAMap() throws Exception {
+        put("/_ingest/pipeline/shout", "{\"processors\": [{\"uppercase\": {\"field\": \"name\"}}]}");
+        put("/ingested", "{\"settings\": {\"index.default_pipeline\": \"shout\"}}");
+        SqlRun run = SqlRun.toEnd(numbers(1, 1000)
+                + "CREATE TABLE ingested (n INT PRIMARY KEY NOT ENFORCED, name STRING, tags MAP<STRING, INT>)"
+                + with("ingested") + "INSERT INTO ingested SELECT n, 'tea', MAP['x', 1] FROM numbers GROUP BY n;");
+        assertThat(run.letters()).isEmpty();
+        assertThat(document("ingested", "1").path("name").asText()).isEqualTo("TEA");
+    }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.connect.kafka.DefaultBroker;
+import io.millrace.connect.testkit.KillContract;
 import io.millrace.connect.testkit.SourceContract;
 import io.millrace.connect.testkit.SqlRun;
 import io.millrace.data.BatchBuilder;
@@ -21,6 +22,7 @@ import io.millrace.testkit.ManualExample;
 import io.millrace.testkit.ServerProcess;
 import io.millrace.testkit.TestRow;
 import java.math.BigDecimal;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.flink.table.data.GenericMapData;
 import org.apache.flink.table.data.GenericRowData;
@@ -58,7 +61,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("programs")
-class PulsarConnectorTest extends SourceContract {
+class PulsarConnectorTest extends SourceContract implements KillContract {
     private static final RowType TYPE = RowType.of(
             false, new LogicalType[] {new IntType(), VarCharType.STRING_TYPE}, new String[] {"n", "customer"});
     private static final List<String> METADATA = List.of("event_time", "properties");
@@ -241,6 +244,11 @@ class PulsarConnectorTest extends SourceContract {
     }
 
     @Override
+    protected String connector() {
+        return "pulsar";
+    }
+
+    @Override
     protected Map<String, String> create(String name) throws Exception {
         sender.newProducer().topic(name).create().close();
         return withoutKey(table(name, "source.subscription-name", "ours").options());
@@ -348,6 +356,29 @@ class PulsarConnectorTest extends SourceContract {
                 sender.newProducer(schema).topic(topic).create()) {
             producer.send(sale.build());
         }
+    }
+
+    @Override
+    public Log createLog(Path folder) throws Exception {
+        Map<String, String> options = create("killed");
+        Consumer<byte[]> consumer =
+                sender.newConsumer().topic("killed").subscriptionName("test").subscribe();
+        return new Log(options, false, () -> {
+            try (consumer) {
+                List<String> rows = new ArrayList<>();
+                for (var message = consumer.receive();
+                        message != null;
+                        message = consumer.receive(5, TimeUnit.SECONDS)) {
+                    rows.add(new String(message.getValue(), UTF_8));
+                }
+                return rows;
+            }
+        });
+    }
+
+    @Test
+    void anAddedTopicKeepsTheHistoryOfTheOthers() throws Exception {
+        checkAddedInput("topics");
     }
 
     @Test

@@ -2,12 +2,13 @@ package io.millrace.connect.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.connect.Connector;
 import io.millrace.connect.testkit.KeyedSinkContract;
 import io.millrace.connect.testkit.SqlRun;
+import io.millrace.connect.testkit.StallingProxy;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.engine.NativePipeline;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("programs")
 class RedisKeyedContractTest extends KeyedSinkContract {
     private static TestRedis redis;
+
+    private int losses;
 
     @BeforeAll
     static void startServer() throws Exception {
@@ -33,8 +36,25 @@ class RedisKeyedContractTest extends KeyedSinkContract {
     }
 
     @Override
-    protected Connector connector() {
-        return new RedisConnector();
+    protected String connector() {
+        return "redis";
+    }
+
+    @Override
+    protected List<String> storedRows(Map<String, String> options) throws Exception {
+        return redis.ask("EVAL", """
+        local rows = {}
+        for _, key in ipairs(redis.call('SCAN', 0, 'MATCH', ARGV[1], 'COUNT', 100000, 'TYPE', 'hash')[2]) do
+          table.insert(rows, table.concat(redis.call('HMGET', key, 'a', 'b', 'v'), ' '))
+        end
+        return rows""", "0", options.get("key").replace("{a}_{b}", "*"))
+                .lines()
+                .toList();
+    }
+
+    @Override
+    protected Map<String, String> through(StallingProxy proxy) {
+        return Map.of("port", String.valueOf(proxy.before(redis.port())), "timeout", "3 s");
     }
 
     @Override
@@ -63,7 +83,11 @@ class RedisKeyedContractTest extends KeyedSinkContract {
 
     @Override
     protected void loseRows(String name) throws Exception {
-        redis.restart();
+        if (losses++ % 2 == 0) {
+            redis.ask("FLUSHDB");
+        } else {
+            redis.restart();
+        }
     }
 
     @Test

@@ -2,15 +2,14 @@ package io.millrace.connect.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Json;
-import io.millrace.connect.Connector;
+import io.millrace.connect.Clause;
 import io.millrace.data.MillraceException;
-import io.millrace.dataflow.Source;
-import io.millrace.dataflow.SourceRequest;
 import io.millrace.dataflow.TableDefinition;
 import io.millrace.engine.NativePipeline;
 import io.millrace.testkit.Await;
-import io.millrace.testkit.RecordedSplits;
+import io.millrace.testkit.TestRow;
 import io.millrace.testkit.TestRows;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,27 +18,22 @@ import java.nio.file.attribute.FileTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The checks that a sink with a key inherits besides {@link io.millrace.testkit.SinkContract}. They run SQL on the engine over the real server, and
- * read the rows back as {@code millrace verify} does:
- *
- * <ul>
- *   <li>No key overwrites the row of another, also after a restart.
- *   <li>A refused update does not leave the old row.
- *   <li>A destination that has lost rows gets them again, whether the pipeline ran or was stopped then.
- * </ul>
+ * The checks of the {@link Clause}s for sinks with a key, besides {@link io.millrace.testkit.SinkContract}. They run SQL on the engine over the real
+ * server, for each clause that the connector declares, and read the rows with the server's own client.
  */
 public abstract class KeyedSinkContract {
     /** The key is (a, b). */
@@ -51,10 +45,21 @@ public abstract class KeyedSinkContract {
     private int files;
     private @Nullable NativePipeline last;
 
-    protected abstract Connector connector();
+    /** The value of the option {@code connector}. */
+    protected abstract String connector();
 
     /** Prepares an empty destination that takes digits for v, and returns its options. If it joins the parts of a key, it does so with '_'. */
     protected abstract Map<String, String> create(String name) throws Exception;
+
+    /** The rows of a destination, each as its values with spaces between them. */
+    protected abstract List<String> storedRows(Map<String, String> options) throws Exception;
+
+    /** The options that lead through a proxy, with a timeout of a few seconds; null if clients learn the address from the server. */
+    protected abstract @Nullable Map<String, String> through(StallingProxy proxy);
+
+    protected boolean deletesRows() {
+        return true;
+    }
 
     /** The options with which all keys get different ids. */
     protected abstract Map<String, String> escaping();
@@ -107,7 +112,7 @@ public abstract class KeyedSinkContract {
     @TestFactory
     public final Stream<DynamicTest> aRefusedUpdateLeavesNoOldRow() {
         return Stream.ofNullable(refusedValue())
-                .map(value -> DynamicTest.dynamicTest(value, () -> {
+                .map(value -> DynamicTest.dynamicTest("refused", () -> {
                     Map<String, String> options = create("refusing");
                     SqlRun run = copyTo(options);
                     try (NativePipeline pipeline = start(run)) {
@@ -122,7 +127,102 @@ public abstract class KeyedSinkContract {
     }
 
     @Test
-    public final void lostRowsAreWrittenAgain() throws Exception {
+    public final void aStalledAnswerEndsAndTheNewestRowStays() throws Exception {
+        Map<String, String> direct = create("stalling");
+        try (StallingProxy proxy = new StallingProxy()) {
+            Map<String, String> detour = through(proxy);
+            Map<String, String> options = new HashMap<>(direct);
+            options.putAll(detour == null ? Map.of() : detour);
+            try (NativePipeline pipeline = start(copyTo(options))) {
+                send("k", "1", "1");
+                awaitRows(pipeline, direct, "k 1 1");
+                proxy.stallNextAnswer();
+                send("k", "1", "2");
+                Await.until("an answer stalls", () -> detour == null || proxy.hasStalled());
+                send("k", "1", "3");
+                awaitRows(pipeline, direct, "k 1 3");
+            }
+        }
+    }
+
+    @TestFactory
+    public final Stream<DynamicTest> rowsAreReadBack() {
+        return Declarations.ifKept(connector(), Clause.READ_BACK, () -> checkReadBack(create("verified")));
+    }
+
+    protected final void checkReadBack(Map<String, String> options) throws Exception {
+        send("k", "1", "1");
+        send("k", "2", "2");
+        try (NativePipeline pipeline = start(copyTo(options))) {
+            awaitRows(pipeline, options, "k 1 1", "k 2 2");
+        }
+        assertThat(Declarations.readBack(
+                        connector(),
+                        new TableDefinition("`t`", "t", TestRows.rowType(COLUMNS), KEY, List.of(), options)))
+                .containsExactlyInAnyOrder(TestRow.row("k", "1", "1"), TestRow.row("k", "2", "2"));
+    }
+
+    @Test
+    @Tag("extended")
+    public final void killsLeaveTheNewestRowOfEachKey() throws Exception {
+        Map<String, String> options = create("killed");
+        // Each key changes 20 times in a row and then rests, so a lost or reordered change stays visible.
+        KilledRuns.run(
+                folder,
+                declaration(options)
+                        + "INSERT INTO t SELECT 'k', b, CAST(COUNT(*) AS STRING) FROM (SELECT n, COALESCE(CAST((n - 1) / 20 AS STRING), '') AS b FROM numbers) GROUP BY b"
+                        + (deletesRows() ? " HAVING MAX(n) % 40 > 0;" : ";"),
+                KEY);
+        assertThat(storedRows(options))
+                .containsExactlyInAnyOrderElementsOf(IntStream.range(0, KilledRuns.ROWS / 20)
+                        .filter(key -> !deletesRows() || key % 2 == 0)
+                        .mapToObj(key -> "k " + key + " 20")
+                        .toList());
+    }
+
+    /** Updates, deletions and refused values of keys with separators, mixed with restarts and losses. */
+    @Test
+    @Tag("extended")
+    public final void randomChangesLeaveTheNewestRowOfEachKey() throws Exception {
+        Random random = new Random(Long.getLong("oracle.from", 0));
+        Map<String, String> options = new HashMap<>(create("random"));
+        options.putAll(escaping());
+        String refused = refusedValue();
+        String value = refused == null ? "v" : "CASE v WHEN '1' THEN " + refused.replace('"', '\'') + " ELSE v END";
+        SqlRun run = write(
+                options,
+                "SELECT a, b, " + value + " FROM (SELECT a, b, LAST_VALUE(v) AS v FROM sent GROUP BY a, b)"
+                        + (deletesRows() ? " WHERE v <> '0'" : ""));
+        List<String> parts = List.of("x", "x_", "_x", "x\\", "ö:");
+        Map<String, String> expected = new HashMap<>();
+        for (int step = 0; step < Integer.getInteger("oracle.steps", 12); ) {
+            try (NativePipeline pipeline = start(run)) {
+                do {
+                    if (step++ > 1 && random.nextInt(4) == 0 && Declarations.keeps(connector(), Clause.LOST_ROWS)) {
+                        loseRows("random");
+                    }
+                    for (int left = step == 1 ? 0 : random.nextInt(20); left > 0; left--) {
+                        String a = parts.get(random.nextInt(parts.size()));
+                        String b = parts.get(random.nextInt(parts.size()));
+                        int v = random.nextInt(6);
+                        send(a, b, "" + v);
+                        boolean isGone = (v == 0 && deletesRows()) || (v == 1 && refused != null);
+                        expected.compute(a + " " + b, (key, old) -> isGone ? null : key + " " + v);
+                    }
+                    send("last", "step", "1" + step);
+                    expected.put("last step", "last step 1" + step);
+                    awaitRows(pipeline, options, expected.values().toArray(String[]::new));
+                } while (random.nextInt(3) > 0);
+            }
+        }
+    }
+
+    @TestFactory
+    public final Stream<DynamicTest> lostRowsAreWrittenAgain() {
+        return Declarations.ifKept(connector(), Clause.LOST_ROWS, this::checkLostRows);
+    }
+
+    private void checkLostRows() throws Exception {
         Map<String, String> options = create("losing");
         SqlRun run = copyTo(options);
         try (NativePipeline pipeline = start(run)) {
@@ -146,6 +246,15 @@ public abstract class KeyedSinkContract {
 
     /** Inserts what is {@linkplain #send sent}. */
     protected final SqlRun copyTo(Map<String, String> options) {
+        return write(options, "SELECT * FROM sent");
+    }
+
+    private static String declaration(Map<String, String> options) {
+        return "SET 'table.exec.sink.require-on-conflict' = 'false'; SET 'millrace.on-lost-rows' = 'refill'; CREATE TABLE t ("
+                + COLUMNS + ", PRIMARY KEY (a, b) NOT ENFORCED)" + SqlRun.with(options);
+    }
+
+    private SqlRun write(Map<String, String> options, String query) {
         Map<String, String> input = Map.of(
                 "connector",
                 "filesystem",
@@ -155,9 +264,8 @@ public abstract class KeyedSinkContract {
                 "json",
                 "source.monitor-interval",
                 "20 ms");
-        return new SqlRun("SET 'table.exec.sink.require-on-conflict' = 'false'; CREATE TABLE sent (" + COLUMNS + ")"
-                        + SqlRun.with(input) + "CREATE TABLE t (" + COLUMNS + ", PRIMARY KEY (a, b) NOT ENFORCED)"
-                        + SqlRun.with(options) + "INSERT INTO t SELECT * FROM sent;")
+        return new SqlRun(declaration(options) + "CREATE TABLE sent (" + COLUMNS + ")" + SqlRun.with(input)
+                        + "INSERT INTO t " + query + ";")
                 .withJournal("t", KEY);
     }
 
@@ -193,7 +301,12 @@ public abstract class KeyedSinkContract {
     protected final void awaitRows(NativePipeline pipeline, Map<String, String> options, String... expected)
             throws Exception {
         List<String> sorted = Stream.of(expected).sorted().toList();
-        await(pipeline, "the destination has " + sorted, () -> rows(options).equals(sorted));
+        try {
+            await(pipeline, "the destination has " + sorted, () -> rows(options).equals(sorted));
+        } catch (AssertionError e) {
+            assertThat(rows(options)).isEqualTo(sorted);
+            throw e;
+        }
     }
 
     private static void await(NativePipeline pipeline, String what, Callable<Boolean> condition) throws Exception {
@@ -207,17 +320,12 @@ public abstract class KeyedSinkContract {
     }
 
     private List<String> rows(Map<String, String> options) throws Exception {
-        RowType type = TestRows.rowType(COLUMNS);
-        TableDefinition table = Objects.requireNonNull(
-                connector().readBack(new TableDefinition("`t`", "t", type, KEY, List.of(), options)));
-        try (Source source = connector()
-                .createReadBack(new SourceRequest(table, type, List.of(), List.of(true, true, true), Long.MAX_VALUE))) {
-            return RecordedSplits.read(source, Map.of()).batches.stream()
-                    .flatMap(batch -> Stream.ofNullable(batch.rows()))
-                    .flatMap(batch -> TestRows.rows(type, batch).stream())
-                    .map(row -> row.value(0) + " " + row.value(1) + " " + row.value(2))
-                    .sorted()
-                    .toList();
-        }
+        return storedRows(options).stream().sorted().toList();
+    }
+
+    /** For {@link #storedRows}. */
+    protected static String text(JsonNode row) {
+        return row.path("a").asText() + " " + row.path("b").asText() + " "
+                + row.path("v").asText();
     }
 }

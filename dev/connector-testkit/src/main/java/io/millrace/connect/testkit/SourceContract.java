@@ -2,7 +2,10 @@ package io.millrace.connect.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.connect.Clause;
+import io.millrace.connect.kafka.DefaultBroker;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.ChangedInputException;
 import io.millrace.engine.NativePipeline;
 import io.millrace.engine.recovery.UnusableStateException;
 import io.millrace.testkit.Await;
@@ -11,21 +14,22 @@ import io.millrace.testkit.MemorySink;
 import io.millrace.testkit.TestRow;
 import io.millrace.testkit.TestRows;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The checks that every connector inherits that reads a stream. They run SQL on the engine, over the connector's real server:
- *
- * <ul>
- *   <li>A backfill drops no event as late that is in order of time within its partition.
- *   <li>Events that are lost while the pipeline is stopped make it fail, or are reported as a problem of the source.
- *   <li>A value that does not fit its column becomes one dead letter with its place, and stops nothing.
- * </ul>
+ * The checks of the {@link Clause}s for sources. They run SQL on the engine, over the connector's real server, for each clause that the connector
+ * declares. A subclass adds what only its system has, such as schemas or partition folders.
  */
 public abstract class SourceContract {
     private static final long START_SECONDS = 1_700_006_400;
@@ -37,6 +41,20 @@ public abstract class SourceContract {
             return "{\"sent\":" + sent + ",\"amount\":" + amount + "}";
         }
     }
+
+    /** A materialized view is planned with a broker. Its rows stay in memory, so nothing connects unless a subclass names a real one. */
+    @BeforeAll
+    public static void nameBroker() {
+        System.setProperty(DefaultBroker.PROPERTY, "unused.invalid:9092");
+    }
+
+    @AfterAll
+    public static void forgetBroker() {
+        System.clearProperty(DefaultBroker.PROPERTY);
+    }
+
+    /** The value of the option {@code connector}. */
+    protected abstract String connector();
 
     /** Creates an empty topic, stream or table with two partitions, and returns the options that read it from its beginning and without an end. */
     protected abstract Map<String, String> create(String name) throws Exception;
@@ -51,8 +69,17 @@ public abstract class SourceContract {
      */
     protected abstract boolean appendWithGap(String name, List<Event> lost, List<Event> later) throws Exception;
 
-    @Test
-    public final void aBackfillCountsEveryEvent() throws Exception {
+    /** Whether it copies the source again after a gap, and so has nothing to report. */
+    protected boolean closesGaps() {
+        return false;
+    }
+
+    @TestFactory
+    public final Stream<DynamicTest> aBackfillCountsEveryEvent() {
+        return Declarations.ifKept(connector(), Clause.BACKFILL, this::checkBackfill);
+    }
+
+    private void checkBackfill() throws Exception {
         String table = table(
                 create("backfill"), ", ts AS TO_TIMESTAMP_LTZ(sent, 0), WATERMARK FOR ts AS ts - INTERVAL '1' MINUTE");
         append("backfill", List.of(day(10), day(200)));
@@ -78,8 +105,12 @@ public abstract class SourceContract {
         });
     }
 
-    @Test
-    public final void aGapIsNoticed(@TempDir Path state) throws Exception {
+    @TestFactory
+    public final Stream<DynamicTest> aGapIsNoticed(@TempDir Path state) {
+        return Declarations.ifKept(connector(), Clause.GAPS, () -> checkGap(state));
+    }
+
+    private void checkGap(Path state) throws Exception {
         SqlRun run = new SqlRun(table(create("gap"), "") + total("events"));
         append("gap", List.of(amounts(1, 1), amounts(1)));
         assertThat(complainsAfter(run, state, 3))
@@ -91,24 +122,44 @@ public abstract class SourceContract {
                 .isFalse();
 
         if (appendWithGap("gap", amounts(10, 10), amounts(100))) {
-            assertThat(complainsAfter(run, state, 106))
+            assertThat(complainsAfter(run, state, closesGaps() ? 126 : 106))
                     .as("a complaint about the gap")
-                    .isTrue();
+                    .isNotEqualTo(closesGaps());
         }
     }
 
-    /** Runs until the total has at least this value, or the pipeline has failed. */
-    private static boolean complainsAfter(SqlRun run, Path state, int total) throws Exception {
+    /** For a table that lists its inputs in an option: one that is added brings its events, and the others keep those that only Millrace still has. */
+    protected final void checkAddedInput(String option) throws Exception {
+        Map<String, String> options = new HashMap<>(create("east"));
+        append("east", List.of(amounts(1, 2)));
+        new SqlRun(table(options, "") + total("events")).runUntil("total", TestRow.row(0, 3));
+
+        options.put(option, options.get(option) + ";" + create("west").get(option));
+        append("east", List.of(amounts(4)));
+        SqlRun both = new SqlRun(table(options, "") + total("events"));
+        both.runUntil("total", TestRow.row(0, 7));
+        append("west", List.of(amounts(100)));
+        both.runUntil("total", TestRow.row(0, 107));
+    }
+
+    /** Runs until the total has this value, or the pipeline has failed. */
+    protected static boolean complainsAfter(SqlRun run, Path state, int total) throws Exception {
         MemorySink sink = new MemorySink(TestRows.rowType("k INT, total INT"));
-        NativePipeline pipeline = run.start(state, new MemoryConnectors().sink("total", request -> sink));
+        NativePipeline pipeline;
+        try {
+            pipeline = run.start(state, new MemoryConnectors().sink("total", request -> sink));
+        } catch (UnusableStateException | ChangedInputException e) {
+            return true;
+        }
         try (pipeline) {
             Await.until(
                     "the total is " + total,
                     () -> pipeline.failure() != null
                             || sink.rows().stream()
-                                    .anyMatch(row -> row.value(1) instanceof Integer sum && sum >= total));
+                                    .anyMatch(row -> row.value(1) instanceof Integer sum && sum == total));
             MillraceException failure = pipeline.failure();
-            if (failure != null && !(failure instanceof UnusableStateException)) {
+            if (failure != null
+                    && !(failure instanceof UnusableStateException || failure instanceof ChangedInputException)) {
                 throw failure;
             }
             return failure != null || run.hasSourceProblem();
@@ -133,7 +184,7 @@ public abstract class SourceContract {
     }
 
     /** Declares the table {@code events}. */
-    protected static String table(Map<String, String> options, String moreColumns) {
+    protected String table(Map<String, String> options, String moreColumns) {
         return "CREATE TABLE events (sent BIGINT, amount INT" + moreColumns + ")" + SqlRun.with(options);
     }
 

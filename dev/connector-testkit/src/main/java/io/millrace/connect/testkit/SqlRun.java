@@ -17,6 +17,7 @@ import io.millrace.engine.run.Outputs;
 import io.millrace.engine.run.PipelineSettings;
 import io.millrace.engine.run.StateSettings;
 import io.millrace.expression.user.FunctionClasses;
+import io.millrace.plan.OnLostRows;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.Planner;
 import io.millrace.planner.PlannerOptions;
@@ -54,8 +55,12 @@ public final class SqlRun {
     private List<Source> sources = List.of();
 
     public SqlRun(String sql) {
+        this(sql, null);
+    }
+
+    SqlRun(String sql, @Nullable Path planCache) {
         planned = Planner.plan(
-                Script.of("test.sql", sql), PlannerOptions.defaults().withCacheDirectory(null));
+                Script.of("test.sql", sql), PlannerOptions.defaults().withCacheDirectory(planCache));
     }
 
     /** Gives a sink the journal that a table with a key has in a project. */
@@ -105,18 +110,17 @@ public final class SqlRun {
                     keyed.isEmpty()
                             ? kept
                             : kept.withOutputs(new Outputs(
-                                    keyed, new DeliveredFolder(state.resolve("delivered")), null, () -> {})));
+                                    keyed,
+                                    new DeliveredFolder(state.resolve("delivered")),
+                                    null,
+                                    () -> {},
+                                    Configuration.fromMap(planned.configuration())
+                                            .get(OnLostRows.OPTION))));
         }
         FunctionClasses functions = new FunctionClasses(SqlRun.class.getClassLoader(), planned.functions());
         try (GraphCompiler compiler = GraphCompiler.prepare(
                 PlanReader.read(planned.planJson()),
-                new ConnectorRegistry(
-                        Stream.concat(
-                                        ServiceLoader.load(Connector.class).stream()
-                                                .map(ServiceLoader.Provider::get),
-                                        Stream.of(KafkaConnector.ofEvents()))
-                                .toList(),
-                        others),
+                connectors(others),
                 Configuration.fromMap(Map.copyOf(planned.configuration())),
                 functions)) {
             Graph graph = compiler.link();
@@ -124,6 +128,15 @@ public final class SqlRun {
             sinks = graph.sinks().stream().map(GraphNode.SinkNode::sink).toList();
             return NativePipeline.start("test", graph, settings);
         }
+    }
+
+    static ConnectorRegistry connectors(@Nullable MemoryConnectors others) {
+        return new ConnectorRegistry(
+                Stream.concat(
+                                ServiceLoader.load(Connector.class).stream().map(ServiceLoader.Provider::get),
+                                Stream.of(KafkaConnector.ofEvents(), KafkaConnector.ofUpserts()))
+                        .toList(),
+                others);
     }
 
     /** Whether a sink of the last pipeline that was started is waiting to retry a write. */
@@ -146,7 +159,7 @@ public final class SqlRun {
     }
 
     /** The end of a CREATE TABLE. */
-    static String with(Map<String, String> options) {
+    public static String with(Map<String, String> options) {
         return options.entrySet().stream()
                 .map(option -> "'" + option.getKey() + "' = '" + option.getValue() + "'")
                 .collect(Collectors.joining(", ", " WITH (", ");"));

@@ -5,6 +5,8 @@ import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
 import io.millrace.connect.kafka.DefaultBroker;
+import io.millrace.engine.NativePipeline;
+import io.millrace.testkit.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
@@ -17,6 +19,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** It is here because this module depends on the Kafka connector. */
 @Tag("slow")
@@ -41,6 +44,11 @@ class KafkaSourceContractTest extends SourceContract {
         producer.close();
         admin.close();
         broker.close();
+    }
+
+    @Override
+    protected String connector() {
+        return "kafka";
     }
 
     @Override
@@ -82,5 +90,32 @@ class KafkaSourceContractTest extends SourceContract {
                 .get();
         append(name, List.of(later));
         return true;
+    }
+
+    @Test
+    @Tag("extended")
+    void eventsBehindAnOpenTransactionAreLag() throws Exception {
+        SqlRun run = new SqlRun(
+                table(create("blocked"), "")
+                        + "CREATE TABLE nowhere (amount INT) WITH ('connector' = 'blackhole'); INSERT INTO nowhere SELECT amount FROM events;");
+        try (KafkaProducer<String, String> open = new KafkaProducer<>(
+                        Map.of(
+                                "bootstrap.servers",
+                                broker.bootstrapServers(),
+                                "transactional.id",
+                                "open",
+                                "transaction.timeout.ms",
+                                600_000),
+                        new StringSerializer(),
+                        new StringSerializer());
+                NativePipeline pipeline = run.start(null)) {
+            open.initTransactions();
+            open.beginTransaction();
+            open.send(new ProducerRecord<>("blocked", 0, null, "{}")).get();
+            append("blocked", List.of(amounts(1, 2, 3)));
+            Await.until("the lag counts them", () -> pipeline.counters().lag().values().stream()
+                    .anyMatch(lag -> lag.getOrDefault("blocked-0", 0L) >= 3));
+            open.abortTransaction();
+        }
     }
 }
