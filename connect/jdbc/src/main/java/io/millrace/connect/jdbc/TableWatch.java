@@ -41,7 +41,8 @@ final class TableWatch {
 
     /** @param hasDeleted from any table, since a deletion can cascade, and two sinks can write one table */
     void beforeCommit(Connection connection, boolean isWritten, boolean hasDeleted) throws SQLException {
-        hasRowsAfterCommit = watch != null && (hasRows ? hasDeleted : isWritten) ? findsRow(connection) : hasRows;
+        boolean mayHaveChanged = watch != null && (hasRows ? hasDeleted : isWritten);
+        hasRowsAfterCommit = mayHaveChanged ? findsRow(connection) : hasRows;
     }
 
     void committed() {
