@@ -142,6 +142,7 @@ class SharedMechanismsTest {
                 .containsOnly(
                         "TableTraits",
                         "PlannedTable", // served tables are a concept of the planner
+                        "ContractNotes", // names the connector in a message
                         "UnreachableTables"); // names the connector in a message
         assertThat(Product.sourcesMatching("\"connector\"", "runtime", "app"))
                 .containsOnly(
