@@ -21,8 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.kinesis.KinesisClient;
 import software.amazon.awssdk.services.kinesis.model.ListShardsResponse;
@@ -33,8 +31,6 @@ import software.amazon.awssdk.services.kinesis.model.Shard;
  * what they answer is written as one.
  */
 final class KinesisFeed implements Feed {
-    private static final Logger LOG = LoggerFactory.getLogger(KinesisFeed.class);
-
     /** Requests at a time. Each answer can have 10 MB. */
     private static final int THREADS = 8;
 
@@ -82,7 +78,7 @@ final class KinesisFeed implements Feed {
             if (nowMillis - discoveredMillis >= reading.discoveryMillis()) {
                 discoveredMillis = nowMillis;
                 reportExpired(client, positions, nowMillis, output);
-                discover(client, positions, nowMillis);
+                discover(client, positions, nowMillis, output);
                 Set<String> current = shards.stream()
                         .filter(positions::isOpen)
                         .map(Shard::shardId)
@@ -144,16 +140,15 @@ final class KinesisFeed implements Feed {
     }
 
     /** What begins at the present does so at one moment for all shards, and after a failure still at that. */
-    private void discover(KinesisClient client, ShardPositions positions, long nowMillis) {
+    private void discover(KinesisClient client, ShardPositions positions, long nowMillis, FeedOutput output)
+            throws InterruptedException {
         shards = list(client);
         long beginMillis = positions.isEmpty() ? Math.min(reading.beginMillis(), nowMillis) : 0;
         if (shards.stream()
                 .anyMatch(shard -> positions.isReplaced(
                         shard, listed -> new ShardReader(client, stream, reading, listed).takesRecords()))) {
-            LOG.warn(
-                    "{} was deleted and created again: table {} reads the new stream from its beginning, and lacks what it had not read of the old one.",
-                    stream.server(),
-                    stream.table());
+            output.reportGap(stream.server()
+                    + " was deleted and created again, so any unread records of the old stream are lost");
             positions.clear();
             readers.clear();
         }

@@ -101,6 +101,7 @@ class KinesisFeedTest {
         read();
         read();
         assertThat(values).containsExactly("old", "new");
+        assertThat(gaps).hasSize(1);
     }
 
     @ParameterizedTest
