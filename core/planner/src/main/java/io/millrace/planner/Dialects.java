@@ -3,6 +3,7 @@ package io.millrace.planner;
 import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.flinksql.KernelModule;
 import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlLexer;
@@ -18,6 +19,7 @@ final class Dialects {
     private final InlineFunctions functions;
     private final PostgresStatements postgres;
     private final KernelModule kernels = new KernelModule();
+    private UserTypes types = UserTypes.NONE;
 
     Dialects(FlinkEnvironment flink) {
         this.flink = flink;
@@ -35,7 +37,7 @@ final class Dialects {
     }
 
     private FlinkCatalog.Session session() {
-        return FlinkCatalog.Session.of(flink, functions);
+        return FlinkCatalog.Session.of(flink, functions, types);
     }
 
     /** Empty unless the statement is the header of a query in PostgreSQL's dialect. */
@@ -43,9 +45,12 @@ final class Dialects {
         return statement.original().map(original -> new PostgresQuery(original, session()));
     }
 
-    /** Runs a statement if it creates or drops a function in SQL; returns whether it did. */
+    /** Runs a statement if it creates or drops a function in SQL or a type; returns whether it did. */
     boolean define(SqlStatement statement) {
-        if (InlineFunctions.isDefinition(statement)) {
+        if (TypeStatements.covers(statement)) {
+            types = TypeStatements.apply(types, statement);
+            return true;
+        } else if (InlineFunctions.isDefinition(statement)) {
             InlineFunction function = statement.dialect() == SqlDialect.POSTGRES
                     ? postgres.function(statement)
                     : functions.read(statement);
@@ -58,6 +63,10 @@ final class Dialects {
                         .filter(subject -> subject.name().kind() == StatementNames.Kind.FUNCTION)
                         .map(subject -> dropFunction(subject.name().text()))
                         .orElse(false);
+    }
+
+    void dropType(String name) {
+        types = types.without(name);
     }
 
     /** Returns whether it was a function in SQL. */

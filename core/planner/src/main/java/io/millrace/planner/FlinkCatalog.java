@@ -14,6 +14,7 @@ import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.catalog.LostOrder;
+import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.result.AppliedCorrections;
 import io.millrace.planner.result.MaintainedTables;
 import io.millrace.rewrite.BoundOperation;
@@ -52,14 +53,16 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
             String catalog,
             String database,
             ZoneId zone,
-            Map<String, InlineFunction> functions) {
-        static Session of(FlinkEnvironment flink, InlineFunctions functions) {
+            Map<String, InlineFunction> functions,
+            UserTypes types) {
+        static Session of(FlinkEnvironment flink, InlineFunctions functions, UserTypes types) {
             return new Session(
                     flink,
                     String.valueOf(flink.getCurrentCatalog()),
                     String.valueOf(flink.getCurrentDatabase()),
                     flink.getConfig().getLocalTimeZone(),
-                    functions.all());
+                    functions.all(),
+                    types);
         }
 
         Optional<ObjectIdentifier> qualified(List<String> path) {
@@ -139,6 +142,11 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
                                         table.getResolvedSchema().getColumnNames()) + " FROM "
                                 + table.getIdentifier().asSerializableString())
                         .getQueryOperation());
+    }
+
+    @Override
+    public UserTypes types() {
+        return session.types;
     }
 
     @Override

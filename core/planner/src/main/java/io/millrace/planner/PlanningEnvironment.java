@@ -158,7 +158,7 @@ final class PlanningEnvironment {
 
     /** The statement as the planner takes it, in its dialect, with tables for the files that it names, and aggregates and recursion in its own syntax. */
     SqlStatement withFiles(SqlStatement given) {
-        if (InlineFunctions.isDefinition(given)) {
+        if (InlineFunctions.isDefinition(given) || TypeStatements.covers(given)) {
             return given;
         }
         if (given.dialect() == SqlDialect.POSTGRES) {

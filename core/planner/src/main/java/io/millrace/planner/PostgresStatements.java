@@ -34,11 +34,13 @@ final class PostgresStatements {
 
     /** @throws SqlError at a syntax error */
     static Statement parse(SqlStatement statement) {
-        return placed(
-                statement,
-                () -> StatementParser.parse(statement.tokens().stream()
-                        .map(token -> new Token(Token.Kind.valueOf(token.kind().name()), token.text(), token.start()))
-                        .toList()));
+        return placed(statement, () -> StatementParser.parse(tokens(statement)));
+    }
+
+    static List<Token> tokens(SqlStatement statement) {
+        return statement.tokens().stream()
+                .map(token -> new Token(Token.Kind.valueOf(token.kind().name()), token.text(), token.start()))
+                .toList();
     }
 
     /** @throws SqlError where it is wrong or not supported */

@@ -58,7 +58,7 @@ final class ScriptDefinitions {
             subject.ifPresent(changed -> define(changed, environment));
         }
         Map<Name, Definition> bound = new HashMap<>();
-        StatementNames.used(statement).forEach(use -> define(use, environment, bound));
+        definitions.needs(statement).forEach(use -> define(use, environment, bound));
         subject.map(Mention::name).ifPresent(name -> {
             if (statement.tokens().get(0).isWord("CREATE")) {
                 drop(name, environment);
@@ -90,6 +90,9 @@ final class ScriptDefinitions {
         boolean isResult = definition.create().kind() == StatementKind.CREATE_TABLE_AS;
         Definition present = created.get(name);
         boolean exists = present != null && present.isSameAs(definition);
+        if (isResult) {
+            definitions.typesBelow(definition).forEach(type -> define(type, environment, bound));
+        }
         if ((exists && isResult) || !pending.add(definition)) {
             return;
         }
@@ -100,7 +103,7 @@ final class ScriptDefinitions {
                 environment.define(declaration);
             } else {
                 for (SqlStatement statement : definition.statements()) {
-                    StatementNames.used(statement).forEach(use -> define(use, environment, bound));
+                    definitions.needs(statement).forEach(use -> define(use, environment, bound));
                 }
                 if (!exists) {
                     drop(name, environment);
@@ -138,7 +141,10 @@ final class ScriptDefinitions {
 
     private void drop(Name name, PlanningEnvironment environment) {
         Definition definition = created.remove(name);
-        if (definition == null
+        if (name.kind() == StatementNames.Kind.TYPE) {
+            environment.dialects().dropType(name.text());
+            return;
+        } else if (definition == null
                 || (name.kind() == StatementNames.Kind.FUNCTION
                         && environment.dialects().dropFunction(name.text()))) {
             return;
@@ -148,7 +154,7 @@ final class ScriptDefinitions {
                 switch (name.kind()) {
                     case RELATION -> create.kind() == StatementKind.CREATE_VIEW ? "VIEW" : "TABLE";
                     case FUNCTION -> create.hasLeading("SYSTEM") ? "SYSTEM FUNCTION" : "FUNCTION";
-                    case MODEL -> "MODEL";
+                    case MODEL, TYPE -> name.kind().name();
                 };
         // Temporary tables and models are created as ordinary ones, see PlanningEnvironment.
         boolean isTemporary = create.hasLeading("TEMPORARY") && (what.equals("VIEW") || what.endsWith("FUNCTION"));

@@ -1,6 +1,7 @@
 package io.millrace.planner;
 
 import io.millrace.planner.flinksql.InlineFunctions;
+import io.millrace.planner.postgres.syntax.TypeParser;
 import io.millrace.planner.tables.ColumnlessTable;
 import io.millrace.planner.text.MaterializedSyntax;
 import io.millrace.planner.text.Script;
@@ -21,6 +22,11 @@ final class SyntaxCheck {
                 environment.set(statement);
             } else if (statement.kind() == StatementKind.RESET) {
                 environment.reset(statement);
+            } else if (TypeStatements.covers(statement)) {
+                if (statement.kind() == StatementKind.CREATE_TYPE) {
+                    var unused = PostgresStatements.placed(
+                            statement, () -> TypeParser.parse(PostgresStatements.tokens(statement)));
+                }
             } else if (statement.dialect() == SqlDialect.POSTGRES) {
                 (statement.members().isEmpty() ? List.of(statement) : statement.members())
                         .forEach(PostgresStatements::parse);

@@ -84,6 +84,10 @@ public final class ConversionKernels {
 
     /** @param zone that of a {@code timestamptz} whose text has none */
     public static Object parseValue(String text, String type, String zone) {
+        if (EnumLabels.isCode(type)) {
+            var unused = EnumLabels.rank(text, type);
+            return text;
+        }
         return switch (type) {
             case "bool" -> textToBoolean(text);
             case "int2", "int4", "int8" -> textToInteger(text);
@@ -99,7 +103,9 @@ public final class ConversionKernels {
             case "xml" -> XmlKernels.content(text);
             case "uuid" -> uuid(text);
             case "bytea" -> BinaryKernels.parse(text);
-            case "text" -> text;
+            case "inet" -> Network.parse(text).toString();
+            case "cidr" -> Network.parseCidr(text);
+            case "text", "citext", "bpchar", "enum", "opaque" -> text;
             default -> ArrayText.parse(text, element -> parseValue(element, elementOf(type), zone));
         };
     }
@@ -118,11 +124,25 @@ public final class ConversionKernels {
     }
 
     private static String uuid(String text) {
+        if (isCanonicalUuid(text)) {
+            return text;
+        }
         String bare = text.startsWith("{") && text.endsWith("}") ? text.substring(1, text.length() - 1) : text;
         if (!UUID.matcher(bare).matches()) {
             throw invalid("uuid", text);
         }
         return bare.replace("-", "").toLowerCase(Locale.ROOT).replaceFirst("(.{8})(.{4})(.{4})(.{4})", "$1-$2-$3-$4-");
+    }
+
+    private static boolean isCanonicalUuid(String text) {
+        boolean matches = text.length() == 36;
+        for (int i = 0; matches && i < text.length(); i++) {
+            char c = text.charAt(i);
+            matches = i == 8 || i == 13 || i == 18 || i == 23
+                    ? c == '-'
+                    : (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
+        }
+        return matches;
     }
 
     /** As psql shows a value, so a boolean is {@code t} or {@code f}. */

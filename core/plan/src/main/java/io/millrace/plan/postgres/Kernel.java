@@ -52,6 +52,7 @@ public record Kernel(Method method, LogicalType resultType) {
             ConversionKernels.class,
             JsonKernels.class,
             XmlKernels.class,
+            TypeKernels.class,
             ArrayKernels.class);
 
     private static Map<String, Method> methodsOf(Class<?>... holders) {

@@ -79,7 +79,7 @@ final class ScriptBuilder {
         Optional<Mention> created = creates ? StatementNames.subject(statement) : Optional.empty();
         if (isInDefaultDatabase) {
             created.ifPresent(path::add);
-            StatementNames.used(statement).forEach(this::require);
+            definitions.needs(statement).forEach(this::require);
             created.ifPresent(path::remove);
         }
         created.ifPresent(subject -> bound.put(subject.name(), statement));
@@ -112,6 +112,7 @@ final class ScriptBuilder {
                 add(view.get());
                 return;
             }
+            definitions.typesBelow(definition).forEach(this::require);
             bound.put(use.name(), definition.create());
             upstream.add(definition);
             ordered.add(definition.create());

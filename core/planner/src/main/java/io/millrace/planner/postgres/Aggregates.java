@@ -139,12 +139,15 @@ final class Aggregates {
         } else if (arguments.size() != (OF_ONE.contains(name) ? 1 : 2)) {
             throw Functions.noSuchForm(name, arguments, List.of());
         }
-        Value value = modifiers.isDistinct() ? casts.groupable(arguments.get(0)) : casts.resolved(arguments.get(0));
+        Value value = modifiers.isDistinct() && !arguments.get(0).type().hasSpellings()
+                ? casts.groupable(arguments.get(0))
+                : casts.resolved(arguments.get(0));
         Value result =
                 switch (name) {
-                    case "count" -> skipping("COUNT", Type.INT8, value);
+                    case "count" ->
+                        skipping("COUNT", Type.INT8, modifiers.isDistinct() ? casts.identity(arguments.get(0)) : value);
                     case "approx_count_distinct" ->
-                        placed(unplaced("COUNT", Type.INT8, passing(casts.groupable(value))), true);
+                        placed(unplaced("COUNT", Type.INT8, passing(casts.identity(value))), true);
                     case "sum" -> sum(value);
                     case "avg" -> average(value);
                     case "min", "max" -> extreme(name.toUpperCase(Locale.ROOT), value);
@@ -276,6 +279,11 @@ final class Aggregates {
                     Type.INTERVAL,
                     skipping(function, Type.TEXT, kernel("sortableInterval", Type.TEXT, value)));
         }
+        if (value.kind().hasSortKey()) {
+            return casts.picked(
+                    List.of(value.kind() == Kind.CIDR ? casts.to(value, Kind.INET) : value),
+                    keys -> skipping(function, Type.TEXT, keys.get(0)));
+        }
         boolean isOrdered = value.kind().isNumber()
                 || value.kind().isDateOrTimestamp()
                 || value.kind() == Kind.TEXT
@@ -348,7 +356,7 @@ final class Aggregates {
                             "jsonArrayOf",
                             Type.TEXT,
                             array(value),
-                            Literals.text(value.type().code()),
+                            GenericFunctions.jsonCode(value.type()),
                             casts.zoneFor(value.type())),
                     json);
         } else if (name.equals("array_agg")) {
@@ -370,14 +378,27 @@ final class Aggregates {
         if (value.kind() == Kind.ARRAY) {
             throw Invalid.unsupported("An array of several dimensions", "Convert the inner arrays with to_jsonb.");
         }
-        List<Block.Order> keys = order.isEmpty() && modifiers.isDistinct() && Operators.isPlain(value.kind())
-                ? List.of(new Block.Order(value, 0, false, false))
+        Value sortKey = value.kind().hasSortKey() && modifiers.isDistinct() ? casts.sortable(value) : value;
+        List<Block.Order> keys = order.isEmpty() && modifiers.isDistinct() && Operators.isPlain(sortKey.kind())
+                ? List.of(new Block.Order(sortKey, 0, false, false))
                 : order;
         if (modifiers.isDistinct()
-                && !keys.stream().allMatch(key -> key.value().expression().equals(value.expression()))) {
+                && !keys.stream().allMatch(key -> key.value().expression().equals(sortKey.expression()))) {
             throw new Invalid(
                     "An aggregate with DISTINCT can only be ordered by its argument",
                     "Order by the argument, or remove DISTINCT.");
+        }
+        if (modifiers.isDistinct() && value.kind().hasSortKey()) {
+            Value both = kernel("withSortKey", Type.TEXT, value, casts.code(value.type()));
+            return kernel(
+                    "distinctValues",
+                    value.type().array(),
+                    ordered(
+                            "array_agg",
+                            Type.TEXT.array(),
+                            List.of(both),
+                            List.of(keys.get(0).by(both))),
+                    casts.code(value.type()));
         }
         return keys.isEmpty()
                 ? placed(unplaced("ARRAY_AGG", value.type().array(), value), modifiers.isDistinct())
@@ -413,6 +434,11 @@ final class Aggregates {
             }
             fraction = List.of(Literals.numeric(number));
         }
-        return ordered(name, value.type(), fraction, List.of(key.by(value)));
+        if (name.equals("mode")) {
+            var unused = casts.groupable(value);
+        }
+        List<Value> direct = fraction;
+        return casts.picked(
+                List.of(value), keys -> ordered(name, keys.get(0).type(), direct, List.of(key.by(keys.get(0)))));
     }
 }

@@ -15,6 +15,7 @@ import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Type;
+import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.postgres.value.Value;
 import java.time.ZoneOffset;
 import java.util.HashSet;
@@ -41,7 +42,7 @@ public final class Binder {
 
     /** The names of all built-in functions, sorted. */
     public static Set<String> functionNames() {
-        Casts casts = new Casts(ZoneOffset.UTC);
+        Casts casts = new Casts(ZoneOffset.UTC, UserTypes.NONE);
         Set<String> generic = new GenericFunctions(casts, new Operators(casts)).names();
         return Stream.of(
                         Functions.names(),
@@ -73,8 +74,6 @@ public final class Binder {
                         .error(
                                 "Column '" + column.name() + "' is selected twice",
                                 "Give each column its own name with AS.");
-            } else if (view.isStored()) {
-                Translator.requireStorable(column.name(), column.value().type(), view.at());
             }
         }
         if (!view.isStored() && !view.options().isEmpty()) {

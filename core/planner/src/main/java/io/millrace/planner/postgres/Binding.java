@@ -83,7 +83,7 @@ final class Binding {
         this.places = places;
         this.catalog = catalog;
         this.context = catalog.context();
-        this.casts = new Casts(zone);
+        this.casts = new Casts(zone, catalog.types());
         this.operators = new Operators(casts);
         this.generic = new GenericFunctions(casts, operators);
     }

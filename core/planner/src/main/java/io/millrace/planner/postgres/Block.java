@@ -4,6 +4,7 @@ import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.zip;
 
 import io.millrace.optimizer.build.Relation;
+import io.millrace.optimizer.logical.AggregateNode;
 import io.millrace.optimizer.logical.Assignment;
 import io.millrace.optimizer.logical.Column;
 import io.millrace.optimizer.logical.LogicalNode;
@@ -16,6 +17,7 @@ import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -111,5 +113,17 @@ record Block(LogicalNode rows, List<Field> columns, List<Order> order, LostOrder
                         positions,
                         (key, position) -> key.by(nested.columns.get(position).value())),
                 inherited);
+    }
+
+    /** Its distinct rows, in no order. */
+    Block distinct(Binding binding) {
+        if (values().stream().anyMatch(value -> value.type().hasSpellings())) {
+            Groups groups = new Groups(binding, List.of(columns), new KeySubqueries());
+            return new Block(
+                    groups.over(rows), Field.mapped(columns, value -> Objects.requireNonNull(groups.key(value))));
+        }
+        Block groupable = withValues(map(values(), binding.casts::groupable));
+        Relation all = groupable.project(binding.context);
+        return groupable.reading(all.with(new AggregateNode(all.node(), all.columns(), List.of())));
     }
 }

@@ -124,6 +124,11 @@ final class CommonTable {
             List<Type> needed = map(
                     queries.unified(List.of(previous.values(), step.values())).get(0), Value::type);
             if (needed.equals(types)) {
+                if (!union.isAll()) {
+                    previous.values().stream()
+                            .filter(value -> value.type().hasSpellings())
+                            .forEach(binding.casts::groupable);
+                }
                 Relation terms = queries.setOperation(
                         SetOperationNode.Kind.UNION,
                         true,

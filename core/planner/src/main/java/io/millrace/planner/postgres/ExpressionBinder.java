@@ -11,6 +11,8 @@ import io.millrace.data.NearestName;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.syntax.Expr;
+import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.syntax.TypeDefinition;
 import io.millrace.planner.postgres.syntax.TypeName;
 import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Casts;
@@ -22,6 +24,8 @@ import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Overload;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -228,22 +232,51 @@ final class ExpressionBinder {
                 && cast.type().name().equals("array")) {
             TypeName element = cast.type().parts().get(0);
             return array.children().isEmpty()
-                    ? Literals.of(List.of(), Type.of(cast.type()))
+                    ? Literals.of(List.of(), casts.type(cast.type()))
                     : casts.array(array.children().stream()
                             .map(each -> casts.explicit(bind(each), element))
                             .toList());
-        } else if (rows().isRow(cast.value()) && Type.of(cast.type()).kind() == Kind.TEXT) {
+        } else if (rows().isRow(cast.value()) && casts.type(cast.type()).kind() == Kind.TEXT) {
             return casts.explicit(rows().text(cast.value()), cast.type());
         }
-        return casts.explicit(bind(cast.value()), cast.type());
+        Value value = casts.explicit(bind(cast.value()), cast.type());
+        for (TypeDefinition.Domain domain : binding.catalog.types().domains(cast.type())) {
+            value = checked(value, domain);
+        }
+        return value;
+    }
+
+    private Value checked(Value value, TypeDefinition.Domain domain) {
+        ExpressionBinder constraints = new ExpressionBinder(
+                binding, Scope.EMPTY.inner(List.of(), List.of(new Field("value", value))), "a domain", null);
+        List<Value> violations =
+                new ArrayList<>(domain.isNotNull() ? List.of(BuiltIns.test("IS NULL", value)) : List.of());
+        try {
+            domain.checks().forEach(check -> violations.add(BuiltIns.test("IS FALSE", constraints.condition(check))));
+        } catch (Refusal e) { // Its place is in another statement.
+            throw new Invalid(
+                    "A constraint of domain '" + domain.name() + "' cannot be checked: " + e.getMessage(), e.hint());
+        }
+        return violations.isEmpty()
+                ? value
+                : BuiltIns.onlyIf(
+                        Value.kernel(
+                                "domainCheck",
+                                Type.BOOL,
+                                binding.operators.connected("or", violations),
+                                Literals.text(domain.name())),
+                        value);
     }
 
     private Value conditional(List<Expr> children) {
         int last = children.size() - 1;
-        List<Value> results = casts.unified(IntStream.rangeClosed(0, last)
+        List<Value> branches = new ArrayList<>(IntStream.rangeClosed(0, last)
                 .filter(i -> i % 2 == 1 || i == last)
                 .mapToObj(i -> bind(children.get(i)))
                 .toList());
+        Collections.rotate(branches, 1); // the type of ELSE counts first
+        List<Value> results = new ArrayList<>(casts.unified(branches));
+        Collections.rotate(results, -1);
         return BuiltIns.choice(IntStream.rangeClosed(0, last)
                 .mapToObj(i -> i % 2 == 1 || i == last ? results.get(i / 2) : condition(children.get(i)))
                 .toArray(Value[]::new));
@@ -428,7 +461,12 @@ final class ExpressionBinder {
         Aggregates aggregates = new Aggregates(
                 binding,
                 modifiers,
-                order(modifiers.order()),
+                modifiers.isWithinGroup()
+                        ? zip(
+                                order(modifiers.order()),
+                                modifiers.order(),
+                                (key, written) -> key.by(casts.resolved(bind(written.value()))))
+                        : order(modifiers.order()),
                 modifiers.filter() == null ? null : condition(modifiers.filter()),
                 place);
         // A row's text differs where its fields do.

@@ -58,7 +58,9 @@ record Field(String name, Value value) {
         if (own != null) {
             return own;
         } else if (expr instanceof Expr.Cast cast) {
-            return (cast.type().name().equals("array") ? cast.type().parts().get(0) : cast.type()).name();
+            String type =
+                    (cast.type().name().equals("array") ? cast.type().parts().get(0) : cast.type()).name();
+            return type.substring(type.lastIndexOf('.') + 1);
         }
         return expr instanceof Expr.Case ? "case" : "?column?";
     }

@@ -22,6 +22,7 @@ import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
+import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Type;
@@ -64,7 +65,7 @@ final class Groups implements Aggregates.Placement {
         this.sets = map(
                 given,
                 set -> new LinkedHashSet<>(
-                        map(set, column -> addKey(column, binding.casts.groupable(column.value()), members))));
+                        map(set, column -> addKey(column, binding.casts.identity(column.value()), members))));
     }
 
     /** One group of all rows. */
@@ -81,8 +82,22 @@ final class Groups implements Aggregates.Placement {
             boolean isInAll = members.stream().allMatch(set -> set.contains(identity));
             Column output =
                     context.column(column.name(), grouped.expression().type().copy(grouped.isNullable() || !isInAll));
-            return new Key(grouped.expression(), output, grouped.in(output));
+            Value key = grouped.in(output);
+            return new Key(
+                    grouped.expression(),
+                    output,
+                    column.value().type().hasSpellings() && !grouped.equals(column.value())
+                            ? spelling(key, column.value())
+                            : key);
         });
+    }
+
+    /** A group shows the least of the ways in which its rows write the key. */
+    private Value spelling(Value key, Value written) {
+        Column least = calls.computeIfAbsent(
+                Aggregates.unplaced("MIN", written.type(), written),
+                call -> context.column("min", call.result().type()));
+        return BuiltIns.onlyIf(BuiltIns.test("IS NOT NULL", key), written.in(least));
     }
 
     /** Whether the query's own clauses make it a grouped one. */

@@ -187,9 +187,19 @@ final class QueryBinder {
 
     Block combined(Query.SetOperation operation, Block left, Block right) {
         boolean compares = !(operation.isAll() && operation.operator().equals("UNION"));
+        List<List<Value>> unified = unified(List.of(left.values(), right.values()));
+        if (compares
+                && operation.operator().equals("UNION")
+                && unified.get(0).stream().anyMatch(value -> value.type().hasSpellings())) {
+            return combined(
+                            new Query.SetOperation(operation.at(), "UNION", true, operation.left(), operation.right()),
+                            left,
+                            right)
+                    .distinct(binding);
+        }
         List<Block> sides = zip(
                 List.of(left, right),
-                unified(List.of(left.values(), right.values())),
+                unified,
                 (side, values) -> side.withValues(compares ? map(values, casts::groupable) : values));
         List<Value> both = zip(
                 sides.get(0).values(),

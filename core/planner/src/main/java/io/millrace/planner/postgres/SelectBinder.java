@@ -7,8 +7,6 @@ import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Scalars.TRUE;
 import static io.millrace.optimizer.logical.Scalars.hasCall;
 
-import io.millrace.optimizer.build.Relation;
-import io.millrace.optimizer.logical.AggregateNode;
 import io.millrace.optimizer.logical.LogicalNode;
 import io.millrace.optimizer.logical.SortKey;
 import io.millrace.optimizer.logical.TopNNode;
@@ -115,7 +113,7 @@ final class SelectBinder implements ExpressionBinder.SelectList {
                         .filter(key -> !key.value().isConstant())
                         .toList();
         List<Value> distinctOn = select.distinctOn().stream()
-                .map(expr -> Invalid.at(expr.at(), () -> casts.groupable(resultValue(expr, columns, scope))))
+                .map(expr -> Invalid.at(expr.at(), () -> casts.identity(resultValue(expr, columns, scope))))
                 .toList();
         Expression having = condition(select.having(), scope, "HAVING");
         LogicalNode groups = Rows.filtered(
@@ -214,7 +212,7 @@ final class SelectBinder implements ExpressionBinder.SelectList {
                                 expr,
                                 absent -> Invalid.at(expr.at(), () -> {
                                     Field key = groupKey(expr);
-                                    var unused = casts.groupable(key.value());
+                                    var unused = casts.identity(key.value());
                                     return key;
                                 }))));
         Set<Set<Value>> seen = new HashSet<>();
@@ -287,10 +285,7 @@ final class SelectBinder implements ExpressionBinder.SelectList {
     }
 
     private Block distinct(Block block) {
-        Block groupable =
-                block.withValues(block.values().stream().map(casts::groupable).toList());
-        Relation all = groupable.project(binding.context);
-        Block result = groupable.reading(all.with(new AggregateNode(all.node(), all.columns(), List.of())));
+        Block result = block.distinct(binding);
         List<Block.Order> order = new ArrayList<>();
         for (Block.Order key : block.order()) {
             if (key.column() < 0) {

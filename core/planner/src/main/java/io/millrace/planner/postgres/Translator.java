@@ -14,7 +14,6 @@ import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
 import io.millrace.planner.postgres.catalog.PlainTable;
 import io.millrace.planner.postgres.syntax.Expr;
-import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.Token;
 import io.millrace.planner.postgres.syntax.TypeName;
@@ -103,17 +102,6 @@ public final class Translator {
                         + ")";
     }
 
-    /** Readers of a table would order an interval as text. */
-    static void requireStorable(String column, Type type, Span at) {
-        if (type.kind() == Kind.ARRAY || type.isRecord()) {
-            type.flink().getChildren().forEach(part -> requireStorable(column, Type.of(part), at));
-        } else if (type.kind() == Kind.INTERVAL) {
-            throw at.error(
-                    "Column '" + column + "' is an interval, which a table cannot store",
-                    "Store extract(epoch FROM …), or cast it to text.");
-        }
-    }
-
     /** Empty for a table with generated or metadata columns, or without columns: Flink resolves that from its translation. */
     public Optional<PlainTable> plainTable(Statement.CreateTable table) {
         if (table.columns().isEmpty()
@@ -143,7 +131,7 @@ public final class Translator {
     }
 
     /** Each refers to its position in the list. */
-    private static List<Field> storedColumns(Statement.CreateTable table) {
+    private List<Field> storedColumns(Statement.CreateTable table) {
         List<Statement.Column> stored = matching(table.columns(), column -> column.computed() == null);
         return zip(
                 range(stored.size()),
@@ -209,16 +197,16 @@ public final class Translator {
                 + (elements.isEmpty() ? "" : " (" + String.join(", ", elements) + ")") + options(table.options());
     }
 
-    private static String declared(List<Statement.Column> columns) {
+    private String declared(List<Statement.Column> columns) {
         return FlinkText.list(columns.stream()
                 .map(column -> FlinkText.quoted(column.name()) + " "
                         + declaredType(column, false).sql() + (column.isNotNull() ? " NOT NULL" : "")));
     }
 
-    private static Type declaredType(Statement.Column column, boolean isEventTime) {
+    private Type declaredType(Statement.Column column, boolean isEventTime) {
         TypeName name = Objects.requireNonNull(column.type());
-        Type type = Type.of(name);
-        requireStorable(column.name(), type, name.at());
+        Type type = casts.type(name);
+
         return isEventTime && type.kind().isTimestamp() && name.modifiers().isEmpty()
                 ? Type.timestamp(type.kind(), EVENT_TIME_PRECISION)
                 : type;
@@ -271,7 +259,7 @@ public final class Translator {
         List<Value> values = new ArrayList<>();
         for (int i = 0; i < function.types().size(); i++) {
             Value value = Value.of(new InputReference(
-                    i, withoutPrecision(Type.of(function.types().get(i))).flink()));
+                    i, withoutPrecision(casts.type(function.types().get(i))).flink()));
             values.add(value);
             parameters.add(new Field(function.names().get(i), value));
             parameters.add(new Field("$" + (i + 1), value));
@@ -281,7 +269,7 @@ public final class Translator {
         Scope scope = Scope.EMPTY.inner(List.of(new Scope.Table(function.name(), parameters)), parameters);
         Value result = Invalid.at(body.at(), () -> {
             Value value = scalar(binding, scope, body, "a function");
-            Type type = withoutPrecision(Type.of(function.result()));
+            Type type = withoutPrecision(casts.type(function.result()));
             return value.kind() == type.kind() && type.kind().isScalar() ? value : casts.assigned(value, type);
         });
         Value anyNull = binding.operators.connected("or", map(values, value -> BuiltIns.test("IS NULL", value)));
@@ -299,6 +287,6 @@ public final class Translator {
     }
 
     private static Type withoutPrecision(Type type) {
-        return type.kind().isScalar() ? Type.of(type.kind()) : type;
+        return type.unmodified();
     }
 }

@@ -59,7 +59,7 @@ final class Windows {
         this.partition = window.partition().stream()
                 .map(operands::bind)
                 .filter(value -> !value.isConstant())
-                .map(casts::groupable)
+                .map(casts::identity)
                 .toList();
         this.frame = window.frame() == null ? DEFAULT_FRAME : window.frame();
         this.calls = query.windowCalls();

@@ -2,14 +2,19 @@ package io.millrace.planner.text;
 
 import io.millrace.planner.text.StatementNames.Mention;
 import io.millrace.planner.text.StatementNames.Name;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.apache.flink.table.functions.BuiltInFunctionDefinitions;
 
 /**
@@ -26,6 +31,9 @@ public final class Definitions {
     public static final String SERVED = "served";
 
     private final Map<Name, List<Definition>> byName = new LinkedHashMap<>();
+
+    /** By their names without a schema. */
+    private final Map<String, Set<Name>> types = new HashMap<>();
 
     /**
      * One object as its file leaves it.
@@ -110,6 +118,10 @@ public final class Definitions {
                                 isInUse && (runs || !EditableSyntax.isPlainTable(statement))));
             }
         }
+        own.keySet().stream()
+                .filter(name -> name.kind() == StatementNames.Kind.TYPE)
+                .forEach(name -> types.computeIfAbsent(unqualified(name.text()), added -> new LinkedHashSet<>())
+                        .add(name));
         own.forEach((name, definition) ->
                 byName.computeIfAbsent(name, added -> new ArrayList<>()).add(definition));
     }
@@ -178,6 +190,58 @@ public final class Definitions {
         return definition.statements().stream()
                 .flatMap(statement -> StatementNames.used(statement).stream())
                 .toList();
+    }
+
+    private static String unqualified(String name) {
+        return name.substring(name.lastIndexOf('.') + 1);
+    }
+
+    /** What a statement {@linkplain StatementNames#used uses}, after the types that it may name. Any word can be one. */
+    public List<Mention> needs(SqlStatement statement) {
+        Map<Name, Mention> found = new LinkedHashMap<>();
+        if (!types.isEmpty() && statement.dialect() == SqlDialect.POSTGRES) {
+            for (SqlToken token : statement.tokens()) {
+                boolean isBody =
+                        statement.kind() == StatementKind.CREATE_FUNCTION && token.kind() == SqlToken.Kind.STRING;
+                List<String> words = isBody
+                        ? types.keySet().stream()
+                                .sorted()
+                                .filter(token.value()::contains)
+                                .toList()
+                        : token.isIdentifier() ? List.of(unqualified(token.value())) : List.of();
+                words.stream()
+                        .flatMap(word -> types.getOrDefault(word, Set.of()).stream())
+                        .forEach(name -> found.computeIfAbsent(
+                                name, added -> new Mention(name, statement, statement.position(token))));
+            }
+            StatementNames.subject(statement).ifPresent(own -> found.remove(own.name()));
+        }
+        return Stream.concat(
+                        found.values().stream(),
+                        statement.kind() == StatementKind.CREATE_TYPE
+                                ? Stream.empty()
+                                : StatementNames.used(statement).stream())
+                .toList();
+    }
+
+    /** The types that the columns of a table can have: those that it, or anything that it reads, names. */
+    public List<Mention> typesBelow(Definition table) {
+        List<Mention> found = new ArrayList<>();
+        Set<Name> seen = new HashSet<>();
+        Deque<Definition> pending = new ArrayDeque<>(types.isEmpty() ? List.of() : List.of(table));
+        while (!pending.isEmpty()) {
+            pending.remove().statements().stream()
+                    .flatMap(statement -> needs(statement).stream())
+                    .filter(use -> seen.add(use.name()))
+                    .forEach(use -> {
+                        if (use.name().kind() == StatementNames.Kind.TYPE) {
+                            found.add(use);
+                        } else {
+                            pending.addAll(candidates(use));
+                        }
+                    });
+        }
+        return found;
     }
 
     /** All definitions of tables and views, in the order of their files. */

@@ -12,6 +12,8 @@ public enum StatementKind {
     CREATE_CATALOG,
     CREATE_DATABASE,
     CREATE_MODEL,
+    /** {@code CREATE TYPE} or {@code CREATE DOMAIN}. */
+    CREATE_TYPE,
     DROP,
     ALTER,
     USE,
@@ -88,6 +90,9 @@ public enum StatementKind {
                 }
                 case "DATABASE" -> {
                     return CREATE_DATABASE;
+                }
+                case "TYPE", "DOMAIN" -> {
+                    return CREATE_TYPE;
                 }
                 case "MODEL" -> {
                     return CREATE_MODEL;

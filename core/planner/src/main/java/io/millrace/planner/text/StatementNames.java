@@ -1,5 +1,6 @@
 package io.millrace.planner.text;
 
+import io.millrace.planner.postgres.syntax.TypeName;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -27,7 +28,8 @@ public final class StatementNames {
     public enum Kind {
         RELATION,
         FUNCTION,
-        MODEL
+        MODEL,
+        TYPE
     }
 
     /** @param text the last part of the name; in lower case for a function, since Flink ignores case there */
@@ -75,6 +77,14 @@ public final class StatementNames {
         List<SqlToken> tokens = statement.tokens();
         boolean isDefinition = Set.of("CREATE", "ALTER", "DROP").contains(upper(tokens.get(0)))
                 && statement.members().isEmpty();
+        if (isDefinition && tokens.size() > 2 && Set.of("TYPE", "DOMAIN").contains(upper(tokens.get(1)))) {
+            return statement
+                    .pathAfter(upper(tokens.get(1)))
+                    .map(path -> new Mention(
+                            new Name(Kind.TYPE, TypeName.qualified(path.names())),
+                            statement,
+                            statement.position(path.last())));
+        }
         for (int i = 1; isDefinition && i < Math.min(tokens.size(), 6); i++) {
             String word = upper(tokens.get(i));
             Kind kind =

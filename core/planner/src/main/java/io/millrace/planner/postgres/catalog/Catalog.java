@@ -10,6 +10,7 @@ import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
+import io.millrace.planner.postgres.value.UserTypes;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,10 @@ public interface Catalog {
 
     /** @param path as Flink reads it: a name, with its database and catalog if they are written */
     Optional<Table> table(List<String> path);
+
+    default UserTypes types() {
+        return UserTypes.NONE;
+    }
 
     default List<String> tableNames() {
         return List.of();

@@ -32,9 +32,18 @@ public record TypeName(Span at, String name, List<Integer> modifiers, List<TypeN
             List<TypeName> parts = in.inParentheses(() -> in.list(() -> parse(in)));
             return new TypeName(in.since(start), "map", List.of(), parts, List.of());
         }
-        String name = name(in);
+        boolean isCharacter = in.isAny("char", "character");
+        String name = in.peek(1).is(".") && !in.peek(2).is("*") ? qualified(in.path()) : name(in);
+        if (in.is("(") && (name.endsWith("geometry") || name.endsWith("geography"))) {
+            skipParentheses(in);
+        }
         List<Integer> modifiers = in.is("(") ? in.inParentheses(() -> in.list(in::integer)) : List.of();
-        if (name.equals("float")) {
+        if (isCharacter
+                && name.equals("bpchar")
+                && modifiers.isEmpty()
+                && in.peek().kind() != Token.Kind.STRING) {
+            modifiers = List.of(1);
+        } else if (name.equals("float")) {
             name = !modifiers.isEmpty() && modifiers.get(0) <= 24 ? "float4" : "float8";
             modifiers = List.of();
         } else if ((name.equals("time") || name.equals("timestamp")) && !in.accept("without", "time", "zone")) {
@@ -72,8 +81,23 @@ public record TypeName(Span at, String name, List<Integer> modifiers, List<TypeN
             }
             case "decimal", "dec" -> "numeric";
             case "boolean" -> "bool";
+            case "bit" -> in.accept("varying") ? "varbit" : word;
             case "char", "character" -> in.accept("varying") ? "varchar" : "bpchar";
             default -> word;
         };
+    }
+
+    /** The name of a user's type, which has its schema unless that is {@code public}. */
+    public static String qualified(List<String> path) {
+        return String.join(".", path.size() == 2 && path.get(0).equals("public") ? path.subList(1, 2) : path);
+    }
+
+    static void skipParentheses(Tokens in) {
+        in.expect("(");
+        int depth = 1;
+        while (depth > 0) {
+            Token token = in.take();
+            depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
+        }
     }
 }

@@ -9,7 +9,8 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.function.Function;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 
 /** Conversions between types, in a session's time zone. */
@@ -22,7 +23,10 @@ public final class Casts {
     private final Value zone;
     private final boolean isZoneFixed;
 
-    public Casts(ZoneId zone) {
+    private final UserTypes types;
+
+    public Casts(ZoneId zone, UserTypes types) {
+        this.types = types;
         this.isZoneFixed = zone.getRules().isFixedOffset();
         int minutes = zone.getRules().getOffset(Instant.EPOCH).getTotalSeconds() / 60;
         // Kernels read an offset as POSIX does, with the opposite sign.
@@ -42,6 +46,15 @@ public final class Casts {
         return type.kind() == Kind.ARRAY
                 ? zoneFor(type.element())
                 : type.kind() == Kind.TIMESTAMPTZ ? zone : Literals.text("");
+    }
+
+    public Type type(TypeName name) {
+        return types.resolve(name);
+    }
+
+    /** The name of a type for the kernels that read or order its values. */
+    public Value code(Type type) {
+        return Literals.text(types.code(type));
     }
 
     Value zone() {
@@ -73,13 +86,15 @@ public final class Casts {
         Kind to = type.kind();
         boolean isAllowed = value.type().convertsTo(type)
                 || type.convertsTo(value.type())
-                || to == Kind.TEXT
+                || to.isString()
                 || (from.isJson() && to.isJson());
         if (!isAllowed) {
             throw new Invalid(
                     "A value of type " + type + " is expected, but this is of type " + value.type(), "Add a cast.");
         }
-        if (to == Kind.TEXT && !type.equals(Type.TEXT) && !type.equals(value.type())) {
+        if (to == Kind.BPCHAR && !type.equals(value.type())) {
+            return padded(to(value, type), type, false);
+        } else if (to == Kind.TEXT && !type.equals(Type.TEXT) && !type.equals(value.type())) {
             return kernel(
                             "fitted",
                             Type.TEXT,
@@ -91,8 +106,10 @@ public final class Casts {
     }
 
     public Value explicit(Value value, TypeName name) {
-        Type type = Type.of(name);
-        TypeName scalar = type.kind() == Kind.ARRAY ? name.parts().get(0) : name;
+        Type type = type(name);
+        TypeName base = types.withoutDomains(name);
+        TypeName scalar =
+                type.kind() == Kind.ARRAY ? types.withoutDomains(base.parts().get(0)) : base;
         return scalar.modifiers().isEmpty() && !scalar.name().equals("money") ? to(value, type) : exactly(value, type);
     }
 
@@ -109,7 +126,8 @@ public final class Casts {
                             ? Type.numeric(1, 0)
                             : type.kind().isTimestamp() ? Type.timestamp(type.kind(), 3) : type);
         } else if (value.kind() == Kind.ARRAY && type.kind() == Kind.ARRAY) {
-            if (value.type().element().kind() == type.element().kind()) {
+            if (value.type().element().kind() == type.element().kind()
+                    && (!type.element().kind().isNamed() || value.type().equals(type))) {
                 return value;
             }
             return value.origin() == Value.Origin.ELEMENTS
@@ -121,14 +139,29 @@ public final class Casts {
             return value;
         } else if (value.kind() == Kind.UNKNOWN || value.kind() == Kind.TEXT) {
             return parsed(value.kind() == Kind.UNKNOWN ? asText(value) : value, type);
-        } else if (type.kind() == Kind.TEXT) {
-            return value.kind() == Kind.BOOL
-                    ? kernel("toJson", Type.TEXT, value, Literals.text("bool"), Literals.text(""))
-                    : printed(value);
+        } else if (type.kind().isString() || value.kind().isString()) {
+            return parsed(text(value), type);
         } else if (value.kind().isNumber() && type.kind().isNumber()) {
             return number(value, type);
         }
         return other(value, type);
+    }
+
+    /** A cast to text, which for some types differs from their output. */
+    private Value text(Value value) {
+        return switch (value.kind()) {
+            case BOOL -> kernel("toJson", Type.TEXT, value, Literals.text("bool"), Literals.text(""));
+            case BPCHAR -> kernel("rtrim", Type.TEXT, value, Literals.text(" "));
+            case INET -> kernel("inetText", Type.TEXT, value);
+            default -> printed(value);
+        };
+    }
+
+    private static Value padded(Value value, Type type, boolean isExplicit) {
+        int length = type.stored().length();
+        return length == 0
+                ? kernel("textValue", type, value)
+                : kernel("paddedChar", type, value, Literals.integer(length), Literals.bool(isExplicit));
     }
 
     private static Value asText(Value literal) {
@@ -164,6 +197,8 @@ public final class Casts {
             boolean widens = type.scale() >= value.type().scale()
                     && type.whole() >= value.type().whole();
             return widens && !value.isConstant() ? value.castTo(type) : kernel("numericValue", type, value);
+        } else if (type.kind() == Kind.BPCHAR) {
+            return padded(value, type, true);
         } else if (type.kind().isTimestamp()
                 && (value.isConstant() || type.precision() < value.type().precision())) {
             return kernel("timestampRound", type, value, Literals.integer(type.precision()));
@@ -180,11 +215,15 @@ public final class Casts {
         if (from.kind() == to.kind()
                 && (to.kind() == Kind.NUMERIC
                         || to.equals(Type.TEXT)
+                        || to.equals(Type.of(Kind.BPCHAR))
                         || (to.kind().isTimestamp() && to.precision() >= from.precision()))) {
             return kernel("arrayValue", type, array);
         }
+        if (from.kind() == Kind.BPCHAR && to.equals(Type.TEXT)) {
+            return sortKey(array);
+        }
         boolean keepsText = to.equals(Type.TEXT)
-                ? from.kind() != Kind.BOOL
+                ? from.kind() != Kind.BOOL && from.kind() != Kind.INET
                 : from.kind().isExact()
                         ? to.kind().isNumber()
                                 && (from.kind().isInteger() || !to.kind().isInteger())
@@ -223,12 +262,16 @@ public final class Casts {
         } else if (kind.isFloat()) {
             return kernel("textToFloat", type, text, Literals.bool(kind == Kind.FLOAT4));
         }
-        Value value = kernel(
-                "parseValue",
-                kind == Kind.ARRAY ? type : Type.of(kind),
-                text,
-                Literals.text(type.code()),
-                zoneFor(type));
+        Value value = kernel("parseValue", type.unmodified(), text, code(type), zoneFor(type));
+        if (kind == Kind.ARRAY
+                && type.element().kind() == Kind.BPCHAR
+                && type.element().stored().length() > 0) {
+            return kernel(
+                    "paddedChars",
+                    type,
+                    value,
+                    Literals.integer(type.element().stored().length()));
+        }
         if (kind.isTimestamp() && value.value() instanceof Long micros && micros % 1000 == 0) {
             return Literals.of(micros, Type.timestamp(kind, 3));
         }
@@ -239,8 +282,7 @@ public final class Casts {
     Value printed(Value given) {
         Value value = resolved(given);
         boolean isSameInFlink = value.kind().isInteger()
-                || Set.of(Kind.TEXT, Kind.JSON, Kind.XML, Kind.UUID, Kind.INTERVAL)
-                        .contains(value.kind());
+                || (value.type().logical().is(LogicalTypeFamily.CHARACTER_STRING) && value.kind() != Kind.JSONB);
         if (isSameInFlink && !value.isConstant()) {
             return value.type().equals(Type.TEXT) ? value : value.castTo(Type.TEXT);
         }
@@ -295,6 +337,12 @@ public final class Casts {
             return BuiltIns.strict("<>", type, value, Literals.integer(0));
         } else if (from == Kind.BOOL && to == Kind.INT4) {
             return value.castTo(type);
+        } else if (from == Kind.CIDR && to == Kind.INET) {
+            return parsed(printed(value), type);
+        } else if (from == Kind.INET && to == Kind.CIDR) {
+            return kernel("inetNetwork", type, value);
+        } else if (from == Kind.TIME && to == Kind.INTERVAL) {
+            return parsed(printed(value), type);
         } else if (from.isJson() && to.isJson()) {
             return kernel("canonicalJson", type, value);
         } else if (from == Kind.JSONB && (to.isNumber() || to == Kind.BOOL)) {
@@ -328,7 +376,8 @@ public final class Casts {
     public List<Value> ofOneKind(List<Value> values) {
         Type common = Type.UNKNOWN;
         for (Value value : values) {
-            if (!value.type().convertsTo(common)) {
+            // Of text and char(n), the first one wins.
+            if (!value.type().convertsTo(common) && !(common.kind() == Kind.BPCHAR && value.kind() == Kind.TEXT)) {
                 if (!common.convertsTo(value.type())) {
                     throw new Invalid(
                             "The types " + common + " and " + value.type() + " cannot be matched", "Cast one of them.");
@@ -336,8 +385,7 @@ public final class Casts {
                 common = value.type();
             }
         }
-        Type type =
-                common.kind() == Kind.UNKNOWN ? Type.TEXT : common.kind().isScalar() ? Type.of(common.kind()) : common;
+        Type type = common.kind() == Kind.UNKNOWN ? Type.TEXT : common.unmodified();
         return values.stream().map(value -> to(value, type)).toList();
     }
 
@@ -358,22 +406,57 @@ public final class Casts {
     /** A value that Flink orders as PostgreSQL orders this one. */
     public Value sortable(Value given) {
         Value value = resolved(given);
-        if (!value.kind().isScalar() || value.kind().isJson() || value.kind() == Kind.XML) {
+        if (!value.kind().isScalar()
+                || value.kind().isJson()
+                || value.kind() == Kind.XML
+                || value.kind() == Kind.OPAQUE) {
             throw Invalid.unsupported(
                     "Ordering by a value of type " + value.type(),
                     value.kind().isJson() ? "Extract it as text with ->>, and cast that." : null);
         }
-        return value.kind() == Kind.INTERVAL ? TimeOperators.length(value) : value;
+        return value.kind() == Kind.INTERVAL ? TimeOperators.length(value) : sortKey(value);
+    }
+
+    /** A value, or the elements of an array, as texts with their order if they {@linkplain Kind#hasSortKey need that}. */
+    Value sortKey(Value value) {
+        boolean isArray = value.kind() == Kind.ARRAY;
+        Type scalar = isArray ? value.type().element() : value.type();
+        return scalar.kind().hasSortKey()
+                ? kernel(isArray ? "sortKeys" : "sortKey", isArray ? Type.TEXT.array() : Type.TEXT, value, code(scalar))
+                : value;
+    }
+
+    /** Applies a function that picks one of several values by their order, such as {@code min}. */
+    public Value picked(List<Value> values, Function<List<Value>, Value> pick) {
+        Type type = values.get(0).type();
+        return type.kind().hasSortKey()
+                ? kernel(
+                        "withoutSortKey",
+                        type,
+                        pick.apply(values.stream()
+                                .map(value -> kernel("withSortKey", Type.TEXT, value, code(type)))
+                                .toList()))
+                : pick.apply(values);
+    }
+
+    /** As {@link #groupable}, but of any type: it is not shown. */
+    public Value identity(Value value) {
+        return value.type().hasSpellings() ? sortable(value) : groupable(value);
     }
 
     /** The value in a form that is equal for equal values, for a group or a set operation. */
     public Value groupable(Value given) {
         Value value = resolved(given);
+        Type scalar = value.kind() == Kind.ARRAY ? value.type().element() : value.type();
         if (value.kind() == Kind.JSON) {
             throw new Invalid(
                     "Values of type json cannot be compared", "Cast them to jsonb, or extract text with ->>.");
-        } else if (value.kind() == Kind.XML) {
-            throw new Invalid("Values of type xml cannot be compared", "Cast them to text.");
+        } else if (value.kind() == Kind.XML || scalar.kind() == Kind.OPAQUE) {
+            throw new Invalid("Values of type " + value.type() + " cannot be compared", "Cast them to text.");
+        } else if (scalar.hasSpellings() && scalar.kind() != Kind.INTERVAL) {
+            throw Invalid.unsupported(
+                    "This comparison of values of type " + value.type(),
+                    "Cast them to text; use lower(…) to ignore their case.");
         }
         return value.kind() == Kind.JSONB ? kernel("canonicalJson", value.type(), value) : value;
     }

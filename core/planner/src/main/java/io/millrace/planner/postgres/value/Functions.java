@@ -142,6 +142,31 @@ public final class Functions {
             -(jsonb, text) jsonb = jsonWithout
             """;
 
+    private static final String NETWORKS = """
+            host(inet) text = inetHost
+            masklen(inet) int4 = inetMaskLength
+            family(inet) int4 = inetFamily
+            network(inet) cidr = inetNetwork
+            set_masklen(inet, int4) inet = inetWithMask
+            >>(inet, inet) bool = inetContains($0, $1, false)
+            >>=(inet, inet) bool = inetContains($0, $1, true)
+            <<(inet, inet) bool = inetContains($1, $0, false)
+            <<=(inet, inet) bool = inetContains($1, $0, true)
+            &&(inet, inet) bool = inetOverlaps
+            """;
+
+    /** The extension has forms of these that ignore case. */
+    private static final Set<String> OTHER_FOR_CITEXT = Set.of(
+            "replace",
+            "translate",
+            "regexp_match",
+            "regexp_matches",
+            "regexp_replace",
+            "regexp_split_to_array",
+            "regexp_split_to_table",
+            "split_part",
+            "strpos");
+
     private static final Map<String, String> SYNONYMS = Map.of(
             "ceiling",
             "ceil",
@@ -163,12 +188,18 @@ public final class Functions {
     private static final Map<String, List<Overload>> BY_NAME = new TreeMap<>();
 
     static {
-        (NUMBERS + TEXT + TIME + JSON).lines().map(Overload::ofKernel).forEach(Functions::add);
+        (NUMBERS + TEXT + TIME + JSON + NETWORKS)
+                .lines()
+                .map(Overload::ofKernel)
+                .forEach(Functions::add);
         addNumbers();
         addIntegers();
         addText();
         addTime();
         addXml();
+        add(
+                "set_masklen(cidr, int4)",
+                (casts, a) -> casts.to(kernel("inetWithMask", Type.of(Kind.INET), a.get(0), a.get(1)), Kind.CIDR));
     }
 
     private Functions() {}
@@ -241,6 +272,7 @@ public final class Functions {
         add("length(text)", (casts, a) -> BuiltIns.strict("CHAR_LENGTH", Type.INT4, a.get(0)));
         add("char_length(text)", (casts, a) -> call(casts, "length", a));
         add("octet_length(text)", (casts, a) -> kernel("byteCount", Type.INT4, utf8(a.get(0))));
+        add("octet_length(bpchar)", (casts, a) -> kernel("byteCount", Type.INT4, utf8(a.get(0))));
         add("md5(text)", (casts, a) -> kernel("md5", Type.TEXT, utf8(a.get(0))));
         add(
                 "overlay(text, text, int4)",
@@ -331,7 +363,21 @@ public final class Functions {
         return !overloads(name).isEmpty();
     }
 
+    /** Refuses a call that would mean something else for {@code citext} than for text. */
+    public static void requireCaseSensitive(String name, List<Value> arguments) {
+        if (OTHER_FOR_CITEXT.contains(name)
+                && arguments.stream().limit(2).anyMatch(each -> each.kind() == Kind.CITEXT)
+                && arguments.stream().limit(2).noneMatch(each -> each.kind() == Kind.TEXT)
+                && !(arguments.size() > 1
+                        && arguments.get(1).value() instanceof String sought
+                        && sought.matches("[ @.,;:_/+-]+")
+                        && !name.equals("translate"))) {
+            throw Invalid.unsupported(name + " of citext", "Cast it to text; use lower(…) to ignore its case.");
+        }
+    }
+
     public static Value call(Casts casts, String name, List<Value> arguments) {
+        requireCaseSensitive(name, arguments);
         return Overload.call(overloads(name), casts, arguments)
                 .orElseThrow(() -> noSuchForm(name, arguments, overloads(name)));
     }

@@ -68,6 +68,19 @@ public final class GenericFunctions {
         add("array_append", 2, 2, a -> operators.arrayConcat(a.get(0), single(a.get(1), a.get(0))));
         add("array_prepend", 2, 2, a -> operators.arrayConcat(single(a.get(0), a.get(1)), a.get(1)));
         add("array_remove", 2, 2, a -> {
+            Type element = Operators.array(casts.ofOneKind(List.of(a.get(0), single(a.get(1), a.get(0))))
+                            .get(0))
+                    .type()
+                    .element();
+            if (element.kind().hasSortKey()) {
+                return kernel(
+                        "arrayRemove",
+                        element.array(),
+                        casts.to(a.get(0), element.array()),
+                        a.get(1).isNull()
+                                ? Literals.of(null, element)
+                                : casts.groupable(casts.assigned(a.get(1), element)));
+            }
             List<Value> both = operators.elementAndArray(a.get(1), a.get(0));
             return kernel("arrayRemove", both.get(1).type(), both.get(1), both.get(0));
         });
@@ -154,7 +167,16 @@ public final class GenericFunctions {
     /** The JSON text of a value. */
     public Value json(Value given) {
         Value value = casts.resolved(given);
-        return kernel("toJson", Type.TEXT, value, Literals.text(value.type().code()), casts.zoneFor(value.type()));
+        return kernel("toJson", Type.TEXT, value, jsonCode(value.type()), casts.zoneFor(value.type()));
+    }
+
+    /** The name of a type for the kernels that write JSON. */
+    public static Value jsonCode(Type type) {
+        Type scalar = type.kind() == Kind.ARRAY ? type.element() : type;
+        if (scalar.kind() == Kind.OPAQUE && !BuiltInTypes.isStringInJson(scalar)) {
+            throw Invalid.unsupported("Converting a value of this opaque type to JSON", "Cast it to text.");
+        }
+        return Literals.text(type.code());
     }
 
     /** A member of a JSON object. */
@@ -162,7 +184,11 @@ public final class GenericFunctions {
         if (key.kind() == Kind.ARRAY || key.kind().isJson() || key.kind().isTimestamp()) {
             throw Invalid.unsupported("A key of type " + key.type(), "Cast it to text.");
         }
-        return kernel("jsonPair", Type.TEXT, casts.to(key, Kind.TEXT), json(value));
+        return kernel(
+                "jsonPair",
+                Type.TEXT,
+                key.kind().hasSortKey() ? casts.printed(key) : casts.to(key, Kind.TEXT),
+                json(value));
     }
 
     /** A valid JSON text as json or jsonb. */
@@ -189,7 +215,10 @@ public final class GenericFunctions {
                 || given.kind().isDateOrTimestamp();
         Value first = isKept
                 ? given
-                : Arithmetic.operands(casts, given, arguments.get(1)).get(0);
+                : (given.kind() == Kind.BPCHAR
+                                ? operators.comparable(given, arguments.get(1))
+                                : Arithmetic.operands(casts, given, arguments.get(1)))
+                        .get(0);
         return BuiltIns.choice(operators.compare("=", given, arguments.get(1)), Literals.of(null, first.type()), first);
     }
 
@@ -197,7 +226,9 @@ public final class GenericFunctions {
     private Value extreme(String function, List<Value> arguments) {
         List<Value> values = casts.unified(arguments);
         Type type = values.get(0).type();
-        if (!Operators.isPlain(type.kind()) || type.kind() == Kind.BYTEA) {
+        if (type.kind().hasSortKey()) {
+            return casts.picked(values, keys -> extreme(function, keys));
+        } else if (!Operators.isPlain(type.kind()) || type.kind() == Kind.BYTEA) {
             throw Invalid.unsupported(function + " of " + type, "Use CASE.");
         }
         Value any = coalesce(values);

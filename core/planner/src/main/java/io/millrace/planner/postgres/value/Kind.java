@@ -24,6 +24,13 @@ public enum Kind {
     JSONB("jsonb"),
     XML("xml"),
     UUID("uuid"),
+    CITEXT("citext"),
+    BPCHAR("character"),
+    INET("inet"),
+    CIDR("cidr"),
+    ENUM("enum"),
+    /** Any other type of PostgreSQL. It is carried as text, and can only be selected or cast to text. */
+    OPAQUE("opaque"),
     ARRAY("array"),
     STRUCT("struct"),
     MAP("map"),
@@ -71,12 +78,30 @@ public enum Kind {
 
     /** Whether kernels can read, write and print it. */
     public boolean isScalar() {
-        return isBetween(BOOL, UUID);
+        return isBetween(BOOL, OPAQUE);
+    }
+
+    /** Whether it has many types, which do not convert to each other. */
+    boolean isNamed() {
+        return isBetween(ENUM, OPAQUE);
+    }
+
+    boolean isString() {
+        return this == TEXT || this == CITEXT || this == BPCHAR;
+    }
+
+    /** Whether its values have another order than their stored texts. */
+    public boolean hasSortKey() {
+        return this == INTERVAL || isBetween(CITEXT, ENUM);
     }
 
     public boolean convertsTo(Kind other) {
         boolean isSameFamily = (isNumber() && other.isNumber()) || (isDateOrTimestamp() && other.isDateOrTimestamp());
-        return this == other || this == UNKNOWN || (isSameFamily && compareTo(other) < 0);
+        return this == other
+                || this == UNKNOWN
+                || (isString() && other == TEXT)
+                || (this == CIDR && other == INET)
+                || (isSameFamily && compareTo(other) < 0);
     }
 
     private boolean isBetween(Kind first, Kind last) {

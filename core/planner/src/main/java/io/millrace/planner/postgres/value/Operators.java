@@ -94,6 +94,11 @@ public final class Operators {
             result = areNumbers
                     ? Arithmetic.binary(casts, symbol, left, right)
                     : TimeOperators.binary(casts, symbol, left, right);
+        } else if (left.kind().isString() && Set.of("~", "~*", "!~", "!~*").contains(symbol)) {
+            return Functions.operator(
+                    casts,
+                    left.kind() == Kind.CITEXT && !symbol.endsWith("*") ? symbol + "*" : symbol,
+                    List.of(matched(left), right));
         } else if (JSON_ACCESS.contains(symbol)) {
             return jsonAccess(symbol, left, right);
         } else if (symbol.equals("||")) {
@@ -116,6 +121,16 @@ public final class Operators {
             return Literals.of(null, Type.BOOL);
         } else if (first.kind() == Kind.INTERVAL) {
             return TimeOperators.compare(casts, symbol, first, second);
+        } else if (first.kind().hasSortKey()) {
+            boolean isEquality = symbol.equals("=") || symbol.equals("<>");
+            return BuiltIns.strict(
+                    symbol,
+                    Type.BOOL,
+                    isEquality
+                                    && first.type().equals(second.type())
+                                    && !first.type().hasSpellings()
+                            ? operands
+                            : map(operands, casts::sortKey));
         } else if (first.kind() == Kind.ARRAY) {
             List<Value> arrays = comparableArrays(operands);
             return BuiltIns.strict(
@@ -129,7 +144,9 @@ public final class Operators {
         } else if (!isPlain(first.kind())) {
             throw Invalid.unsupported(
                     "The operator " + symbol + " for " + first.type(),
-                    first.kind().isJson() ? "Extract text with ->>, and cast that." : null);
+                    first.kind().isJson()
+                            ? "Extract text with ->>, and cast that."
+                            : first.kind() == Kind.OPAQUE ? "This type is only carried. Cast it to text." : null);
         }
         return BuiltIns.strict(
                 symbol, Type.BOOL, symbol.equals("=") && first.kind().isInteger() ? casts.unified(operands) : operands);
@@ -156,13 +173,18 @@ public final class Operators {
 
     /** Whether Flink compares such values as PostgreSQL does. */
     public static boolean isPlain(Kind kind) {
-        return kind.isScalar() && !kind.isJson() && kind != Kind.XML && kind != Kind.INTERVAL;
+        return kind.isScalar() && !kind.isJson() && kind != Kind.XML && kind != Kind.OPAQUE && !kind.hasSortKey();
     }
 
     /** Integers and timestamps keep their types, since a cast would hide a rank or a time attribute from the planner. */
     public List<Value> comparable(Value left, Value right) {
         if (left.kind().isInteger() && right.kind().isInteger()) {
             return List.of(left, right);
+        } else if (left.kind() == Kind.BPCHAR && right.kind().convertsTo(Kind.TEXT)) {
+            return withCharacter(left, right);
+        } else if (right.kind() == Kind.BPCHAR && left.kind().convertsTo(Kind.TEXT)) {
+            List<Value> swapped = withCharacter(right, left);
+            return List.of(swapped.get(1), swapped.get(0));
         } else if (!left.type().convertsTo(right.type()) && !right.type().convertsTo(left.type())) {
             throw new Invalid(
                     "A value of type " + left.type() + " cannot be compared with one of type " + right.type(),
@@ -172,9 +194,20 @@ public final class Operators {
         return operands.get(0).kind() == Kind.NUMERIC ? casts.unified(operands) : operands;
     }
 
+    /** Trailing spaces count only on a side of type {@code text}. A literal that fits gets the column's length, so that it can find a key. */
+    private List<Value> withCharacter(Value character, Value other) {
+        if (other.type().equals(Type.TEXT) || other.kind() == Kind.CITEXT) {
+            return List.of(casts.to(character, Kind.TEXT), casts.to(other, Kind.TEXT));
+        }
+        boolean fits = other.value() instanceof String text
+                && text.length() <= character.type().stored().length();
+        return List.of(character, fits ? casts.exactly(other, character.type()) : casts.to(other, Kind.BPCHAR));
+    }
+
+    /** Arrays whose elements kernels can compare. */
     List<Value> comparableArrays(List<Value> values) {
-        List<Value> arrays = casts.ofOneKind(values);
-        if (!isPlain(array(arrays.get(0)).type().element().kind())) {
+        List<Value> arrays = map(casts.ofOneKind(values), each -> casts.sortKey(array(each)));
+        if (!isPlain(arrays.get(0).type().element().kind())) {
             throw Invalid.unsupported(
                     "Comparing the elements of " + arrays.get(0).type(), null);
         }
@@ -183,7 +216,7 @@ public final class Operators {
 
     private Value distinct(Value left, Value right) {
         List<Value> operands = casts.unified(comparable(left, right));
-        if (isPlain(operands.get(0).kind())) {
+        if (isPlain(operands.get(0).kind()) || operands.get(0).kind() == Kind.ENUM) {
             return not(BuiltIns.test("IS NOT DISTINCT FROM", operands.get(0), operands.get(1)));
         }
         Value areNull = connected("and", map(operands, each -> BuiltIns.test("IS NULL", each)));
@@ -194,6 +227,7 @@ public final class Operators {
     private Value in(Value value, List<Value> list) {
         List<Value> all = Stream.concat(Stream.of(value), list.stream()).toList();
         boolean hasOneType = list.size() > 1
+                && value.kind() != Kind.BPCHAR
                 && list.stream().allMatch(Value::isConstant)
                 && !all.stream().allMatch(each -> each.kind().isInteger());
         List<Value> operands = hasOneType ? casts.unified(all) : all;
@@ -210,7 +244,12 @@ public final class Operators {
     public Value quantified(String symbol, boolean isAll, Value value, Value given) {
         Value array = array(
                 given.kind() == Kind.UNKNOWN
-                        ? casts.to(given, casts.resolved(value).type().array())
+                        ? casts.to(
+                                given,
+                                (value.kind().isString()
+                                                ? value.type().unmodified()
+                                                : casts.resolved(value).type())
+                                        .array())
                         : given);
         List<Value> elements = array.value() instanceof List<?> constants
                 ? constants.stream()
@@ -231,14 +270,15 @@ public final class Operators {
         return kernel("quantified", Type.BOOL, both.get(0), Literals.text(symbol), Literals.bool(isAll), both.get(1));
     }
 
-    /** A value and an array whose elements are of its kind. */
+    /** A value and an array in a form that kernels can compare. */
     List<Value> elementAndArray(Value value, Value array) {
         Value element = value.kind() == Kind.UNKNOWN
                 ? casts.to(value, array(array).type().element())
                 : value;
-        Value converted =
-                comparableArrays(List.of(casts.array(List.of(element)), array)).get(1);
-        return List.of(casts.to(element, converted.type().element().kind()), converted);
+        List<Value> arrays = casts.ofOneKind(List.of(casts.array(List.of(element)), array));
+        return List.of(
+                casts.sortKey(casts.to(element, arrays.get(1).type().element().unmodified())),
+                comparableArrays(arrays).get(1));
     }
 
     public static Value array(Value value) {
@@ -271,10 +311,17 @@ public final class Operators {
                 : BuiltIns.of("ITEM", type, true, List.of(container, position));
     }
 
+    /** A pattern sees the padding of a {@code char(n)}. */
+    private Value matched(Value value) {
+        return value.kind() == Kind.BPCHAR ? casts.printed(value) : casts.implicit(value, Kind.TEXT);
+    }
+
     private Value like(String symbol, Value value, Value givenPattern, Value escape) {
-        Value text = casts.implicit(value, Kind.TEXT);
+        Value text = matched(value);
         Value pattern = casts.implicit(givenPattern, Kind.TEXT);
-        if (symbol.endsWith("*")) {
+        if (symbol.endsWith("*")
+                || value.kind() == Kind.CITEXT
+                || (value.kind() == Kind.UNKNOWN && givenPattern.kind() == Kind.CITEXT)) {
             text = kernel("lower", Type.TEXT, text);
             pattern = kernel("lower", Type.TEXT, pattern);
         }
@@ -290,11 +337,13 @@ public final class Operators {
 
     /** Null unless one side is text. */
     private @Nullable Value concat(Value left, Value right) {
-        boolean hasText = left.kind() == Kind.TEXT || right.kind() == Kind.TEXT;
+        boolean hasText = left.kind().isString() || right.kind().isString();
         boolean hasLiteral = left.kind() == Kind.UNKNOWN || right.kind() == Kind.UNKNOWN;
         boolean hasOwnOperator =
                 Stream.of(left, right).anyMatch(each -> each.kind() == Kind.JSONB || each.kind() == Kind.BYTEA);
-        if (!hasText && (!hasLiteral || hasOwnOperator)) {
+        if ((!hasText && (!hasLiteral || hasOwnOperator))
+                || left.kind() == Kind.OPAQUE
+                || right.kind() == Kind.OPAQUE) {
             return null;
         }
         Value first = casts.exactly(left, Type.TEXT);

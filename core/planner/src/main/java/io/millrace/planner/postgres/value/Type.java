@@ -2,12 +2,10 @@ package io.millrace.planner.postgres.value;
 
 import static io.millrace.optimizer.logical.Lists.zip;
 
-import io.millrace.data.NearestName;
 import io.millrace.optimizer.type.NamedType;
-import io.millrace.planner.postgres.syntax.TypeName;
+import io.millrace.plan.postgres.TextType;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.BigIntType;
 import org.apache.flink.table.types.logical.BooleanType;
@@ -18,7 +16,6 @@ import org.apache.flink.table.types.logical.FloatType;
 import org.apache.flink.table.types.logical.IntType;
 import org.apache.flink.table.types.logical.LocalZonedTimestampType;
 import org.apache.flink.table.types.logical.LogicalType;
-import org.apache.flink.table.types.logical.MapType;
 import org.apache.flink.table.types.logical.NullType;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.SmallIntType;
@@ -40,10 +37,6 @@ public record Type(Kind kind, LogicalType logical) {
 
     /** The comment of each field. */
     private static final String RECORD_FIELD = "of a record";
-
-    /** Stored plans and tables have these as text, whose maximal length is the largest one less the position here. */
-    private static final List<Kind> STORED_AS_TEXT =
-            List.of(Kind.TEXT, Kind.JSONB, Kind.JSON, Kind.UUID, Kind.INTERVAL, Kind.XML);
 
     static final Type UNKNOWN = new Type(Kind.UNKNOWN, new NullType());
     public static final Type BOOL = of(Kind.BOOL);
@@ -70,15 +63,15 @@ public record Type(Kind kind, LogicalType logical) {
             case TIMESTAMP, TIMESTAMPTZ -> timestamp(kind, 6);
             case BYTEA -> new Type(kind, new VarBinaryType(VarBinaryType.MAX_LENGTH));
             case TEXT -> new Type(kind, VarCharType.STRING_TYPE);
-            case JSON, JSONB, XML, UUID, INTERVAL ->
-                new Type(
-                        kind,
-                        new NamedType(
-                                "pg_catalog",
-                                kind.code(),
-                                new VarCharType(VarCharType.MAX_LENGTH - STORED_AS_TEXT.indexOf(kind))));
+            case JSON, JSONB, XML, UUID, INTERVAL, CITEXT, BPCHAR, INET, CIDR ->
+                of(TextType.of(TextType.Family.valueOf(kind.name())));
             default -> throw Invalid.unsupported("This use of the type " + kind.displayName, null);
         };
+    }
+
+    public static Type of(TextType stored) {
+        return new Type(
+                Kind.valueOf(stored.family().name()), new NamedType("pg_catalog", stored.code(), stored.storage()));
     }
 
     public static Type numeric(int precision, int scale) {
@@ -110,10 +103,7 @@ public record Type(Kind kind, LogicalType logical) {
             case DECIMAL -> new Type(Kind.NUMERIC, type);
             case FLOAT -> of(Kind.FLOAT4);
             case DOUBLE -> FLOAT8;
-            case CHAR, VARCHAR -> {
-                int tag = VarCharType.MAX_LENGTH - LogicalTypeChecks.getLength(type);
-                yield tag > 0 && tag < STORED_AS_TEXT.size() ? of(STORED_AS_TEXT.get(tag)) : new Type(Kind.TEXT, type);
-            }
+            case CHAR, VARCHAR -> TextType.of(type).map(Type::of).orElseGet(() -> new Type(Kind.TEXT, type));
             case BINARY, VARBINARY -> new Type(Kind.BYTEA, type);
             case DATE -> DATE;
             case TIME_WITHOUT_TIME_ZONE -> new Type(Kind.TIME, type);
@@ -124,79 +114,6 @@ public record Type(Kind kind, LogicalType logical) {
             case MAP -> new Type(Kind.MAP, type);
             default -> new Type(Kind.OTHER, type);
         };
-    }
-
-    public static Type of(TypeName name) {
-        List<Integer> modifiers = name.modifiers();
-        List<LogicalType> parts =
-                name.parts().stream().map(part -> of(part).flink()).toList();
-        switch (name.name()) {
-            case "array" -> {
-                return of(parts.get(0)).array();
-            }
-            case "struct" -> {
-                return of(RowType.of(
-                        parts.toArray(LogicalType[]::new), name.fieldNames().toArray(String[]::new)));
-            }
-            case "map" -> {
-                require(parts.size() == 2, name, "Write map(key_type, value_type).");
-                return of(new MapType(parts.get(0), parts.get(1)));
-            }
-            case "money" -> {
-                require(modifiers.isEmpty(), name, "Write money without a modifier.");
-                return numeric(19, 2);
-            }
-            case "bpchar" -> throw name.at().unsupported("The padded type char(n)", "Use text or varchar(n).");
-            case "serial", "bigserial", "smallserial" ->
-                throw name.at().unsupported("A serial column", "Use integer or bigint.");
-            default -> {}
-        }
-        Kind kind = Stream.of(Kind.values())
-                .filter(each ->
-                        each.isScalar() && each.code().equals(name.name().equals("varchar") ? "text" : name.name()))
-                .findFirst()
-                .orElseThrow(() -> name.at().unsupported("The type '" + name.name() + "'", hintForType(name.name())));
-        return modifiers.isEmpty() ? of(kind) : modified(kind, name);
-    }
-
-    private static String hintForType(String name) {
-        return switch (name) {
-            case "string" -> "Write text.";
-            default ->
-                NearestName.hint(
-                        name,
-                        Stream.of(Kind.values())
-                                .filter(Kind::isScalar)
-                                .map(kind -> kind.displayName)
-                                .toList(),
-                        "The manual lists the types in docs/reference/postgres.md.");
-        };
-    }
-
-    private static Type modified(Kind kind, TypeName name) {
-        int first = name.modifiers().get(0);
-        if (kind == Kind.NUMERIC) {
-            int scale = name.modifiers().size() > 1 ? name.modifiers().get(1) : 0;
-            require(
-                    first >= 1 && first <= MAX_DIGITS && scale <= first,
-                    name,
-                    "The precision is from 1 to 38, and the scale from 0 to the precision.");
-            return numeric(first, scale);
-        } else if (name.name().equals("varchar")) {
-            require(first >= 1, name, "The length is at least 1.");
-            return of(new VarCharType(first));
-        }
-        require(
-                kind.isTimestamp() || (kind == Kind.TIME && first == 3),
-                name,
-                "Write " + kind.displayName + " without a modifier.");
-        return kind == Kind.TIME ? of(kind) : timestamp(kind, Math.min(6, first));
-    }
-
-    private static void require(boolean condition, TypeName name, String hint) {
-        if (!condition) {
-            throw name.at().unsupported("This form of the type " + name.name(), hint);
-        }
     }
 
     /** That of a table's row or of {@code ROW(…)}. */
@@ -221,6 +138,21 @@ public record Type(Kind kind, LogicalType logical) {
     /** The type of Flink that holds it. */
     public LogicalType flink() {
         return NamedType.erased(logical);
+    }
+
+    /** Of a type that is stored as text. */
+    public TextType stored() {
+        return TextType.of(logical).orElseThrow();
+    }
+
+    /** A scalar type without its precision or length. */
+    public Type unmodified() {
+        return kind.isScalar() && !kind.isNamed() ? of(kind) : this;
+    }
+
+    /** Whether equal values can be stored differently, as {@code 1 day} and {@code 24:00:00} are. */
+    public boolean hasSpellings() {
+        return kind == Kind.CITEXT || kind == Kind.INTERVAL || (kind == Kind.BPCHAR && stored().length() == 0);
     }
 
     public Type array() {
@@ -249,7 +181,8 @@ public record Type(Kind kind, LogicalType logical) {
         if (kind == Kind.ARRAY && other.kind == Kind.ARRAY) {
             return element().convertsTo(other.element());
         }
-        return kind.convertsTo(other.kind) && (kind.isScalar() || kind == Kind.UNKNOWN || sql().equals(other.sql()));
+        return kind.convertsTo(other.kind)
+                && ((kind.isScalar() && !kind.isNamed()) || kind == Kind.UNKNOWN || sql().equals(other.sql()));
     }
 
     /** As Flink SQL writes it. */

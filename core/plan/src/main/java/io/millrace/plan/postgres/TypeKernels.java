@@ -1,0 +1,110 @@
+package io.millrace.plan.postgres;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The order and equality of the {@linkplain TextType types that are stored as text}. See {@link ConversionKernels} for the names of types. */
+public final class TypeKernels {
+    /** No text of PostgreSQL contains it, and it sorts first. */
+    private static final char SEPARATOR = 0;
+
+    private TypeKernels() {}
+
+    /** A text whose code points have the order and the equality of the value. */
+    public static String sortKey(String value, String type) {
+        return switch (type) {
+            case "citext" -> TextKernels.lower(value);
+            case "bpchar" -> TextKernels.rtrim(value, " ");
+            case "inet", "cidr" -> Network.parse(value).sortKey();
+            case "interval" -> HexFormat.of().toHexDigits(Interval.parse(value).length() ^ Long.MIN_VALUE);
+            default -> HexFormat.of().toHexDigits(EnumLabels.rank(value, type));
+        };
+    }
+
+    public static List<@Nullable String> sortKeys(List<@Nullable String> values, String type) {
+        List<@Nullable String> keys = new ArrayList<>();
+        values.forEach(value -> keys.add(value == null ? null : sortKey(value, type)));
+        return keys;
+    }
+
+    /** For {@code min} and {@code max}, which get the value back with {@link #withoutSortKey}. */
+    public static String withSortKey(String value, String type) {
+        return sortKey(value, type) + SEPARATOR + value;
+    }
+
+    public static String withoutSortKey(String both) {
+        return both.substring(both.indexOf(SEPARATOR) + 1);
+    }
+
+    /** Takes values {@linkplain #withSortKey with their sort keys}, and keeps the first of equal ones. */
+    public static List<@Nullable String> distinctValues(List<@Nullable String> values, String type) {
+        Set<@Nullable String> seen = new HashSet<>();
+        List<@Nullable String> kept = new ArrayList<>();
+        values.forEach(value -> kept.add(value == null ? null : withoutSortKey(value)));
+        kept.removeIf(value -> !seen.add(value == null ? null : sortKey(value, type)));
+        return kept;
+    }
+
+    /** A text as {@code char(length)}. Only an explicit cast cuts off more than spaces. */
+    public static String paddedChar(String text, int length, boolean isExplicit) {
+        String cut = TextKernels.left(text, length);
+        if (!isExplicit && TextKernels.rtrim(text, " ").length() > cut.length()) {
+            throw new IllegalArgumentException("value too long for type character(" + length + ")");
+        }
+        return cut + " ".repeat(length - cut.codePointCount(0, cut.length()));
+    }
+
+    public static List<@Nullable String> paddedChars(List<@Nullable String> texts, int length) {
+        List<@Nullable String> values = new ArrayList<>();
+        texts.forEach(text -> values.add(text == null ? null : paddedChar(text, length, false)));
+        return values;
+    }
+
+    /** True, unless it fails. */
+    public static boolean domainCheck(boolean isViolated, String domain) {
+        if (isViolated) {
+            throw new IllegalArgumentException("value for domain " + domain + " violates its constraints");
+        }
+        return true;
+    }
+
+    public static String inetText(String inet) {
+        return Network.parse(inet).withMask();
+    }
+
+    public static String inetHost(String inet) {
+        return Network.parse(inet).host();
+    }
+
+    public static String inetNetwork(String inet) {
+        return Network.parse(inet).network().withMask();
+    }
+
+    public static int inetMaskLength(String inet) {
+        return Network.parse(inet).mask();
+    }
+
+    public static int inetFamily(String inet) {
+        return Network.parse(inet).family();
+    }
+
+    public static String inetWithMask(String inet, int length) {
+        Network given = Network.parse(inet);
+        NumberKernels.require(length >= -1 && length <= given.width(), "invalid mask length: " + length);
+        return new Network(given.address(), given.width(), length < 0 ? given.width() : length).toString();
+    }
+
+    public static boolean inetContains(String outer, String inner, boolean orEquals) {
+        String prefix = Network.parse(outer).prefix();
+        String other = Network.parse(inner).prefix();
+        return other.startsWith(prefix) && (orEquals || other.length() > prefix.length());
+    }
+
+    public static boolean inetOverlaps(String left, String right) {
+        return inetContains(left, right, true) || inetContains(right, left, true);
+    }
+}

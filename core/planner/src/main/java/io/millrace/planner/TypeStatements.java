@@ -1,0 +1,67 @@
+package io.millrace.planner;
+
+import io.millrace.planner.postgres.syntax.TypeParser;
+import io.millrace.planner.postgres.value.UserTypes;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs the statements that create, alter and drop types. */
+public final class TypeStatements {
+    private TypeStatements() {}
+
+    public static boolean covers(SqlStatement statement) {
+        return statement.dialect() == SqlDialect.POSTGRES
+                && StatementNames.subject(statement)
+                        .filter(subject -> subject.name().kind() == StatementNames.Kind.TYPE)
+                        .isPresent();
+    }
+
+    /** @throws SqlError where the statement is wrong */
+    public static UserTypes apply(UserTypes before, SqlStatement statement) {
+        StatementNames.Mention subject = StatementNames.subject(statement).orElseThrow();
+        String name = subject.name().text();
+        boolean exists = before.byName().containsKey(name);
+        List<SqlToken> tokens = statement.tokens();
+        if (statement.kind() == StatementKind.CREATE_TYPE && exists) {
+            throw subject.error("Type '" + name + "' is defined twice", "Keep one definition.");
+        } else if (statement.kind() == StatementKind.DROP) {
+            if (!exists && !statement.hasLeading("IF")) {
+                throw subject.error("Type '" + name + "' does not exist", null);
+            }
+            return before.without(name);
+        } else if (statement.kind() == StatementKind.ALTER
+                && tokens.get(tokens.size() - 3).isWord("OWNER")) {
+            return before; // types have no owners
+        }
+        return PostgresStatements.placed(
+                statement, () -> before.with(TypeParser.parse(PostgresStatements.tokens(statement))));
+    }
+
+    /** The types of a project, without those whose definitions have errors. */
+    public static UserTypes of(Definitions definitions) {
+        List<Definitions.Definition> pending = new ArrayList<>(definitions.all());
+        pending.removeIf(definition -> !covers(definition.create()));
+        UserTypes types = UserTypes.NONE;
+        // A domain can precede its base type.
+        for (int known = -1; known < types.byName().size(); ) {
+            known = types.byName().size();
+            for (Definitions.Definition definition : List.copyOf(pending)) {
+                try {
+                    for (SqlStatement statement : definition.statements()) {
+                        types = apply(types, statement);
+                    }
+                    pending.remove(definition);
+                } catch (SqlError e) { // Its file reports it.
+                }
+            }
+        }
+        return types;
+    }
+}

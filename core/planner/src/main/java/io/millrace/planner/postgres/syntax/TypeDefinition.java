@@ -1,0 +1,35 @@
+package io.millrace.planner.postgres.syntax;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A statement that defines a type. */
+public sealed interface TypeDefinition {
+    Span at();
+
+    /** With its schema, unless that is {@code public}. */
+    String name();
+
+    record Enumeration(Span at, String name, List<String> labels) implements TypeDefinition {}
+
+    /** @param checks conditions on the name {@code value} */
+    record Domain(
+            Span at,
+            String name,
+            TypeName base,
+            boolean isNotNull,
+            @Nullable Expr defaultValue,
+            List<Expr> checks) implements TypeDefinition {}
+
+    /** A shell, composite or range type, whose values are carried as text. */
+    record Opaque(Span at, String name) implements TypeDefinition {}
+
+    /** {@code ALTER TYPE … ADD VALUE}. Without a neighbor, the label becomes the last one. */
+    record AddedLabel(
+            Span at,
+            String name,
+            String label,
+            boolean mayExist,
+            @Nullable String neighbor,
+            boolean isBefore) implements TypeDefinition {}
+}
