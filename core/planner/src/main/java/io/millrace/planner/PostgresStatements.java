@@ -7,7 +7,7 @@ import io.millrace.planner.postgres.syntax.Lexer;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.syntax.StatementParser;
-import io.millrace.planner.postgres.syntax.Token;
+import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.SourceText;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
@@ -34,13 +34,7 @@ final class PostgresStatements {
 
     /** @throws SqlError at a syntax error */
     static Statement parse(SqlStatement statement) {
-        return placed(statement, () -> StatementParser.parse(tokens(statement)));
-    }
-
-    static List<Token> tokens(SqlStatement statement) {
-        return statement.tokens().stream()
-                .map(token -> new Token(Token.Kind.valueOf(token.kind().name()), token.text(), token.start()))
-                .toList();
+        return placed(statement, () -> StatementParser.parse(FileSchema.tokensOf(statement)));
     }
 
     /** @throws SqlError where it is wrong or not supported */

@@ -3,6 +3,7 @@ package io.millrace.planner;
 import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.postgres.syntax.TypeParser;
 import io.millrace.planner.tables.ColumnlessTable;
+import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.MaterializedSyntax;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
@@ -25,7 +26,7 @@ final class SyntaxCheck {
             } else if (TypeStatements.covers(statement)) {
                 if (statement.kind() == StatementKind.CREATE_TYPE) {
                     var unused = PostgresStatements.placed(
-                            statement, () -> TypeParser.parse(PostgresStatements.tokens(statement)));
+                            statement, () -> TypeParser.parse(FileSchema.tokensOf(statement)));
                 }
             } else if (statement.dialect() == SqlDialect.POSTGRES) {
                 (statement.members().isEmpty() ? List.of(statement) : statement.members())

@@ -3,10 +3,10 @@ package io.millrace.planner;
 import io.millrace.planner.postgres.syntax.TypeParser;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public final class TypeStatements {
         StatementNames.Mention subject = StatementNames.subject(statement).orElseThrow();
         String name = subject.name().text();
         boolean exists = before.byName().containsKey(name);
-        List<SqlToken> tokens = statement.tokens();
+
         if (statement.kind() == StatementKind.CREATE_TYPE && exists) {
             throw subject.error("Type '" + name + "' is defined twice", "Keep one definition.");
         } else if (statement.kind() == StatementKind.DROP) {
@@ -36,12 +36,9 @@ public final class TypeStatements {
                 throw subject.error("Type '" + name + "' does not exist", null);
             }
             return before.without(name);
-        } else if (statement.kind() == StatementKind.ALTER
-                && tokens.get(tokens.size() - 3).isWord("OWNER")) {
-            return before; // types have no owners
         }
         return PostgresStatements.placed(
-                statement, () -> before.with(TypeParser.parse(PostgresStatements.tokens(statement))));
+                statement, () -> before.with(TypeParser.parse(FileSchema.tokensOf(statement))));
     }
 
     /** The types of a project, without those whose definitions have errors. */

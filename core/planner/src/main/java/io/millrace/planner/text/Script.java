@@ -27,8 +27,7 @@ public record Script(List<SqlFile> files, Map<String, String> variables, List<Sq
     public static Script read(List<SqlFile> files, Map<String, String> variables) {
         List<SqlStatement> statements = new ArrayList<>();
         for (SqlFile file : files) {
-            SourceText source = VariableSubstitution.apply(file, variables);
-            statements.addAll(new StatementSplitter(source, SqlDialect.of(variables)).split());
+            statements.addAll(FileSchema.read(file, variables).statements());
         }
         return new Script(files, new TreeMap<>(variables), statements);
     }

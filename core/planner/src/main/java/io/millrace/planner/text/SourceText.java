@@ -67,7 +67,7 @@ public record SourceText(SqlFile file, String text, List<Replacement> replacemen
                 .stripTrailing();
     }
 
-    private int fileOffset(int offset, boolean isEnd) {
+    int fileOffset(int offset, boolean isEnd) {
         int shift = 0;
         for (Replacement replacement : replacements) {
             if (offset < replacement.start() || (isEnd && offset == replacement.start())) {

@@ -70,7 +70,7 @@ public enum StatementKind {
     private static StatementKind ofCreate(List<SqlToken> tokens) {
         for (int i = 1; i < Math.min(tokens.size(), 6); i++) {
             switch (upper(tokens, i)) {
-                case "OR", "REPLACE", "ALTER", "TEMPORARY", "SYSTEM" -> {
+                case "OR", "REPLACE", "ALTER", "TEMPORARY", "UNLOGGED", "SYSTEM" -> {
                     // Words that may stand before the kind of the thing.
                 }
                 case "TABLE" -> {

@@ -193,7 +193,7 @@ class PostgresDialectTest {
             SELECT       | order of a subquery                         | SELECT array_agg(id) FROM (SELECT id FROM t ORDER BY n) x
             v            | interval, which a table cannot store        | CREATE MATERIALIZED VIEW v AS SELECT at - ts AS gap FROM t
             v            | selected twice                              | CREATE VIEW v AS SELECT count(*), count(id) FROM t
-            DEFAULT      | DEFAULT in a table                          | CREATE TABLE x (id int PRIMARY KEY DEFAULT 1)
+            EXCLUDE      | EXCLUDE constraint                          | CREATE TABLE x (id int PRIMARY KEY, EXCLUDE (id WITH =))
             twin         | Column 'twin' does not exist                | SELECT twin + 1, id AS twin FROM t
             'x'          | pairs of a prefix and a URI                 | SELECT xpath('a', '<a/>', 'x')
             '<!DOCTYPE a><a/>'::xml | Invalid input syntax for type xml | SELECT '<!DOCTYPE a><a/>'::xml

@@ -20,6 +20,7 @@ import io.millrace.planner.catalog.StandaloneScript;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.NodePlaces;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
@@ -27,6 +28,7 @@ import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlPosition;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.SqlWarning;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import java.io.IOException;
@@ -203,6 +205,10 @@ public final class OfflineProject {
         if (isThorough) {
             checkUnreadEditableTables(planner, planned);
             checkUnusedViews(catalog, planned);
+            catalog.files().stream()
+                    .flatMap(file -> Stream.ofNullable(file.script()))
+                    .flatMap(script -> FileSchema.read(script.files().get(0), script.variables()).warnings().stream())
+                    .forEach(this::addWarning);
         }
     }
 
@@ -218,9 +224,7 @@ public final class OfflineProject {
     private void checkPlan(ProjectPlanner planner, Pipeline pipeline, PlannedScript script) {
         script.tables().stream().filter(PlannedTable::isServed).forEach(Serving::descriptor); // checks their indexes
         PipelineAlerts.checkOptions(pipeline.name(), script);
-        script.warnings()
-                .forEach(warning ->
-                        diagnostics.add(new Diagnostic(warning.position(), false, warning.message(), warning.hint())));
+        script.warnings().forEach(this::addWarning);
         Optional<NodeCoverage> uncovered = runtime.coverage(script).stream()
                 .filter(node -> !node.isNative())
                 .findFirst();
@@ -285,6 +289,10 @@ public final class OfflineProject {
                 }
             }
         }
+    }
+
+    private void addWarning(SqlWarning warning) {
+        diagnostics.add(new Diagnostic(warning.position(), false, warning.message(), warning.hint()));
     }
 
     private void warnNotRun(ProjectFile file) {

@@ -12,6 +12,9 @@ public final class Lexer {
     private static final Pattern DOLLAR_TAG = Pattern.compile("\\$(?:[\\p{L}_][\\p{L}\\d_]*)?\\$");
     private static final Pattern BARE_OPTION = Pattern.compile("(?:[\\w.]|-(?!-))++(?!')");
 
+    /** The commands for psql at both ends of a dump. */
+    private static final Pattern DUMP_GUARD = Pattern.compile("\\\\(un)?restrict ");
+
     private final String text;
     private final List<Token> tokens = new ArrayList<>();
     private int at;
@@ -43,7 +46,7 @@ public final class Lexer {
         char c = text.charAt(at);
         if (Character.isWhitespace(c)) {
             at++;
-        } else if (text.startsWith("--", at)) {
+        } else if (text.startsWith("--", at) || (tokens.isEmpty() && end(DUMP_GUARD) > at)) {
             int newline = text.indexOf('\n', at);
             at = newline < 0 ? text.length() : newline + 1;
         } else if (text.startsWith("/*", at)) {

@@ -1,12 +1,9 @@
 package io.millrace.planner.postgres.syntax;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Parses one statement. */
 public final class StatementParser {
@@ -37,6 +34,12 @@ public final class StatementParser {
     }
 
     private Statement statement() {
+        if (SchemaParser.parse(tokens).orElse(null) instanceof SchemaStatement.AlterTable alter && !isAlterOfFlink()) {
+            throw alter.at()
+                    .error(
+                            "Table '" + alter.table() + "' is not created earlier in this file",
+                            "Move the statement behind its CREATE TABLE, or send it to the SQL port.");
+        }
         if (in.accept("create")) {
             return create();
         } else if (in.accept("insert")) {
@@ -60,6 +63,14 @@ public final class StatementParser {
                         "A file has CREATE TABLE, VIEW, MATERIALIZED VIEW, FUNCTION and MODEL, INSERT INTO, DROP and SET.");
     }
 
+    /** Flink drops and renames a column without the word COLUMN. */
+    private boolean isAlterOfFlink() {
+        return tokens.stream().anyMatch(token -> token.is("drop") || token.is("rename"))
+                && tokens.stream()
+                        .skip(1)
+                        .noneMatch(token -> token.is("column") || token.is("constraint") || token.is("alter"));
+    }
+
     private Statement create() {
         boolean replaces = in.accept("or", "replace");
         String temporary = in.accept("temporary") ? "TEMPORARY " : "";
@@ -69,7 +80,7 @@ public final class StatementParser {
         } else if (in.accept("view")) {
             // A name has one definition in a project, so there is nothing to replace.
             return createAs("CREATE " + temporary + "VIEW" + existence());
-        } else if (!replaces && in.accept("table")) {
+        } else if (!replaces && (in.accept("table") || in.accept("unlogged", "table"))) {
             return table("CREATE " + temporary + "TABLE" + existence());
         } else if (in.is("system", "function") || in.isAny("catalog", "database")) {
             return new Statement.Words(tokens);
@@ -78,7 +89,7 @@ public final class StatementParser {
         } else if (!replaces && in.accept("model")) {
             return model("CREATE " + temporary + "MODEL" + existence());
         }
-        in.refuse("index", "CREATE INDEX", "Give a view an index with WITH (indexes = 'column').");
+
         in.refuse("source", "CREATE SOURCE", "Write CREATE TABLE name (…) WITH (connector = 'kafka', …).");
         in.refuse("sink", "CREATE SINK", "Declare a table with a connector, and write INSERT INTO name SELECT ….");
 
@@ -93,7 +104,7 @@ public final class StatementParser {
         Span at = in.peek().at();
         List<String> path = in.path();
         List<String> columns = in.optionalNames();
-        return rest(at, verb, path, columns, options());
+        return rest(at, verb, path, columns, TableParser.options(in));
     }
 
     private Statement rest(Span at, String verb, List<String> path, List<String> columns, Map<String, String> options) {
@@ -110,102 +121,17 @@ public final class StatementParser {
         return new Statement.CreateAs(at, verb, path, columns, options, query);
     }
 
-    private Map<String, String> options() {
-        Map<String, String> options = new LinkedHashMap<>();
-        if (in.accept("with", "(")) {
-            do {
-                Span at = in.peek().at();
-                String key = in.string();
-                in.expect("=");
-                if (options.put(key, in.string()) != null) {
-                    throw at.error("Option '" + key + "' is given twice", null);
-                }
-            } while (in.accept(","));
-            in.expect(")");
-        }
-        return options;
-    }
-
     private Statement table(String verb) {
         Span at = in.peek().at();
-        List<String> path = in.path();
-        List<Statement.Column> columns = new ArrayList<>();
-        List<String> key = new ArrayList<>();
-        Statement.Watermark watermark = null;
-        boolean hasList = in.accept("(");
-        for (boolean hasMore = hasList; hasMore; hasMore = in.accept(",")) {
-            if (watermark == null && in.accept("watermark", "for")) {
-                Span place = in.peek().at();
-                String column = in.identifier();
-                in.expect("as");
-                watermark = new Statement.Watermark(
-                        place, column, queries.expressions().expression());
-            } else if (in.isAny("constraint", "primary", "unique", "check", "foreign", "like")) {
-                primaryKey(key, null);
-            } else {
-                columns.add(column(key));
-            }
-        }
-        if (hasList) {
-            in.expect(")");
-        }
-        Map<String, String> options = options();
-        return !hasList && in.is("as")
-                ? rest(at, verb, path, List.of(), options)
-                : new Statement.CreateTable(verb, path, columns, key, watermark, options);
-    }
-
-    /** The only constraint besides NOT NULL. */
-    private void primaryKey(List<String> key, @Nullable String column) {
-        if (in.accept("constraint")) {
-            var unused = in.identifier();
-        }
-        Token first = in.peek();
-        if (!first.isLabel()) {
-            throw in.unexpected("PRIMARY KEY");
-        } else if (!in.accept("primary", "key")) {
-            throw first.at()
-                    .unsupported(
-                            first.text().toUpperCase(Locale.ROOT) + " in a table",
-                            "A table has columns, NOT NULL, a PRIMARY KEY and a WATERMARK. Remove this clause.");
-        } else if (!key.isEmpty()) {
-            throw first.at().error("A table has only one primary key", null);
-        }
-        key.addAll(column != null ? List.of(column) : in.inParentheses(() -> in.list(in::identifier)));
-        var unused = in.accept("not", "enforced");
-    }
-
-    private Statement.Column column(List<String> key) {
-        Span at = in.peek().at();
-        String name = in.identifier();
-        TypeName type = in.is("as") ? null : TypeName.parse(in);
-        Expr computed = null;
-        String metadata = "";
-        boolean isNotNull = false;
-        while (!in.isAny(",", ")")) {
-            if (in.accept("as")) {
-                computed = queries.expressions().expression();
-            } else if (in.accept("generated", "always", "as")) {
-                computed = in.inParentheses(queries.expressions()::expression);
-                var unused = in.accept("stored") || in.accept("virtual");
-            } else if (in.accept("metadata")) {
-                metadata = " METADATA"
-                        + (in.accept("from") ? " FROM '" + in.string().replace("'", "''") + "'" : "")
-                        + (in.accept("virtual") ? " VIRTUAL" : "");
-            } else if (in.accept("not", "null")) {
-                isNotNull = true;
-            } else if (in.isAny(
-                    "constraint", "primary", "unique", "check", "references", "default", "generated", "collate")) {
-                primaryKey(key, name);
-            } else if (!in.accept("null")) {
-                throw in.unexpected("',' or ')'");
-            }
-        }
-        return new Statement.Column(at, name, type, isNotNull, computed, metadata);
+        Statement.CreateTable table = new TableParser(in).create(verb);
+        return table.columns().isEmpty() && table.key().isEmpty() && table.watermark() == null && in.is("as")
+                ? rest(at, verb, table.path(), List.of(), table.options())
+                : table;
     }
 
     private Statement model(String verb) {
-        return new Statement.CreateModel(verb, in.path(), modelColumns("input"), modelColumns("output"), options());
+        return new Statement.CreateModel(
+                verb, in.path(), modelColumns("input"), modelColumns("output"), TableParser.options(in));
     }
 
     private List<Statement.Column> modelColumns(String keyword) {

@@ -1,0 +1,100 @@
+package io.millrace.planner.postgres.syntax;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A column of a {@link TableDefinition}. Only the parsers and the actions of {@code ALTER TABLE} change it. */
+public final class ColumnDefinition {
+    final Span at;
+    String name;
+    /** Empty if it is that of the expression. */
+    Clause type = Clause.NONE;
+
+    Clause computed = Clause.NONE;
+    Clause metadata = Clause.NONE;
+    Clause defaultValue = Clause.NONE;
+    boolean isNotNull;
+    /** Of an identity or serial column. */
+    @Nullable
+    SequenceOptions sequence;
+
+    boolean isAlwaysGenerated;
+
+    @Nullable
+    String formerName;
+
+    Clause conversion = Clause.NONE;
+
+    ColumnDefinition(Span at, String name) {
+        this.at = at;
+        this.name = name;
+        this.formerName = name;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Clause type() {
+        return type;
+    }
+
+    public Clause computed() {
+        return computed;
+    }
+
+    public Clause defaultValue() {
+        return defaultValue;
+    }
+
+    /** The sequence of an identity or serial column, with its name. */
+    public Optional<SequenceOptions> sequence() {
+        return Optional.ofNullable(sequence)
+                .map(own -> SequenceOptions.ofType(type.type()).with(own).checked(at));
+    }
+
+    public boolean isAlwaysGenerated() {
+        return sequence != null && isAlwaysGenerated;
+    }
+
+    /** Its name before the table was altered; null if it was added. */
+    public @Nullable String formerName() {
+        return formerName;
+    }
+
+    /** What gives its value from a row as it was before the table was altered; empty if nothing does. */
+    public Clause conversion() {
+        return conversion;
+    }
+
+    Statement.Column declared() {
+        String inFlink = metadata.tokens().stream()
+                .map(token -> token.kind() == Token.Kind.STRING
+                        ? " '" + token.value().replace("'", "''") + "'"
+                        : " " + token.text().toUpperCase(Locale.ROOT))
+                .collect(Collectors.joining());
+        return new Statement.Column(
+                at,
+                name,
+                type.isEmpty() ? null : type.type(),
+                isNotNull || sequence().isPresent(),
+                computed.isEmpty() ? null : computed.expression(),
+                inFlink);
+    }
+
+    Clause clause() {
+        Clause all =
+                Clause.of(Clause.quoted(name), at).then(type).then(metadata).then(isNotNull ? "not null" : "");
+        if (!computed.isEmpty()) {
+            return all.then(type.isEmpty() ? "as (" : "generated always as (")
+                    .then(computed)
+                    .then(")");
+        } else if (sequence != null) {
+            return all.then("generated " + (isAlwaysGenerated ? "always" : "by default") + " as identity ("
+                    + sequence.sql() + ")");
+        }
+        return defaultValue.isEmpty() ? all : all.then("default").then(defaultValue);
+    }
+}

@@ -1,0 +1,373 @@
+package io.millrace.planner.postgres.syntax;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Parses {@code CREATE TABLE}, and the columns and constraints that other statements share with it. */
+final class TableParser {
+    private static final Pattern STORAGE_PARAMETER = Pattern.compile(
+            "(?i)fillfactor|oids|parallel_workers|user_catalog_table|toast[._].+|(log_)?(auto)?vacuum_.+");
+    private static final Map<String, String> SERIALS = Map.of(
+            "smallserial",
+            "smallint",
+            "serial2",
+            "smallint",
+            "serial",
+            "integer",
+            "serial4",
+            "integer",
+            "bigserial",
+            "bigint",
+            "serial8",
+            "bigint");
+    private static final Set<String> BYTE_ORDERS = Set.of("default", "C", "C.utf8", "POSIX", "ucs_basic");
+    static final String PARTITIONS =
+            "Keep all rows in the parent table. pg_dump writes them there with --load-via-partition-root.";
+
+    final List<Notice> notices = new ArrayList<>();
+    private final Tokens in;
+    private final QueryParser queries;
+    private @Nullable TableDefinition definition;
+
+    TableParser(Tokens in) {
+        this.in = in;
+        this.queries = new QueryParser(in);
+    }
+
+    /** Reads from the name on, and stops before {@code AS}. */
+    Statement.CreateTable create(String verb) {
+        List<String> path = in.path();
+        TableDefinition table = new TableDefinition(
+                new Clause(IntStream.range(-in.position(), 0).mapToObj(in::peek).toList()), path);
+        definition = table;
+        in.refuse("partition", "PARTITION OF", PARTITIONS);
+        List<TableConstraint> constraints = new ArrayList<>();
+        List<Statement.Watermark> watermarks = new ArrayList<>();
+        if (in.accept("(")) {
+            do {
+                in.refuse("like", "LIKE in a table", "List the columns.");
+                if (watermarks.isEmpty() && in.is("watermark", "for")) {
+                    table.watermark = Clause.read(in, () -> watermarks.add(watermark()));
+                } else if (isAtConstraint()) {
+                    constraints.add(constraint(constraintName(), null));
+                } else {
+                    table.add(column(constraints));
+                }
+            } while (in.accept(","));
+            in.expect(")");
+        }
+        constraints.forEach(table::add);
+        Map<String, String> options = tail(table);
+        table.notices.addAll(notices);
+        return new Statement.CreateTable(
+                verb,
+                path,
+                table.columns.stream().map(ColumnDefinition::declared).toList(),
+                table.key(),
+                watermarks.isEmpty() ? null : watermarks.get(0),
+                options);
+    }
+
+    /** The table that {@link #create} has read. */
+    TableDefinition definition() {
+        return requireNonNull(definition);
+    }
+
+    private Statement.Watermark watermark() {
+        in.expect("watermark", "for");
+        Span place = in.peek().at();
+        String column = in.identifier();
+        in.expect("as");
+        return new Statement.Watermark(place, column, queries.expressions().expression());
+    }
+
+    private Map<String, String> tail(TableDefinition table) {
+        Map<String, String> options = new LinkedHashMap<>();
+        while (true) {
+            in.refuse("inherits", "INHERITS", "List all columns, and combine the tables in a view with UNION ALL.");
+            if (in.is("with", "(") && options.isEmpty()) {
+                Clause written = Clause.read(in, () -> options.putAll(options(in)));
+                table.hasStorageClauses |= options.keySet().removeIf(TableParser::isStorageParameter);
+                table.options = options.isEmpty() ? Clause.NONE : written;
+                continue;
+            } else if (in.accept("partition", "by")) {
+                var unused = in.label();
+                skipParentheses();
+            } else if (in.accept("using") || in.accept("tablespace")) {
+                var unused = in.label();
+            } else if (!in.accept("without", "oids")) {
+                return options;
+            }
+            table.hasStorageClauses = true;
+        }
+    }
+
+    static boolean isStorageParameter(String key) {
+        return STORAGE_PARAMETER.matcher(key).matches();
+    }
+
+    /** None unless {@code WITH} is next. */
+    static Map<String, String> options(Tokens in) {
+        Map<String, String> options = new LinkedHashMap<>();
+        if (in.accept("with", "(")) {
+            do {
+                Span at = in.peek().at();
+                String key = in.string();
+                in.expect("=");
+                if (options.put(key, in.string()) != null) {
+                    throw at.error("Option '" + key + "' is given twice", null);
+                }
+            } while (in.accept(","));
+            in.expect(")");
+        }
+        return options;
+    }
+
+    Clause expression() {
+        return Clause.read(in, queries.expressions()::expression);
+    }
+
+    Clause type() {
+        return Clause.read(in, () -> TypeName.parse(in));
+    }
+
+    /** @param constraints receives those that are written with the column */
+    ColumnDefinition column(List<TableConstraint> constraints) {
+        Token name = in.peek();
+        ColumnDefinition column = new ColumnDefinition(name.at(), in.identifier());
+        String serial = SERIALS.get(in.peek().value());
+        if (serial != null) {
+            column.type = Clause.of(serial, in.take().at());
+            column.sequence = SequenceOptions.NONE;
+            column.isNotNull = true;
+        } else if (!in.is("as")) {
+            column.type = type();
+        }
+        while (!in.isAtEnd() && !in.isAny(",", ")")) {
+            String constraintName = constraintName();
+            if (in.isAny("primary", "unique", "check", "references")) {
+                constraints.add(constraint(constraintName, new Clause(List.of(name))));
+            } else if (in.isAny("as", "generated", "default")) {
+                value(column);
+            } else if (in.is("metadata")) {
+                column.metadata = Clause.read(in, this::metadata);
+            } else if (in.accept("not", "null")) {
+                column.isNotNull = true;
+            } else if (in.accept("storage") || in.accept("compression")) {
+                var unused = in.label();
+            } else if (!in.accept("null") && !collation()) {
+                throw in.unexpected("',' or ')'");
+            }
+        }
+        return column;
+    }
+
+    private void metadata() {
+        in.expect("metadata");
+        if (in.accept("from")) {
+            var unused = in.string();
+        }
+        var unused = in.accept("virtual");
+    }
+
+    private void value(ColumnDefinition column) {
+        if (column.sequence != null || !column.defaultValue.isEmpty() || !column.computed.isEmpty()) {
+            throw in.peek().at().error("Column '" + column.name + "' already has a default or a generated value", null);
+        } else if (in.accept("default")) {
+            column.defaultValue = before("collate");
+        } else if (in.accept("as")) {
+            column.computed = expression();
+        } else if (in.accept("generated", "always", "as", "(")) {
+            column.computed = expression();
+            in.expect(")");
+            var unused = in.accept("stored") || in.accept("virtual");
+        } else {
+            column.isAlwaysGenerated = isAlways();
+            column.sequence = identity();
+            column.isNotNull = true;
+        }
+    }
+
+    /** An expression that a word ends, although it could continue with it. */
+    private Clause before(String word) {
+        int start = in.position();
+        Clause rest = Clause.read(in, () -> skipUntil(word, ",", ")"));
+        in.rewind(start);
+        if (rest.isEmpty()) {
+            throw in.unexpected("an expression");
+        }
+        Clause value = new TableParser(new Tokens(rest.tokens())).expression();
+        in.rewind(start + value.tokens().size());
+        return value;
+    }
+
+    /** Reads {@code GENERATED ALWAYS} or {@code GENERATED BY DEFAULT}. */
+    boolean isAlways() {
+        in.expect("generated");
+        if (in.accept("always")) {
+            return true;
+        }
+        in.expect("by", "default");
+        return false;
+    }
+
+    SequenceOptions identity() {
+        in.expect("as", "identity");
+        return in.is("(") ? in.inParentheses(() -> SequenceOptions.parse(in)) : SequenceOptions.NONE;
+    }
+
+    /** Reads {@code COLLATE} if it is next. */
+    boolean collation() {
+        Span at = in.peek().at();
+        if (!in.accept("collate")) {
+            return false;
+        }
+        List<String> path = in.path();
+        if (!BYTE_ORDERS.contains(path.get(path.size() - 1))) {
+            notices.add(new Notice(
+                    at,
+                    "The collation " + String.join(".", path) + " is not applied",
+                    "Text is compared by code points, as in the collation \"C\"."));
+        }
+        return true;
+    }
+
+    boolean isAtConstraint() {
+        return in.isAny("constraint", "primary", "unique", "check", "foreign")
+                || in.is("exclude", "using")
+                || in.is("exclude", "(");
+    }
+
+    /** Empty if none is written. */
+    String constraintName() {
+        return in.accept("constraint") ? in.identifier() : "";
+    }
+
+    /** @param column the one that it is written with */
+    TableConstraint constraint(String name, @Nullable Clause column) {
+        Span at = in.peek().at();
+        in.refuse("exclude", "An EXCLUDE constraint", "Remove it, and find overlapping rows with a view.");
+        List<Clause> keys = column == null ? List.of() : List.of(column);
+        Clause condition = Clause.NONE;
+        Clause target = Clause.NONE;
+        TableConstraint.Kind kind;
+        if (in.accept("check")) {
+            kind = TableConstraint.Kind.CHECK;
+            keys = List.of();
+            condition = in.inParentheses(this::expression);
+        } else if (in.accept("unique")) {
+            kind = uniqueness();
+            keys = column == null ? indexKeys() : keys;
+            indexParameters();
+            condition = in.accept("where") ? expression() : condition;
+        } else if (in.accept("primary", "key")) {
+            kind = TableConstraint.Kind.PRIMARY_KEY;
+            keys = column == null ? columnNames() : keys;
+            indexParameters();
+            var unused = in.accept("not", "enforced");
+        } else if (column != null || in.accept("foreign", "key")) {
+            kind = TableConstraint.Kind.FOREIGN_KEY;
+            keys = column == null ? columnNames() : keys;
+            in.expect("references");
+            target = Clause.read(in, () -> referenced(at));
+        } else {
+            throw in.unexpected("PRIMARY KEY, UNIQUE, CHECK or FOREIGN KEY");
+        }
+        return new TableConstraint(at, name, kind, keys, condition, target, attributes(kind));
+    }
+
+    private List<Clause> columnNames() {
+        in.refuse("using", "USING INDEX", "List the columns.");
+        return in.inParentheses(() -> in.list(() -> Clause.read(in, in::identifier)));
+    }
+
+    TableConstraint.Kind uniqueness() {
+        return !in.accept("nulls", "distinct") && in.accept("nulls", "not", "distinct")
+                ? TableConstraint.Kind.UNIQUE_NULLS_NOT_DISTINCT
+                : TableConstraint.Kind.UNIQUE;
+    }
+
+    /** The operator class and the order of a key do not change which values are equal. */
+    List<Clause> indexKeys() {
+        in.refuse("using", "USING INDEX", "List the columns.");
+        return in.inParentheses(() -> in.list(() -> {
+            Clause key = before("collate");
+            var unused = collation();
+            skipUntil(",", ")");
+            return key;
+        }));
+    }
+
+    void indexParameters() {
+        while (in.accept("include") || in.accept("with")) {
+            skipParentheses();
+        }
+        if (in.accept("using", "index", "tablespace") || in.accept("tablespace")) {
+            var unused = in.label();
+        }
+    }
+
+    private void referenced(Span at) {
+        String table = TableDefinition.nameOf(in.path());
+        var unused = in.optionalNames();
+        while (in.accept("match") || in.accept("on", "delete") || in.accept("on", "update")) {
+            if (in.accept("set", "null") || in.accept("set", "default")) {
+                unused = in.optionalNames();
+            } else if (!in.accept("no", "action")
+                    && Stream.of("cascade", "restrict", "full", "simple").noneMatch(in::accept)) {
+                throw in.unexpected("the action of a foreign key");
+            }
+        }
+        if (!in.accept("not", "enforced")) {
+            notices.add(new Notice(
+                    at,
+                    "The reference to '" + table + "' is not enforced, and ON DELETE and ON UPDATE do nothing",
+                    "Add NOT ENFORCED to accept that without a warning."));
+        }
+    }
+
+    /** Returns false for {@code NOT VALID}. */
+    private boolean attributes(TableConstraint.Kind kind) {
+        boolean isValid = true;
+        while (true) {
+            Span at = in.peek().at();
+            if (!kind.isUnique() && in.accept("not", "valid")) {
+                isValid = false;
+            } else if (in.accept("initially", "deferred")) {
+                if (kind != TableConstraint.Kind.FOREIGN_KEY) {
+                    notices.add(new Notice(
+                            at, "This constraint is not deferred", "It is checked at the end of each statement."));
+                }
+            } else if (!(in.accept("deferrable")
+                    || in.accept("not", "deferrable")
+                    || in.accept("initially", "immediate")
+                    || in.accept("no", "inherit"))) {
+                return isValid;
+            }
+        }
+    }
+
+    private void skipParentheses() {
+        in.expect("(");
+        skipUntil(")");
+        in.expect(")");
+    }
+
+    /** Up to one of these words outside of brackets, or to the end. */
+    void skipUntil(String... words) {
+        int depth = 0;
+        while (!in.isAtEnd() && (depth > 0 || !in.isAny(words))) {
+            depth += in.isAny("(", "[") ? 1 : in.isAny(")", "]") ? -1 : 0;
+            var unused = in.take();
+        }
+    }
+}

@@ -1,0 +1,204 @@
+package io.millrace.planner.text;
+
+import static java.util.Objects.requireNonNull;
+
+import io.millrace.planner.postgres.syntax.ColumnDefinition;
+import io.millrace.planner.postgres.syntax.Notice;
+import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.syntax.SchemaParser;
+import io.millrace.planner.postgres.syntax.SchemaStatement;
+import io.millrace.planner.postgres.syntax.SequenceOptions;
+import io.millrace.planner.postgres.syntax.Span;
+import io.millrace.planner.postgres.syntax.TableDefinition;
+import io.millrace.planner.postgres.syntax.Token;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * Applies the {@linkplain SchemaStatement schema statements} of a file, so that the planner sees each table as one {@code CREATE TABLE} in its
+ * final form, and nothing of the rest. Loads no class of Flink.
+ */
+public final class FileSchema {
+    private final List<SqlStatement> statements = new ArrayList<>();
+    private final Map<String, Table> tables = new LinkedHashMap<>();
+    private final Map<String, SequenceOptions> sequences = new LinkedHashMap<>();
+    private final List<SqlWarning> warnings = new ArrayList<>();
+    private final Set<String> altered = new HashSet<>();
+
+    /** @param index of its statement */
+    private record Table(int index, SqlStatement written, TableDefinition definition) {}
+
+    private FileSchema() {}
+
+    /** @throws SqlError if the file cannot be cut into statements, or one does not fit the table that it alters */
+    public static FileSchema read(SqlFile file, Map<String, String> variables) {
+        FileSchema schema = new FileSchema();
+        SourceText source = VariableSubstitution.apply(file, variables);
+        try {
+            new StatementSplitter(source, SqlDialect.of(variables)).split().forEach(schema::add);
+        } catch (Refusal e) {
+            throw SqlError.of(source, e);
+        }
+        return schema;
+    }
+
+    /** The tokens of a statement in PostgreSQL's dialect, as its parsers take them. */
+    public static List<Token> tokensOf(SqlStatement statement) {
+        return statement.tokens().stream()
+                .map(token -> new Token(Token.Kind.valueOf(token.kind().name()), token.text(), token.start()))
+                .toList();
+    }
+
+    public List<SqlStatement> statements() {
+        return List.copyOf(statements);
+    }
+
+    /** By name, including those of identity and serial columns. */
+    public Map<String, SequenceOptions> sequences() {
+        return Collections.unmodifiableMap(sequences);
+    }
+
+    public List<SqlWarning> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    /** Whether a later statement of the file changes this table. */
+    public boolean alters(String table) {
+        return altered.contains(table);
+    }
+
+    private void add(SqlStatement statement) {
+        SchemaStatement parsed = null;
+        if (statement.dialect() == SqlDialect.POSTGRES && statement.kind() != StatementKind.CREATE_FUNCTION) {
+            parsed = SchemaParser.parse(tokensOf(statement)).orElse(null);
+        }
+        if (parsed == null) {
+            statements.add(statement);
+            if (statement.dialect() == SqlDialect.POSTGRES && statement.kind() == StatementKind.CREATE_TABLE) {
+                create(statement);
+            }
+        } else if (parsed instanceof SchemaStatement.AlterTable alter) {
+            alter(statement, alter);
+        } else if (parsed instanceof SchemaStatement.DropIndexes drop) {
+            tables.values().forEach(table -> drop.of(table.definition)
+                    .forEach(index -> change(table, each -> each.drop(index))));
+        } else if (parsed instanceof SchemaStatement.CreateSequence create) {
+            if (sequences.putIfAbsent(create.name(), create.options()) != null && !create.isConditional()) {
+                throw create.at().error("Sequence '" + create.name() + "' already exists", null);
+            }
+        } else if (parsed instanceof SchemaStatement.AlterSequence alter) {
+            if (!alter.isConditional() || sequences.containsKey(alter.name())) {
+                changeSequence(alter.at(), alter.name(), old -> old.with(alter.options()));
+            }
+        } else if (parsed instanceof SchemaStatement.SetValue set) {
+            changeSequence(set.at(), set.name(), set::applyTo);
+        } else if (parsed instanceof SchemaStatement.DropSequences drop) {
+            drop.names().forEach(sequences::remove);
+        } else {
+            warn(statement, parsed.notices());
+        }
+    }
+
+    private void create(SqlStatement statement) {
+        Table table;
+        try {
+            table = new Table(statements.size() - 1, statement, TableDefinition.parse(tokensOf(statement)));
+        } catch (Refusal e) {
+            return; // the planner reports it, and the other definitions of the file stay usable
+        }
+        tables.put(table.definition.name(), table);
+        if (table.definition.hasStorageClauses()) {
+            rewrite(table);
+        }
+        sequences.putAll(sequencesOf(table.definition));
+        warn(statement, table.definition.hasOptions() ? List.of() : table.definition.notices());
+    }
+
+    private void alter(SqlStatement statement, SchemaStatement.AlterTable alter) {
+        Table table = tables.get(alter.table());
+        if (table == null) {
+            statements.add(statement); // the planner says why
+        } else {
+            change(table, alter.change());
+            warn(statement, table.definition.hasOptions() ? List.of() : alter.notices());
+        }
+    }
+
+    private void change(Table table, Consumer<TableDefinition> change) {
+        Map<String, SequenceOptions> before = sequencesOf(table.definition);
+        boolean hadKey = table.definition.primaryKey().isPresent();
+        change.accept(table.definition);
+        if (hadKey) {
+            table.definition.ensureKey();
+        }
+        Map<String, SequenceOptions> after = sequencesOf(table.definition);
+        before.forEach((name, options) -> {
+            if (!options.equals(after.get(name))) {
+                sequences.remove(name);
+            }
+        });
+        after.forEach(sequences::putIfAbsent);
+        altered.add(table.definition.name());
+        rewrite(table);
+    }
+
+    private static Map<String, SequenceOptions> sequencesOf(TableDefinition table) {
+        Map<String, SequenceOptions> found = new LinkedHashMap<>();
+        for (ColumnDefinition column : table.hasOptions() ? List.<ColumnDefinition>of() : table.columns()) {
+            column.sequence()
+                    .ifPresent(options -> found.put(
+                            requireNonNull(options.name()),
+                            options.with(new SequenceOptions(null, Map.of(), List.of(table.name(), column.name())))));
+        }
+        return found;
+    }
+
+    private void changeSequence(Span at, String name, UnaryOperator<SequenceOptions> change) {
+        if (sequences.computeIfPresent(name, (same, old) -> change.apply(old).checked(at)) == null) {
+            throw at.error(
+                    "Sequence '" + name + "' is not created earlier in this file",
+                    "Move the statement behind its definition.");
+        }
+    }
+
+    /** The statement gets a text of its own, in which each token leads back to its place in the file. */
+    private void rewrite(Table table) {
+        SqlStatement written = table.written;
+        StringBuilder text = new StringBuilder();
+        List<SqlToken> tokens = new ArrayList<>();
+        List<SourceText.Replacement> places = new ArrayList<>();
+        for (Token token : table.definition.tokens(written.end())) {
+            int start = text.length();
+            text.append(token.text()).append(' ');
+            tokens.add(new SqlToken(SqlToken.Kind.valueOf(token.kind().name()), token.text(), start));
+            places.add(new SourceText.Replacement(
+                    written.source().fileOffset(token.start(), false),
+                    written.source().fileOffset(token.at().end(), true),
+                    start,
+                    text.length()));
+        }
+        statements.set(
+                table.index,
+                new SqlStatement(
+                        written.kind(),
+                        written.dialect(),
+                        new SourceText(written.file(), text.toString(), places),
+                        tokens,
+                        List.of()));
+    }
+
+    private void warn(SqlStatement statement, List<Notice> notices) {
+        notices.forEach(notice -> warnings.add(new SqlWarning(
+                SqlWarning.Kind.IGNORED_CLAUSE,
+                statement.source().position(notice.at().start(), notice.at().end()),
+                notice.message(),
+                notice.hint())));
+    }
+}
