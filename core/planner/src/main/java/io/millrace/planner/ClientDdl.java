@@ -265,7 +265,13 @@ public record ClientDdl(
             }
             at++;
             if (isSymbol(".")) {
-                throw error("There is only the schema public", "Leave the schema out.");
+                at++;
+                return new SqlToken(
+                        SqlToken.Kind.QUOTED_IDENTIFIER,
+                        statement
+                                .dialect()
+                                .quoted(name.value() + "." + name(isNew).value()),
+                        name.start());
             }
             return name;
         }

@@ -1,6 +1,7 @@
 package io.millrace.planner;
 
 import io.millrace.data.MillraceException;
+import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.tables.ColumnlessTable;
 import io.millrace.planner.tables.FileTables;
@@ -29,7 +30,8 @@ public final class Planner {
      *
      * @throws SqlError where the script is wrong, at its place
      */
-    public static PlannedScript plan(Script script, PlannerOptions given) {
+    public static PlannedScript plan(Script written, PlannerOptions given) {
+        Script script = ProjectNames.alone(written);
         given.files().configure(settings(script.statements()));
         PlannerOptions options = given.withFiles(given.files().once());
         List<String> files = declarations(script.statements(), options.files());

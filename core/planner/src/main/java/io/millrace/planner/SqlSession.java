@@ -10,6 +10,8 @@ import io.millrace.planner.analysis.PlannedTables;
 import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.errors.Names;
 import io.millrace.planner.flinksql.StatementText;
+import io.millrace.planner.names.ProjectNames;
+import io.millrace.planner.names.SessionNames;
 import io.millrace.planner.result.PlannedQuery;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -104,6 +106,7 @@ public final class SqlSession {
 
     private final PlanningEnvironment environment;
     private final ScriptDefinitions definitions = new ScriptDefinitions();
+    private final SessionNames schemas = new SessionNames();
 
     public SqlSession(PlannerOptions options) {
         environment = PlanningEnvironment.create(options);
@@ -115,7 +118,11 @@ public final class SqlSession {
      *
      * @throws SqlError where the statement is wrong
      */
-    public SqlResult execute(SqlStatement given) {
+    public SqlResult execute(SqlStatement written) {
+        if (schemas.run(written)) {
+            return new SqlResult.Done();
+        }
+        SqlStatement given = schemas.resolve(written);
         definitions.prepare(given, environment);
         List<FileName> files = FileName.in(given.tokens());
         if (given.kind() == StatementKind.SHOW && files.size() == 1) {
@@ -198,6 +205,11 @@ public final class SqlSession {
         definitions.add(scripts);
     }
 
+    /** The schemas and servers of a project. */
+    public void know(ProjectNames project) {
+        schemas.know(project);
+    }
+
     /** The same for all definitions of a project, in place of those known so far. */
     public void know(Definitions project) {
         definitions.set(project, null);
@@ -218,6 +230,7 @@ public final class SqlSession {
      */
     public PlannedScript planInserts(List<SqlStatement> statements) {
         List<SqlStatement> given = statements.stream()
+                .map(schemas::resolve)
                 .flatMap(statement -> statement.kind() == StatementKind.STATEMENT_SET
                         ? statement.members().stream()
                         : Stream.of(statement))
@@ -247,7 +260,8 @@ public final class SqlSession {
      *     else the plan sorts, which a stream without an end allows by time only
      * @throws SqlError where the query is wrong
      */
-    public PlannedQuery planQuery(SqlStatement given, boolean isSorted) {
+    public PlannedQuery planQuery(SqlStatement written, boolean isSorted) {
+        SqlStatement given = schemas.resolve(written);
         definitions.prepare(given, environment);
         SqlStatement statement = environment.withFiles(given);
         FlinkEnvironment flink = environment.flink();

@@ -2,6 +2,7 @@ package io.millrace.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import io.millrace.base.SearchPath;
 import io.millrace.serve.http.ApiException;
 import io.millrace.serve.http.SqlQueries;
 import io.millrace.serve.table.ServedTables;
@@ -81,6 +82,9 @@ final class HttpQueries implements SqlQueries {
         Settings settings = Settings.of("millrace")
                 .with("statement_timeout", TIMEOUT)
                 .with(Settings.READ_YOUR_WRITES, query.includeAcknowledged() ? "on" : "off");
+        if (query.searchPath() != null) {
+            settings = settings.with(SearchPath.SETTING, query.searchPath());
+        }
         try (Session session = new Session(
                 tables, new TableRights(query::rights), database, settings, 0, new Cancellation(() -> {}))) {
             Prepared statement = session.prepare(statements.get(0), parameters.declaredTypes());

@@ -1,6 +1,7 @@
 package io.millrace.app.sql;
 
 import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.base.SearchPath;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.catalog.ProjectCatalog;
@@ -50,12 +51,13 @@ public final class ProjectScripts {
     /** Makes what the files define known to a session. */
     public void introduce(SqlSession session, PipelineRuntime runtime) {
         ProjectCatalog catalog = catalog();
+        session.know(catalog.names());
         session.know(catalog.definitions(), new ProjectPlanner(catalog, runtime::plan)::declaration);
     }
 
     /** Whether a statement uses a table, view, function or model of these files. */
     boolean definesAnyNameOf(SqlStatement statement) {
-        List<StatementNames.Mention> used = StatementNames.used(statement);
+        List<StatementNames.Mention> used = StatementNames.used(resolved(statement, SearchPath.DEFAULT));
         if (used.isEmpty()) {
             return false;
         }
@@ -65,6 +67,15 @@ public final class ProjectScripts {
         } catch (MillraceException e) {
             return true; // planning reports it
         }
+    }
+
+    /** A statement with the project's names for what is in its schemas. */
+    SqlStatement resolved(SqlStatement statement, SearchPath path) {
+        return path.equals(SearchPath.DEFAULT)
+                        && StatementNames.writtenUses(statement).stream()
+                                .allMatch(use -> use.path().size() == 1)
+                ? statement
+                : catalog().names().resolve(statement, path);
     }
 
     /** The tables and views of these files that a statement reads. */
@@ -78,7 +89,7 @@ public final class ProjectScripts {
     }
 
     private Stream<Definitions.Definition> relations(SqlStatement statement) {
-        List<StatementNames.Mention> used = StatementNames.used(statement);
+        List<StatementNames.Mention> used = StatementNames.used(resolved(statement, SearchPath.DEFAULT));
         try {
             Definitions definitions =
                     used.isEmpty() ? new Definitions() : catalog().definitions();

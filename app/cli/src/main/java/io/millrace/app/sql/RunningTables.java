@@ -1,9 +1,11 @@
 package io.millrace.app.sql;
 
 import io.millrace.access.LocalToken;
+import io.millrace.base.SearchPath;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.ClientDdl;
+import io.millrace.planner.names.Directive;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
@@ -27,6 +29,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +60,8 @@ final class RunningTables {
     /** Whether a statement has defined or set something that the other process does not know of. */
     private boolean hasOwnDefinitions;
 
+    private SearchPath searchPath = SearchPath.DEFAULT;
+
     private volatile boolean isCanceled;
     private volatile @Nullable Statement current;
 
@@ -82,6 +87,9 @@ final class RunningTables {
             return true;
         }
         statement.definedName().ifPresent(ownNames::add);
+        if (Directive.of(statement).orElse(null) instanceof Directive.SetPath set) {
+            searchPath = set.path();
+        }
         boolean follows = SUBSCRIBE.matcher(text).lookingAt();
         hasOwnDefinitions |= !follows && !statement.kind().givesRows() && statement.kind() != StatementKind.OTHER;
         boolean isQuery = statement.kind() == StatementKind.QUERY;
@@ -120,7 +128,7 @@ final class RunningTables {
                 || Set.of("UPDATE", "DELETE", "TRUNCATE").contains(verb)
                 || (verb.equals("INSERT")
                         && (statement.kind() != StatementKind.INSERT
-                                || StatementNames.written(statement).stream()
+                                || StatementNames.written(project.resolved(statement, searchPath)).stream()
                                         .anyMatch(table ->
                                                 !ownNames.contains(table.name().text())
                                                         && project.isWrittenByServer(table))));
@@ -141,7 +149,11 @@ final class RunningTables {
         boolean goesOn = !ends && (begins || transaction != null);
         try {
             Connection connection = transaction == null ? connect(place.get()) : transaction;
+            boolean isNew = transaction == null;
             transaction = connection;
+            if (isNew && !searchPath.equals(SearchPath.DEFAULT)) {
+                setSearchPath(connection);
+            }
             send(connection, statement, isDdl ? verb + " MATERIALIZED VIEW" : ends && hasFailed ? "ROLLBACK" : verb);
             hasFailed = false;
             return true;
@@ -154,6 +166,15 @@ final class RunningTables {
             if (!goesOn) {
                 close();
             }
+        }
+    }
+
+    private void setSearchPath(Connection connection) throws SQLException {
+        try (Statement set = connection.createStatement()) {
+            set.execute("SET search_path = "
+                    + searchPath.schemas().stream()
+                            .map(SqlDialect.POSTGRES::quoted)
+                            .collect(Collectors.joining(", ")));
         }
     }
 

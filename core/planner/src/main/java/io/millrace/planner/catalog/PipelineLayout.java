@@ -268,8 +268,11 @@ final class PipelineLayout {
             name = kept;
         } else if (!group.equals(fileGroups.get(file))) {
             // The name is used for a folder and in URLs.
-            String table =
-                    StatementNames.written(group.get(0)).get(0).name().text().replaceAll("[^\\p{L}\\p{N}_-]", "_");
+            String table = StatementNames.written(group.get(0))
+                    .get(0)
+                    .name()
+                    .text()
+                    .replaceAll("[^\\p{L}\\p{N}_.-]|^\\.|\\.$", "_");
             name = taken.add(table) ? table : unique(name + "." + table, taken);
         }
         List<SqlStatement> inFileOrder =

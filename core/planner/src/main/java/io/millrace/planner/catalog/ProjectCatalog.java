@@ -2,6 +2,7 @@ package io.millrace.planner.catalog;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.EditableSyntax;
@@ -37,6 +38,7 @@ public final class ProjectCatalog {
     private final List<ProjectFile> files;
     private final Map<String, String> variables;
     private final Options options;
+    private final ProjectNames names;
     private final Definitions definitions = new Definitions();
     private final List<Pipeline> pipelines;
     private final Map<String, Pipeline> byName = new HashMap<>();
@@ -86,10 +88,13 @@ public final class ProjectCatalog {
     private ProjectCatalog(
             List<ProjectFile> files, Map<String, String> variables, Options options, Map<String, Set<String>> inlined) {
         this.inlined = Map.copyOf(inlined);
-        this.files = List.copyOf(files);
+        this.names = ProjectNames.of(
+                files.stream().map(file -> file.asWritten().statements()).toList());
+        this.files =
+                files.stream().map(file -> file.asWritten().resolvedBy(names)).toList();
         this.variables = Map.copyOf(variables);
         this.options = options;
-        for (ProjectFile file : files) {
+        for (ProjectFile file : this.files) {
             if (file.script() != null) {
                 definitions.add(file.script(), isInUse(file), options.runs(file));
             }
@@ -132,6 +137,10 @@ public final class ProjectCatalog {
 
     public List<ProjectFile> files() {
         return files;
+    }
+
+    public ProjectNames names() {
+        return names;
     }
 
     public Definitions definitions() {
@@ -202,15 +211,15 @@ public final class ProjectCatalog {
     public Inputs inputsOf(Pipeline pipeline, Set<String> asViews) {
         ScriptBuilder script = new ScriptBuilder(definitions, pipeline.statements()).inlining(asViews);
         pipeline.statements().forEach(script::add);
-        Function<StatementKind, Set<String>> names = kind -> script.statements().stream()
+        Function<StatementKind, Set<String>> ofKind = kind -> script.statements().stream()
                 .filter(statement ->
                         statement.kind() == kind && !pipeline.statements().contains(statement))
                 .flatMap(statement -> statement.definedName().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
         return new Inputs(
-                names.apply(StatementKind.CREATE_TABLE_AS),
-                names.apply(StatementKind.CREATE_VIEW),
-                names.apply(StatementKind.CREATE_TABLE));
+                ofKind.apply(StatementKind.CREATE_TABLE_AS),
+                ofKind.apply(StatementKind.CREATE_VIEW),
+                ofKind.apply(StatementKind.CREATE_TABLE));
     }
 
     public ProjectFile fileOf(Definition definition) {
@@ -311,7 +320,7 @@ public final class ProjectCatalog {
         }
         try {
             ScriptBuilder script = outline(pipeline);
-            script.statements().forEach(statement -> parts.add(statement.file()));
+            script.statements().forEach(statement -> parts.addAll(List.of(statement.file(), statement.text())));
             // A view that no statement uses is in the script only while the table that it reads is missing.
             script.unresolved().forEach(use -> parts.add(use.name()));
             script.upstream()

@@ -1,13 +1,17 @@
 package io.millrace.planner.catalog;
 
 import io.millrace.data.MillraceException;
+import io.millrace.planner.names.Directive;
+import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One SQL file of a project, cut into statements, or the reason why it cannot be. */
@@ -17,11 +21,25 @@ public final class ProjectFile {
     private final @Nullable Script script;
     private final @Nullable MillraceException error;
 
-    private ProjectFile(String path, SqlFile source, @Nullable Script script, @Nullable MillraceException error) {
+    /** The file before its names were resolved; null if this is that. */
+    private final @Nullable ProjectFile written;
+
+    /** Kept so that statements stay the same objects from one catalog to the next. */
+    private volatile @Nullable Resolved resolved;
+
+    private record Resolved(ProjectNames names, ProjectFile file) {}
+
+    private ProjectFile(
+            String path,
+            SqlFile source,
+            @Nullable Script script,
+            @Nullable MillraceException error,
+            @Nullable ProjectFile written) {
         this.path = path;
         this.source = source;
         this.script = script;
         this.error = error;
+        this.written = written;
     }
 
     /**
@@ -32,14 +50,51 @@ public final class ProjectFile {
         SqlFile source = new SqlFile(path, "");
         try {
             source = reader.get();
-            return new ProjectFile(path, source, Script.read(List.of(source), variables), null);
+            return of(path, Script.read(List.of(source), variables));
         } catch (MillraceException e) {
-            return new ProjectFile(path, source, null, e);
+            return new ProjectFile(path, source, null, e, null);
         }
     }
 
+    /** @throws SqlError for a malformed {@link Directive} */
     static ProjectFile of(String path, Script script) {
-        return new ProjectFile(path, script.files().get(0), script, null);
+        script.statements().forEach(Directive::of);
+        return new ProjectFile(path, script.files().get(0), script, null, null);
+    }
+
+    ProjectFile asWritten() {
+        return written == null ? this : written;
+    }
+
+    /** Its statements that are a {@link Directive}, which the {@link #script} of a catalog's file lacks. */
+    public List<SqlStatement> directives() {
+        return asWritten().statements().stream()
+                .filter(statement -> Directive.of(statement).isPresent())
+                .toList();
+    }
+
+    /** See {@link ProjectNames#resolve}. */
+    ProjectFile resolvedBy(ProjectNames names) {
+        Resolved last = resolved;
+        if (script == null) {
+            return this;
+        } else if (last != null && last.names.equals(names)) {
+            return last.file;
+        }
+        ProjectFile file;
+        try {
+            Script now = names.resolve(script);
+            file = now.equals(script) ? this : new ProjectFile(path, source, now, null, this);
+            file = last != null && last.file.error == null && last.file.texts().equals(file.texts()) ? last.file : file;
+        } catch (SqlError e) {
+            file = new ProjectFile(path, source, null, e, this);
+        }
+        resolved = new Resolved(names, file);
+        return file;
+    }
+
+    private List<String> texts() {
+        return statements().stream().map(SqlStatement::text).toList();
     }
 
     /** The same with these plain views materialized. */
@@ -56,7 +111,13 @@ public final class ProjectFile {
                 .toList();
         return statements.equals(script.statements())
                 ? this
-                : new ProjectFile(path, source, new Script(script.files(), script.variables(), statements), null);
+                : of(
+                        path,
+                        new Script(
+                                script.files(),
+                                script.variables(),
+                                Stream.concat(statements.stream(), directives().stream())
+                                        .toList()));
     }
 
     /** The path within the project, with forward slashes. */

@@ -1,5 +1,6 @@
 package io.millrace.planner.catalog;
 
+import io.millrace.data.MillraceException;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Plans files that a command names, such as {@code millrace run}, as one pipeline. Names that they do not define come from the project
@@ -45,12 +47,12 @@ public final class StandaloneScript {
         }
         Path folder = projectOf(Path.of(script.files().get(0).name()));
         ProjectCatalog catalog = catalog(folder, script);
-        ScriptBuilder outline = outline(script, catalog.definitions());
+        ScriptBuilder outline = outline(resolved(script, catalog), catalog.definitions());
         Path current = Path.of("").toAbsolutePath();
         if (!outline.unresolved().isEmpty() && folder.startsWith(current) && !ProjectFiles.isProject(folder)) {
             // A project that has never run is recognized by being the current folder.
             catalog = catalog(current, script);
-            outline = outline(script, catalog.definitions());
+            outline = outline(resolved(script, catalog), catalog.definitions());
         }
         catalog.requireReadable(outline.unresolved());
         if (alone != null && outline.statements().equals(script.statements())) {
@@ -88,6 +90,11 @@ public final class StandaloneScript {
                 new ArrayList<>(ProjectCatalog.read(folder, variables).files());
         for (SqlFile given : script.files()) {
             Path path = Path.of(given.name()).toAbsolutePath().normalize();
+            // A script that a catalog has resolved lacks its directives.
+            List<SqlStatement> directives = files.stream()
+                    .filter(file -> folder.resolve(file.path()).equals(path))
+                    .flatMap(file -> file.directives().stream())
+                    .toList();
             files.removeIf(file -> folder.resolve(file.path()).equals(path));
             List<SqlStatement> statements = script.statements().stream()
                     .filter(statement -> statement.file().equals(given))
@@ -95,7 +102,11 @@ public final class StandaloneScript {
             String name = String.valueOf(path.getFileName());
             files.add(ProjectFile.of(
                     name.endsWith(ProjectFiles.ENDING) ? name : name + ProjectFiles.ENDING,
-                    new Script(List.of(given), script.variables(), statements)));
+                    new Script(
+                            List.of(given),
+                            script.variables(),
+                            Stream.concat(statements.stream(), directives.stream())
+                                    .toList())));
         }
         return new ProjectCatalog(files, script.variables(), ProjectCatalog.Options.DEFAULT);
     }
@@ -104,5 +115,20 @@ public final class StandaloneScript {
         ScriptBuilder outline = new ScriptBuilder(definitions, script.statements(), script.files());
         script.statements().forEach(outline::add);
         return outline;
+    }
+
+    /** The script's statements as the catalog has them. */
+    private static Script resolved(Script script, ProjectCatalog catalog) {
+        List<SqlStatement> statements = new ArrayList<>();
+        for (ProjectFile file : catalog.files()) {
+            if (script.files().contains(file.source())) {
+                MillraceException error = file.error();
+                if (error != null) {
+                    throw error;
+                }
+                statements.addAll(file.statements());
+            }
+        }
+        return new Script(script.files(), script.variables(), statements);
     }
 }

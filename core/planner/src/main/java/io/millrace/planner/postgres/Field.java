@@ -74,7 +74,7 @@ record Field(String name, Value value) {
         } else if (expr instanceof Expr.Field field) {
             return field.name();
         } else if (expr instanceof Expr.Call call) {
-            return call.name();
+            return call.name().substring(call.name().indexOf('.') + 1);
         } else if (expr instanceof Expr.Cast || expr instanceof Expr.Case) {
             return ownName(expr.children().get(expr.children().size() - 1));
         } else if (expr instanceof Expr.Operator operator) {

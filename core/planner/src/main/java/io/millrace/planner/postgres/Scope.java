@@ -179,7 +179,7 @@ record Scope(
 
     private @Nullable Field find(List<String> qualifier, Expr.Name name) {
         String wanted = name.parts().get(name.parts().size() - 1);
-        Table table = qualifier.size() == 1 ? table(qualifier.get(0)) : null;
+        Table table = qualifier.isEmpty() ? null : table(String.join(".", qualifier));
         if (!qualifier.isEmpty() && table == null) {
             return null;
         }
@@ -197,11 +197,14 @@ record Scope(
         return named != null && named.isValue ? named.columns.get(0) : found.isEmpty() ? null : found.get(0);
     }
 
+    /** A table of a schema also has its name without the schema, unless another one has that too. */
     private @Nullable Table table(String name) {
+        List<Table> inSchemas =
+                tables.stream().filter(table -> table.name.endsWith("." + name)).toList();
         return tables.stream()
                 .filter(table -> table.name.equals(name))
                 .findFirst()
-                .orElse(null);
+                .orElse(inSchemas.size() == 1 ? inSchemas.get(0) : null);
     }
 
     /** The columns of a star, before any grouping of this query. */

@@ -59,6 +59,11 @@ public enum SqlDialect {
                 .toList();
     }
 
+    /** A name as a quoted identifier. */
+    public String quoted(String name) {
+        return this == FLINK ? SqlToken.quoted(name) : '"' + name.replace("\"", "\"\"") + '"';
+    }
+
     /** As it is written in SQL and in settings. */
     @Override
     public String toString() {

@@ -46,6 +46,9 @@ public final class StatementNames {
         }
     }
 
+    /** A name with all its parts, from its first token to its last. */
+    public record Written(Kind kind, List<String> path, SqlToken first, SqlToken last) {}
+
     /** What is known inside one pair of parentheses. */
     private static final class Scope {
         final Set<String> commonTables = new HashSet<>();
@@ -65,7 +68,7 @@ public final class StatementNames {
     private final SqlStatement statement;
     private final List<SqlToken> tokens;
     private final Deque<Scope> scopes = new ArrayDeque<>(List.of(new Scope()));
-    private final List<Mention> uses = new ArrayList<>();
+    private final List<Written> uses = new ArrayList<>();
 
     private StatementNames(SqlStatement statement) {
         this.statement = statement;
@@ -74,17 +77,14 @@ public final class StatementNames {
 
     /** The table, view, function or model that a CREATE, ALTER or DROP statement is about. */
     public static Optional<Mention> subject(SqlStatement statement) {
+        return writtenSubject(statement).flatMap(name -> mention(statement, name.kind(), name.path(), name.last()));
+    }
+
+    /** The same in any schema or catalog. */
+    public static Optional<Written> writtenSubject(SqlStatement statement) {
         List<SqlToken> tokens = statement.tokens();
         boolean isDefinition = Set.of("CREATE", "ALTER", "DROP").contains(upper(tokens.get(0)))
                 && statement.members().isEmpty();
-        if (isDefinition && tokens.size() > 2 && Set.of("TYPE", "DOMAIN").contains(upper(tokens.get(1)))) {
-            return statement
-                    .pathAfter(upper(tokens.get(1)))
-                    .map(path -> new Mention(
-                            new Name(Kind.TYPE, TypeName.qualified(path.names())),
-                            statement,
-                            statement.position(path.last())));
-        }
         for (int i = 1; isDefinition && i < Math.min(tokens.size(), 6); i++) {
             String word = upper(tokens.get(i));
             Kind kind =
@@ -92,10 +92,18 @@ public final class StatementNames {
                         case "TABLE", "VIEW" -> Kind.RELATION;
                         case "FUNCTION" -> Kind.FUNCTION;
                         case "MODEL" -> Kind.MODEL;
+                        case "TYPE", "DOMAIN" -> i == 1 ? Kind.TYPE : null;
                         default -> null;
                     };
             if (kind != null) {
-                return statement.pathAfter(word).flatMap(path -> mention(statement, kind, path.names(), path.last()));
+                return statement
+                        .pathAfter(word)
+                        .map(path -> new Written(
+                                kind,
+                                path.names(),
+                                tokens.get(tokens.indexOf(path.last())
+                                        - 2 * (path.names().size() - 1)),
+                                path.last()));
             }
         }
         return Optional.empty();
@@ -123,9 +131,20 @@ public final class StatementNames {
                     .flatMap(member -> used(member).stream())
                     .toList();
         }
-        List<Mention> uses = new StatementNames(statement).scan();
+        List<Mention> uses = new ArrayList<>();
+        writtenUses(statement).forEach(use -> mention(statement, use.kind(), use.path(), use.last())
+                .ifPresent(uses::add));
         subject(statement).ifPresent(own -> uses.removeIf(use -> use.position().equals(own.position())));
         return uses;
+    }
+
+    /** The names that a statement uses, in any schema or catalog. Its subject may be among them. */
+    public static List<Written> writtenUses(SqlStatement statement) {
+        return statement.members().isEmpty()
+                ? new StatementNames(statement).scan()
+                : statement.members().stream()
+                        .flatMap(member -> writtenUses(member).stream())
+                        .toList();
     }
 
     /** The value of a {@code 'key' = 'value'} option. */
@@ -133,7 +152,7 @@ public final class StatementNames {
         return statement.optionValue(key).map(SqlToken::value);
     }
 
-    private List<Mention> scan() {
+    private List<Written> scan() {
         boolean expectsRelation = false;
         for (int at = 0; at < tokens.size(); at++) {
             SqlToken token = tokens.get(at);
@@ -225,6 +244,9 @@ public final class StatementNames {
             case "JOIN", "TABLE" -> {
                 return true;
             }
+            case "DESCRIBE", "DESC" -> {
+                return at == 0 && endOfPath(1) == tokens.size() - 1;
+            }
             case "INTO", "OVERWRITE" -> {
                 return is(at - 1, "INSERT");
             }
@@ -271,7 +293,7 @@ public final class StatementNames {
         for (int at = first; at <= last; at += 2) {
             path.add(tokens.get(at).value());
         }
-        mention(statement, kind, path, tokens.get(last)).ifPresent(uses::add);
+        uses.add(new Written(kind, path, tokens.get(first), tokens.get(last)));
         return last;
     }
 
@@ -286,6 +308,10 @@ public final class StatementNames {
     }
 
     private static Optional<Mention> mention(SqlStatement statement, Kind kind, List<String> path, SqlToken last) {
+        if (kind == Kind.TYPE) {
+            return Optional.of(
+                    new Mention(new Name(kind, TypeName.qualified(path)), statement, statement.position(last)));
+        }
         List<String> prefix = path.subList(0, path.size() - 1);
         boolean isPublic = statement.dialect() == SqlDialect.POSTGRES && PUBLIC.contains(prefix);
         if (!isPublic && (prefix.size() > 2 || !prefix.equals(DEFAULT_PATH.subList(2 - prefix.size(), 2)))) {

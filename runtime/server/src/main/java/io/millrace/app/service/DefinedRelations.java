@@ -115,6 +115,12 @@ final class DefinedRelations implements ProjectRelations {
     }
 
     @Override
+    public Set<String> schemas() {
+        ProjectPipelineFactory factory = started.get();
+        return factory == null ? Set.of() : factory.plans().catalog().names().schemas();
+    }
+
+    @Override
     public boolean isPostgres() {
         ProjectPipelineFactory factory = started.get();
         return factory != null && SqlDialect.of(factory.project().variables()) == SqlDialect.POSTGRES;

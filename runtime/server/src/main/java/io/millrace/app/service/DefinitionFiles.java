@@ -30,6 +30,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
@@ -55,11 +56,17 @@ final class DefinitionFiles {
         this.files = new FileChanges(factory, applied, statuses);
     }
 
-    ProjectEdits.Defined run(String text, ProjectEdits.DdlClient client) {
+    ProjectEdits.Defined run(String written, ProjectEdits.DdlClient client) {
         FileChanges.await(lock::tryLock, client::checkCanceled);
         try {
-            ClientDdl ddl = parse(text);
             ProjectCatalog catalog = factory.plans().catalog();
+            SchemaDdl schemas = new SchemaDdl(catalog, files, written);
+            Optional<ProjectEdits.Defined> schema = schemas.run();
+            if (schema.isPresent()) {
+                return schema.get();
+            }
+            String text = schemas.qualified(client.searchPath());
+            ClientDdl ddl = parse(text);
             Definition existing = find(catalog, ddl.kind(), ddl.name());
             if (ddl.action() == ClientDdl.Action.CREATE || ddl.action() == ClientDdl.Action.REPLACE) {
                 return create(ddl, text, catalog, existing, client);

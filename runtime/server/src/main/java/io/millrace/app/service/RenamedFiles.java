@@ -53,7 +53,10 @@ final class RenamedFiles {
         for (int i = 1; use.name().kind() == StatementNames.Kind.RELATION && i + 1 < tokens.size(); i++) {
             SqlToken token = tokens.get(i);
             if (token.isIdentifier()
-                    && token.value().equals(use.name().text())
+                    && token.value()
+                            .equals(use.name()
+                                    .text()
+                                    .substring(use.name().text().indexOf('.') + 1))
                     && tokens.get(i + 1).isSymbol(".")
                     && (!tokens.get(i - 1).isSymbol(".")
                             || tokens.get(i - 2).value().equals("public"))) {

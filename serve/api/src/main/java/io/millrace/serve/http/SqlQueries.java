@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.serve.rights.UserRights;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Answers {@code POST /api/sql}. What runs SQL is built on the served tables, so it is handed in. */
 public interface SqlQueries {
@@ -28,8 +29,18 @@ public interface SqlQueries {
      * @param parameters the values of {@code $name} in the statement, as the request has them
      * @param includeAcknowledged whether it has to see every write that was acknowledged before it
      * @param rights which tables it may read
+     * @param searchPath the value of that setting; null for its default
      */
-    record Query(String sql, Map<String, JsonNode> parameters, boolean includeAcknowledged, UserRights rights) {}
+    record Query(
+            String sql,
+            Map<String, JsonNode> parameters,
+            boolean includeAcknowledged,
+            UserRights rights,
+            @Nullable String searchPath) {
+        public Query(String sql, Map<String, JsonNode> parameters, boolean includeAcknowledged, UserRights rights) {
+            this(sql, parameters, includeAcknowledged, rights, null);
+        }
+    }
 
     /** Takes the result of {@link #stream}, possibly on another thread than the caller's. An exception ends the query. */
     interface Receiver {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.javalin.http.Context;
 import io.millrace.base.Json;
+import io.millrace.base.SearchPath;
 import io.millrace.serve.log.ExactJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -45,6 +46,9 @@ final class SqlRoutes {
         if (!body.path("sql").isTextual()) {
             throw malformed("The body has no string field 'sql'.");
         }
+        if (body.hasNonNull(SearchPath.SETTING) && !body.get(SearchPath.SETTING).isTextual()) {
+            throw malformed("'search_path' is a string, such as \"sales, public\".");
+        }
         boolean isDownload = limit.asText().equals(CsvDownloads.ALL);
         if (body.hasNonNull("limit")
                 && !isDownload
@@ -52,7 +56,11 @@ final class SqlRoutes {
             throw malformed("'limit' is a whole number from 1 to " + MAX_ROWS + ", or \"all\" for CSV.");
         }
         SqlQueries.Query query = new SqlQueries.Query(
-                body.path("sql").asText(), parameters(body), TableRoutes.waits(context), rights.of(context));
+                body.path("sql").asText(),
+                parameters(body),
+                TableRoutes.waits(context),
+                rights.of(context),
+                body.path(SearchPath.SETTING).textValue());
         boolean isCsv = CsvResponses.isWanted(context, context.queryParam(CsvResponses.FORMAT));
         SqlQueries known = queries.get();
         if (known == null) {

@@ -1,10 +1,12 @@
 package io.millrace.sql.duck;
 
+import io.millrace.base.SearchPath;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.GeneratedKey;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.ProjectRelations.Kind;
 import io.millrace.sql.table.ProjectRelations.Relation;
 import io.millrace.sql.table.Scannable;
@@ -36,6 +38,7 @@ final class Catalog {
     private static final int IDS_PER_TABLE = 3;
 
     private static final int FIRST_ID = 16_384;
+    private static final int PUBLIC_ID = 2_200;
 
     private final Connection connection;
     private final CatalogRelations relations;
@@ -43,6 +46,7 @@ final class Catalog {
     private List<TableDescriptor> shown = List.of();
     private List<TableDescriptor> shownTables = List.of();
     private List<Relation> shownOfProject = List.of();
+    private Set<String> shownSchemas = Set.of();
 
     Catalog(Connection connection) throws SQLException {
         this.connection = connection;
@@ -77,26 +81,36 @@ final class Catalog {
 
     /** Takes up tables, views and sources that have come, gone or changed. */
     @SuppressWarnings("try") // making a view binds its scan
-    synchronized void update(ServedTables tables, List<Relation> ofProject) throws SQLException {
+    synchronized void update(ServedTables tables, ProjectRelations project) throws SQLException {
+        List<Relation> ofProject = project.list();
+        Set<String> schemas = project.schemas();
         List<TableDescriptor> served =
                 tables.all().stream().map(ServedTable::descriptor).toList();
-        if (served.equals(shownTables) && ofProject.equals(shownOfProject)) {
+        if (served.equals(shownTables) && ofProject.equals(shownOfProject) && schemas.equals(shownSchemas)) {
             return;
         }
         List<Relation> all = merged(served, ofProject);
         List<TableDescriptor> now = all.stream()
                 .flatMap(each -> Stream.ofNullable(each.descriptor()))
                 .toList();
-        StringBuilder sql = new StringBuilder("DELETE FROM served_tables; DELETE FROM served_columns;");
+        StringBuilder sql =
+                new StringBuilder("DELETE FROM served_tables; DELETE FROM served_columns; DELETE FROM served_schemas;");
+        insert(
+                sql,
+                "served_schemas",
+                schemas.stream().map(schema -> row(schemaId(schema), schema)).toList());
         replaceViews(now, sql);
-        insert(sql, "served_tables", all.stream().map(this::tableRow).toList());
+        insert(
+                sql,
+                "served_tables",
+                all.stream().map(relation -> tableRow(relation, schemas)).toList());
         insert(
                 sql,
                 "served_columns",
                 now.stream().flatMap(table -> columnRows(table).stream()).toList());
         sql.append("""
-                DELETE FROM known_relations WHERE relation_schema = 'public';
-                INSERT INTO known_relations SELECT oid, relname, 'public' FROM pg_class_rows;""");
+                DELETE FROM known_relations WHERE relation_schema <> 'pg_catalog';
+                INSERT INTO known_relations SELECT oid, relname, served_schema FROM pg_class_rows;""");
         Map<String, Scannable> bySignature = new HashMap<>();
         now.forEach(table -> bySignature.put(TableScan.signature(table), Scannable.of(table, List.of())));
         execute("BEGIN");
@@ -109,6 +123,7 @@ final class Catalog {
         execute("COMMIT");
         shown = now;
         shownTables = served;
+        shownSchemas = schemas;
         shownOfProject = ofProject;
     }
 
@@ -161,7 +176,12 @@ final class Catalog {
         return ids.computeIfAbsent(name, added -> next);
     }
 
-    private String tableRow(Relation relation) {
+    private int schemaId(String schema) {
+        return schema.equals(SearchPath.PUBLIC) ? PUBLIC_ID : id(schema + ".");
+    }
+
+    private String tableRow(Relation relation, Set<String> schemas) {
+        String schema = SearchPath.schemaOf(relation.name(), schemas);
         TableDescriptor table = relation.descriptor();
         List<String> names = table == null
                 ? List.of()
@@ -170,6 +190,9 @@ final class Catalog {
         return row(
                 id(relation.name()),
                 relation.name(),
+                schemaId(schema),
+                schema,
+                SearchPath.localName(relation.name(), schemas),
                 relation.kind().letter(),
                 names.size(),
                 key.stream().map(column -> names.indexOf(column) + 1).toList());

@@ -116,7 +116,7 @@ public final class DuckDatabase implements AutoCloseable {
             if (opened == null) {
                 opened = open();
             }
-            opened.catalog().update(tables, relations.list());
+            opened.catalog().update(tables, relations);
             opened.catalog().provide(query);
             return idle.isEmpty() ? new DuckConnection(opened.database()) : idle.pop();
         } catch (SQLException e) {
@@ -136,7 +136,7 @@ public final class DuckDatabase implements AutoCloseable {
     /** Takes up views and sources that have been described since a query borrowed its connection. */
     synchronized void updateCatalog() throws SQLException {
         if (opened != null && !isClosed()) {
-            opened.catalog().update(tables, relations.list());
+            opened.catalog().update(tables, relations);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.sql.duck;
 
+import io.millrace.base.SearchPath;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.table.ProjectRelations;
@@ -27,8 +28,8 @@ final class SessionValues {
     static final Set<String> USERS = Set.of("current_user", "session_user", "current_role");
     static final Set<String> FUNCTIONS = Set.of("millrace_epoch", "current_setting", "pg_backend_pid");
 
-    private static final Pattern READING_VARIABLE =
-            Pattern.compile("(?i)pg_settings|pg_stat_|_privilege|views|viewdef|relkind");
+    private static final Pattern READING_VARIABLE = Pattern.compile(
+            "(?i)pg_settings|pg_stat_|_privilege|views|viewdef|relkind|regclass|current_schema|_is_visible");
 
     /**
      * A comparison of {@code relkind} with the letter of materialized views. Other queries get them as tables, since many programs list nothing
@@ -83,6 +84,9 @@ final class SessionValues {
                         tables,
                         "queries",
                         queries,
+                        "searchPath",
+                        SearchPath.parse(context.settings().getOrDefault(SearchPath.SETTING, ""))
+                                .existing(project.schemas()),
                         "asksForViews",
                         ASKING_FOR_VIEWS.matcher(sql).find()))
                 .toString();
@@ -104,6 +108,9 @@ final class SessionValues {
         // Tables of events often have a column "user", and that is what people mean then.
         if (word.isOneOf(USERS) || (word.is("user") && named.isEmpty())) {
             return text(context.settings().get("session_authorization"));
+        }
+        if (word.is("current_schema")) {
+            return "(current_schemas(false)[1])";
         }
         return word.is("current_catalog") ? text("millrace") : null;
     }

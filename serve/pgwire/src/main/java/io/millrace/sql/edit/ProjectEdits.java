@@ -1,5 +1,6 @@
 package io.millrace.sql.edit;
 
+import io.millrace.base.SearchPath;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.table.ProjectRelations;
@@ -40,6 +41,10 @@ public interface ProjectEdits {
     interface DdlClient {
         /** Called while the statement waits; throws if the client no longer does. */
         void checkCanceled();
+
+        default SearchPath searchPath() {
+            return SearchPath.DEFAULT;
+        }
 
         /** Called before a table gets a new name, and with it another topic. */
         void copyRights(String fromTopic, String toTopic);

@@ -1,6 +1,8 @@
 package io.millrace.sql.session;
 
+import io.millrace.base.SearchPath;
 import io.millrace.sql.table.Rows;
+import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
@@ -8,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -135,11 +138,23 @@ final class Commands {
         tokens.takeAny("=", "to");
         String value = tokens.takeAny("default", "local")
                 ? null
-                : tokens.next().text()
-                        + tokens.until(Set.of()).stream()
-                                .map(token -> token.is(",") ? ", " : token.text())
-                                .collect(Collectors.joining());
+                : name.equals(SearchPath.SETTING)
+                        ? schemaList()
+                        : tokens.next().text()
+                                + tokens.until(Set.of()).stream()
+                                        .map(token -> token.is(",") ? ", " : token.text())
+                                        .collect(Collectors.joining());
         return () -> transaction.set(name, value, isLocal);
+    }
+
+    /** Drivers also send a whole list as one string. */
+    private String schemaList() {
+        StringJoiner list = new StringJoiner(", ");
+        do {
+            Token schema = tokens.next();
+            list.add(schema.text().matches("[a-z_0-9]*|.*[,\"].*") ? schema.text() : Token.name(schema.text()));
+        } while (tokens.take(","));
+        return list.toString();
     }
 
     private String setting() {

@@ -96,7 +96,7 @@ public final class NamedStatements {
             return Prepared.giving(() -> get(name).statement.columns(), () -> execute(get(name).statement, list));
         }
         tokens.expect("as");
-        Prepared query = session.query(tokens.until(Set.of()), types(list));
+        Prepared query = session.keptQuery(tokens.until(Set.of()), types(list));
         return Prepared.doing("PREPARE", () -> put(name, query));
     }
 

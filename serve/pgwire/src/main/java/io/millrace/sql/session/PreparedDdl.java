@@ -1,5 +1,6 @@
 package io.millrace.sql.session;
 
+import io.millrace.base.SearchPath;
 import io.millrace.serve.log.LogUnavailableException;
 import io.millrace.serve.rights.BrokerAcls;
 import io.millrace.sql.edit.Editor;
@@ -49,7 +50,7 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
         if (!tokens.take("create", "or", "replace") && !tokens.takeAny("create", "drop", "alter")) {
             return null;
         }
-        return Stream.of("table", "view", "materialized view", "function")
+        return Stream.of("table", "view", "materialized view", "function", "schema")
                 .filter(kind -> tokens.take(kind.split(" ")))
                 .findFirst()
                 .orElse(null);
@@ -110,5 +111,10 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
         } catch (LogUnavailableException e) {
             throw new SqlFailure(SqlState.SQL_UNAVAILABLE, String.valueOf(e.getMessage()), "Run the statement again.");
         }
+    }
+
+    @Override
+    public SearchPath searchPath() {
+        return isUndoing ? SearchPath.DEFAULT : session.names().path();
     }
 }

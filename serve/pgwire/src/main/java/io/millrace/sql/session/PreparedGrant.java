@@ -2,6 +2,7 @@ package io.millrace.sql.session;
 
 import io.millrace.access.Access;
 import io.millrace.access.Role;
+import io.millrace.base.SearchPath;
 import io.millrace.serve.log.LogUnavailableException;
 import io.millrace.serve.rights.BrokerAcls;
 import io.millrace.serve.table.TableDescriptor;
@@ -14,6 +15,7 @@ import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GRANT SELECT ON table TO users} and {@code REVOKE SELECT ON table FROM users}. They change the ACLs of the table's topic. */
@@ -21,6 +23,10 @@ final class PreparedGrant implements Prepared {
     private final Session session;
     private final Editor editor;
     private final boolean isGrant;
+
+    /** Whether {@link #table} names a schema, and stands for all its tables. */
+    private final boolean isSchema;
+
     private final Token table;
     private final List<String> readers = new ArrayList<>();
 
@@ -34,6 +40,7 @@ final class PreparedGrant implements Prepared {
                     "only SELECT on a table can be granted and revoked",
                     "Write GRANT SELECT ON table TO user. 'millrace secure' sets roles.");
         }
+        this.isSchema = tokens.take("all", "tables", "in", "schema");
         tokens.take("table");
         tokens.take("public", ".");
         this.table = tokens.peek();
@@ -58,7 +65,7 @@ final class PreparedGrant implements Prepared {
                     tag + " needs users, and a broker in this process that asks them to log in",
                     "Run 'millrace secure', and start with --host or --secure. On another broker, put ACLs on the table's topic.");
         }
-        TableDescriptor described = table();
+        List<TableDescriptor> tables = isSchema ? tablesOfSchema() : List.of(table());
         for (String reader : readers) {
             // A user who was removed can still be revoked.
             if (isGrant
@@ -70,6 +77,11 @@ final class PreparedGrant implements Prepared {
                         "'millrace secure' lists and adds users. A name with capital letters or dots needs double quotes.");
             }
         }
+        tables.forEach(described -> change(acls, access, described, tag));
+        return Rows.done(tag);
+    }
+
+    private void change(BrokerAcls acls, Access access, TableDescriptor described, String tag) {
         try {
             if (isGrant) {
                 acls.grant(described.topic(), readers);
@@ -81,7 +93,18 @@ final class PreparedGrant implements Prepared {
             throw new SqlFailure(SqlState.SQL_UNAVAILABLE, String.valueOf(e.getMessage()), "Run the statement again.");
         }
         editor.audit(tag, described.name(), String.join(", ", readers));
-        return Rows.done(tag);
+    }
+
+    private List<TableDescriptor> tablesOfSchema() {
+        Set<String> schemas = session.names().schemas();
+        if (!schemas.contains(table.text()) && !table.text().equals(SearchPath.PUBLIC)) {
+            throw new SqlFailure(
+                    SqlState.UNKNOWN_SCHEMA, "schema \"" + table.text() + "\" does not exist", null, table.offset());
+        }
+        return session.tables()
+                .descriptors()
+                .filter(each -> SearchPath.schemaOf(each.name(), schemas).equals(table.text()))
+                .toList();
     }
 
     private TableDescriptor table() {

@@ -72,6 +72,7 @@ public final class Session implements AutoCloseable {
     private final Cancellation cancellation;
     private final Cursors cursors = new Cursors(this);
     private final NamedStatements statements = new NamedStatements(this);
+    private final SchemaNames names = new SchemaNames(this);
     private final Transaction transaction;
     private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -201,14 +202,26 @@ public final class Session implements AutoCloseable {
                     case "fetch", "move" -> cursors.fetch(tokens);
                     case "close" -> cursors.close(tokens);
                     case "prepare", "execute", "deallocate" -> statements.read(tokens);
-                    case "copy" -> CopySyntax.read(tokens, this, writes);
-                    default -> query(tokens.until(Set.of()), declared);
+                    case "copy" -> copy(new Tokens(names.inStatement(tokens.until(Set.of()))));
+                    default -> keptQuery(tokens.until(Set.of()), declared);
                 };
         tokens.expectEnd();
         return prepared;
     }
 
-    Prepared query(List<Token> statement, List<@Nullable SqlType> declared) {
+    private Prepared copy(Tokens tokens) {
+        Prepared copy = CopySyntax.read(tokens, this, writes);
+        tokens.expectEnd();
+        return copy;
+    }
+
+    /** A query that may run again under another search path. */
+    Prepared keptQuery(List<Token> statement, List<@Nullable SqlType> declared) {
+        return ddlText.isEmpty() ? names.following(() -> query(statement, declared)) : query(statement, declared);
+    }
+
+    Prepared query(List<Token> written, List<@Nullable SqlType> declared) {
+        List<Token> statement = names.inStatement(written);
         Tokens tokens = new Tokens(statement);
         String verb = tokens.peek().text().toUpperCase(Locale.ROOT);
         Editor editor = writes == null ? null : writes.editor();
@@ -359,6 +372,10 @@ public final class Session implements AutoCloseable {
 
     public Cursors cursors() {
         return cursors;
+    }
+
+    SchemaNames names() {
+        return names;
     }
 
     SqlTables tables() {

@@ -1,5 +1,6 @@
 package io.millrace.sql.session;
 
+import io.millrace.base.SearchPath;
 import io.millrace.data.NearestName;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -55,8 +56,8 @@ public final class Settings {
                         : onOrOff(value));
         know(READ_ONLY, "on", Settings::onOrOff);
         know(DEFAULT_READ_ONLY, "on", Settings::onOrOff);
+        know(SearchPath.SETTING, "\"$user\", public", value -> value);
         // Drivers set these. Every value that is accepted means the same here.
-        know("search_path", "\"$user\", public", matching(".*public.*|(\"?(pg_catalog|pg_temp|\\$user)\"?|[, \"])*+"));
         know("role", "none", matching("none"));
         know("row_security", "on", Settings::onOrOff);
         know("check_function_bodies", "on", Settings::onOrOff);

@@ -5,6 +5,7 @@ import io.millrace.serve.table.TableDescriptor;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,11 @@ public interface ProjectRelations {
     record CallType(String function, int start, int end, String type) {}
 
     List<Relation> list();
+
+    /** Those besides {@code public}. */
+    default Set<String> schemas() {
+        return Set.of();
+    }
 
     /** Whether the project is written in PostgreSQL's dialect, so that {@link #typesOf} applies. */
     default boolean isPostgres() {

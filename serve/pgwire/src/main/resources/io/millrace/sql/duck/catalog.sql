@@ -14,8 +14,10 @@ CREATE TYPE one_byte AS ENUM (SELECT CASE WHEN code < 32 THEN '' ELSE chr(code::
 CREATE TABLE known_types (type_id INT, array_id INT, short_name TEXT, sql_name TEXT, type_bytes SMALLINT);
 CREATE TABLE known_relations (relation_id INT, relation_name TEXT, relation_schema TEXT);
 CREATE TABLE reserved_words (keyword_name TEXT);
+CREATE TABLE served_schemas (served_schema_id INT, served_schema TEXT);
 -- With the views and sources of a project. The kind is a relkind.
-CREATE TABLE served_tables (table_id INT, served_name TEXT, served_kind TEXT, column_count SMALLINT, key_numbers SMALLINT[]);
+CREATE TABLE served_tables (table_id INT, project_name TEXT, served_schema_id INT, served_schema TEXT, served_name TEXT, served_kind TEXT,
+  column_count SMALLINT, key_numbers SMALLINT[]);
 CREATE TABLE served_columns (table_id INT, column_number SMALLINT, column_name TEXT, type_id INT, modifier INT, column_bytes SMALLINT,
   is_required BOOL, key_position SMALLINT);
 
@@ -29,7 +31,8 @@ SELECT key AS name, value ->> '$' AS setting, setting AS reset_val, 'user' AS co
 FROM json_each(getvariable('session')::JSON, '$.settings');
 
 CREATE VIEW pg_namespace_rows AS
-SELECT *, 10 AS nspowner FROM (VALUES (11, 'pg_catalog'), (2200, 'public'), (13000, 'information_schema')) AS n(oid, nspname);
+SELECT *, 10 AS nspowner
+FROM (VALUES (11, 'pg_catalog'), (2200, 'public'), (13000, 'information_schema') UNION ALL FROM served_schemas) AS n(oid, nspname);
 
 CREATE VIEW pg_database_rows AS
 SELECT 1 AS oid, 'millrace' AS datname, 10 AS datdba, 6 AS encoding, 'c' AS datlocprovider, 'C' AS datcollate, 'C' AS datctype,
@@ -63,14 +66,15 @@ FROM (
 
 -- A materialized view is a table, unless the query asks for materialized views: see SessionValues.
 CREATE VIEW pg_class_rows AS
-SELECT *, 2200 AS relnamespace, 10 AS relowner, -1 AS reltuples, 'p' AS relpersistence, true AS relispopulated,
+SELECT *, served_schema_id AS relnamespace, 10 AS relowner, -1 AS reltuples, 'p' AS relpersistence, true AS relispopulated,
   if(relkind IN ('r', 'm'), 'd', 'n') AS relreplident
 FROM (
   SELECT table_id AS oid, served_name AS relname, if(served_kind IN ('r', 'm'), 2, 0) AS relam,
     if(served_kind = 'm' AND (getvariable('session')::JSON ->> 'asksForViews') IS DISTINCT FROM 'true', 'r', served_kind) AS relkind,
-    column_count AS relnatts, key_numbers <> [] AS relhasindex
+    column_count AS relnatts, key_numbers <> [] AS relhasindex, served_schema_id, served_schema
   FROM served_tables
-  UNION ALL SELECT table_id + 1, served_name || '_pkey', 405, 'i', len(key_numbers), false FROM served_tables WHERE key_numbers <> []);
+  UNION ALL SELECT table_id + 1, served_name || '_pkey', 405, 'i', len(key_numbers), false, served_schema_id, served_schema
+  FROM served_tables WHERE key_numbers <> []);
 
 CREATE VIEW pg_attribute_rows AS
 SELECT attrelid, attnum, column_name AS attname, type_id AS atttypid, modifier AS atttypmod, column_bytes AS attlen,
@@ -87,26 +91,26 @@ SELECT table_id + 1 AS indexrelid, table_id AS indrelid, len(key_numbers) AS ind
 FROM served_tables WHERE key_numbers <> [];
 
 CREATE VIEW pg_constraint_rows AS
-SELECT table_id + 2 AS oid, served_name || '_pkey' AS conname, 2200 AS connamespace, 'p' AS contype, table_id AS conrelid,
+SELECT table_id + 2 AS oid, served_name || '_pkey' AS conname, served_schema_id AS connamespace, 'p' AS contype, table_id AS conrelid,
   table_id + 1 AS conindid, key_numbers AS conkey, true AS convalidated, ' ' AS confupdtype, ' ' AS confdeltype, ' ' AS confmatchtype,
   true AS conislocal, true AS connoinherit
 FROM served_tables WHERE key_numbers <> [];
 
 CREATE VIEW pg_tables_rows AS
-SELECT 'public' AS schemaname, served_name AS tablename, 'millrace' AS tableowner, key_numbers <> [] AS hasindexes FROM served_tables
+SELECT served_schema AS schemaname, served_name AS tablename, 'millrace' AS tableowner, key_numbers <> [] AS hasindexes FROM served_tables
 WHERE served_kind IN ('r', 'm');
 
 CREATE VIEW session_views AS
-SELECT table_id, served_name, served_kind, key_numbers, value ->> '$' AS view_query
-FROM served_tables LEFT JOIN json_each(getvariable('session')::JSON, '$.queries') ON key = served_name WHERE served_kind IN ('m', 'v');
+SELECT table_id, served_schema, served_name, served_kind, key_numbers, value ->> '$' AS view_query
+FROM served_tables LEFT JOIN json_each(getvariable('session')::JSON, '$.queries') ON key = project_name WHERE served_kind IN ('m', 'v');
 
 CREATE VIEW pg_matviews_rows AS
-SELECT 'public' AS schemaname, served_name AS matviewname, 'millrace' AS matviewowner, key_numbers <> [] AS hasindexes, true AS ispopulated,
+SELECT served_schema AS schemaname, served_name AS matviewname, 'millrace' AS matviewowner, key_numbers <> [] AS hasindexes, true AS ispopulated,
   view_query AS definition
 FROM session_views WHERE served_kind = 'm';
 
 CREATE VIEW pg_views_rows AS
-SELECT 'public' AS schemaname, served_name AS viewname, 'millrace' AS viewowner, view_query AS definition FROM session_views
+SELECT served_schema AS schemaname, served_name AS viewname, 'millrace' AS viewowner, view_query AS definition FROM session_views
 WHERE served_kind = 'v';
 
 -- Sources are foreign tables, for which psql expects a server.
@@ -114,6 +118,6 @@ CREATE VIEW pg_foreign_server_rows AS SELECT 13001 AS oid, 'connectors' AS srvna
 CREATE VIEW pg_foreign_table_rows AS SELECT table_id AS ftrelid, 13001 AS ftserver FROM served_tables WHERE served_kind = 'f';
 
 CREATE VIEW pg_stat_user_tables_rows AS
-SELECT table_id AS relid, 'public' AS schemaname, served_name AS relname, session_rows AS n_live_tup
-FROM served_tables LEFT JOIN session_tables ON session_table = served_name WHERE served_kind IN ('r', 'm');
+SELECT table_id AS relid, served_schema AS schemaname, served_name AS relname, session_rows AS n_live_tup
+FROM served_tables LEFT JOIN session_tables ON session_table = project_name WHERE served_kind IN ('r', 'm');
 CREATE VIEW pg_stat_all_tables_rows AS FROM pg_stat_user_tables_rows;

@@ -2,7 +2,17 @@
 -- tables whose columns have names that no client uses.
 CREATE MACRO version() AS 'PostgreSQL 14.0 (Millrace)';
 CREATE MACRO current_database() AS 'millrace';
-CREATE MACRO current_schemas(implicit) AS CASE WHEN implicit THEN ['pg_catalog', 'public'] ELSE ['public'] END;
+CREATE MACRO current_schemas(implicit) AS
+  if(implicit, ['pg_catalog'], []) || coalesce((getvariable('session')::JSON -> 'searchPath')::TEXT[], ['public']);
+
+-- A relation is visible if the search path finds it by its name alone.
+CREATE VIEW placed_relations AS
+SELECT *, list_position(current_schemas(true), relation_schema) AS relation_place,
+  coalesce(relation_place = min(relation_place) OVER (PARTITION BY relation_name), false) AS relation_is_visible
+FROM known_relations;
+CREATE MACRO pg_table_is_visible(id) AS
+  list_contains((SELECT list(relation_id::BIGINT) FROM millrace_catalog.placed_relations WHERE relation_is_visible), id::BIGINT);
+
 CREATE MACRO pg_get_userbyid(id) AS 'millrace';
 CREATE MACRO pg_encoding_to_char(id) AS 'UTF8';
 CREATE MACRO pg_client_encoding() AS 'UTF8';
@@ -27,8 +37,9 @@ CREATE MACRO format_type(id, digits) AS (
 -- A value of regclass and its like is both a name and a number in PostgreSQL. Here a cast turns one into the other, unless a second cast
 -- says which is wanted.
 CREATE MACRO to_regclass(given) AS (
-  SELECT min(relation_id)::UINTEGER FROM millrace_catalog.known_relations
-  WHERE lower(array_to_string(parse_ident(given)[-2:], '.')) IN (lower(relation_name), relation_schema || '.' || lower(relation_name)));
+  SELECT min(relation_id)::UINTEGER FROM millrace_catalog.placed_relations
+  WHERE lower(array_to_string(parse_ident(given)[-2:], '.'))
+    IN (if(relation_is_visible, lower(relation_name), NULL), lower(relation_schema || '.' || relation_name)));
 CREATE MACRO to_regtype(given) AS (
   SELECT min(if(given LIKE '%[]' OR given = '_' || short_name, array_id, type_id))::UINTEGER FROM millrace_catalog.known_types
   WHERE regexp_replace(lower(given), '^pg_catalog\.|^_|\(.*\)|\[]$', '', 'g') 
@@ -41,7 +52,8 @@ CREATE MACRO regtype_id(given) AS coalesce(TRY_CAST(given AS UINTEGER), to_regty
 CREATE MACRO regnamespace_id(given) AS coalesce(TRY_CAST(given AS UINTEGER), to_regnamespace(given::TEXT),
   CASE WHEN given IS NOT NULL THEN error('millrace UNKNOWN_SETTING: schema "' || given || '" does not exist') END);
 CREATE MACRO regclass_name(given) AS
-  (SELECT map(list(relation_id::UINTEGER), list(quote_ident(relation_name))) FROM millrace_catalog.known_relations)[regclass_id(given)];
+  (SELECT map(list(relation_id::UINTEGER), list(if(relation_is_visible, '', quote_ident(relation_schema) || '.') || quote_ident(relation_name)))
+    FROM millrace_catalog.placed_relations)[regclass_id(given)];
 CREATE MACRO regtype_name(given) AS
   (SELECT map(list(type_id::UINTEGER) || list(array_id::UINTEGER) || [0::UINTEGER], list(sql_name) || list(sql_name || '[]') || ['-'])
     FROM millrace_catalog.known_types)[regtype_id(given)];
@@ -55,17 +67,17 @@ CREATE MACRO as_regtype(given TEXT) AS regtype_id(given), (id BIGINT) AS regtype
 CREATE MACRO as_regnamespace(given TEXT) AS regnamespace_id(given), (id BIGINT) AS regnamespace_name(id);
 
 CREATE VIEW served_keys AS
-SELECT table_id, served_name, list(quote_ident(column_name) ORDER BY key_position) AS key_names
+SELECT table_id, served_schema, served_name, list(quote_ident(column_name) ORDER BY key_position) AS key_names
 FROM served_tables JOIN served_columns USING (table_id) WHERE key_position > 0 GROUP BY ALL;
 CREATE MACRO pg_get_constraintdef(id, pretty := false) AS
   (SELECT 'PRIMARY KEY (' || array_to_string(key_names, ', ') || ')' FROM millrace_catalog.served_keys WHERE table_id + 2 = id);
 CREATE MACRO pg_get_indexdef(id, place := 0, pretty := false) AS (
-  SELECT CASE WHEN place > 0 THEN key_names[place] ELSE format('CREATE UNIQUE INDEX {} ON public.{} USING hash ({})',
-    quote_ident(served_name || '_pkey'), quote_ident(served_name), array_to_string(key_names, ', ')) END
+  SELECT CASE WHEN place > 0 THEN key_names[place] ELSE format('CREATE UNIQUE INDEX {} ON {}.{} USING hash ({})',
+    quote_ident(served_name || '_pkey'), quote_ident(served_schema), quote_ident(served_name), array_to_string(key_names, ', ')) END
   FROM millrace_catalog.served_keys WHERE table_id + 1 = id);
 CREATE VIEW pg_indexes_rows AS
-SELECT 'public' AS schemaname, tablename, tablename || '_pkey' AS indexname, pg_get_indexdef(index_id) AS indexdef
-FROM (SELECT served_name AS tablename, table_id + 1 AS index_id FROM served_keys);
+SELECT served_schema AS schemaname, tablename, tablename || '_pkey' AS indexname, pg_get_indexdef(index_id) AS indexdef
+FROM (SELECT served_schema, served_name AS tablename, table_id + 1 AS index_id FROM served_keys);
 
 CREATE MACRO pg_get_viewdef(id, pretty := false) AS
   (SELECT map(list(table_id::UINTEGER), list(view_query)) FROM millrace_catalog.session_views)[regclass_id(id)];
@@ -81,8 +93,9 @@ CREATE MACRO has_rights(who, held, wanted) AS
     THEN error('millrace NOT_SUPPORTED: only the privileges of the current user can be checked')
     ELSE list_has_any(held, string_split_regex(lower(trim(wanted)), '\s*,\s*')) END;
 CREATE MACRO rights_on(relation) AS (
-  SELECT map(list(relation_id::UINTEGER), list(if(relation_schema = 'public', coalesce(session_rights, []), ['select'])))
-  FROM millrace_catalog.known_relations LEFT JOIN millrace_catalog.session_tables ON session_table = relation_name)[regclass_id(relation)];
+  SELECT map(list(relation_id::UINTEGER), list(if(relation_schema <> 'pg_catalog', coalesce(session_rights, []), ['select'])))
+  FROM millrace_catalog.known_relations LEFT JOIN millrace_catalog.served_tables ON table_id = relation_id
+    LEFT JOIN millrace_catalog.session_tables ON session_table = project_name)[regclass_id(relation)];
 CREATE MACRO has_table_privilege
   (relation, wanted) AS has_rights(NULL, rights_on(relation), wanted),
   (who, relation, wanted) AS has_rights(who, rights_on(relation), wanted);

@@ -3,17 +3,17 @@ CREATE VIEW schemata_rows AS
 SELECT 'millrace' AS catalog_name, nspname AS schema_name, 'millrace' AS schema_owner FROM pg_namespace_rows;
 
 CREATE VIEW tables_rows AS
-SELECT 'millrace' AS table_catalog, 'public' AS table_schema, served_name AS table_name,
+SELECT 'millrace' AS table_catalog, served_schema AS table_schema, served_name AS table_name,
   CASE served_kind WHEN 'v' THEN 'VIEW' WHEN 'f' THEN 'FOREIGN' ELSE 'BASE TABLE' END AS table_type, 'NO' AS is_insertable_into, 'NO' AS is_typed
 FROM served_tables;
 
 CREATE VIEW views_rows AS
-SELECT 'millrace' AS table_catalog, 'public' AS table_schema, viewname AS table_name, definition AS view_definition, 'NONE' AS check_option,
+SELECT 'millrace' AS table_catalog, schemaname AS table_schema, viewname AS table_name, definition AS view_definition, 'NONE' AS check_option,
   'NO' AS is_updatable, 'NO' AS is_insertable_into
 FROM pg_views_rows;
 
 CREATE VIEW columns_rows AS
-SELECT 'millrace' AS table_catalog, 'public' AS table_schema, served_name AS table_name, column_name, column_number AS ordinal_position,
+SELECT 'millrace' AS table_catalog, served_schema AS table_schema, served_name AS table_name, column_name, column_number AS ordinal_position,
   if(is_required, 'NO', 'YES') AS is_nullable, coalesce(sql_name, 'ARRAY') AS data_type,
   CASE WHEN typname ~ '^int' THEN 8 * typlen WHEN typname = 'float4' THEN 24 WHEN typname = 'float8' THEN 53
     WHEN typname = 'numeric' THEN (modifier - 4) >> 16 END AS numeric_precision,
@@ -26,8 +26,8 @@ FROM served_tables JOIN served_columns USING (table_id) JOIN pg_type_rows ON oid
 ORDER BY table_name, ordinal_position;
 
 CREATE VIEW key_column_usage_rows AS
-SELECT 'millrace' AS constraint_catalog, 'public' AS constraint_schema, served_name || '_pkey' AS constraint_name,
-  'millrace' AS table_catalog, 'public' AS table_schema, served_name AS table_name, column_name, key_position AS ordinal_position
+SELECT 'millrace' AS constraint_catalog, served_schema AS constraint_schema, served_name || '_pkey' AS constraint_name,
+  'millrace' AS table_catalog, served_schema AS table_schema, served_name AS table_name, column_name, key_position AS ordinal_position
 FROM served_tables JOIN served_columns USING (table_id) WHERE key_position > 0;
 CREATE VIEW constraint_column_usage_rows AS FROM key_column_usage_rows;
 

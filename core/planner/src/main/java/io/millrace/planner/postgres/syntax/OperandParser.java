@@ -205,11 +205,8 @@ final class OperandParser {
 
     /** A call, from its parenthesis on. */
     Expr.Call call(Span start, List<String> path) {
-        if (path.size() > 2
-                || (path.size() == 2 && !Set.of("public", "pg_catalog").contains(path.get(0)))) {
-            throw in.since(start).unsupported("A function in another schema than public", null);
-        }
-        String name = path.get(path.size() - 1);
+        boolean isPlain = path.size() == 2 && Set.of("public", "pg_catalog").contains(path.get(0));
+        String name = isPlain ? path.get(1) : String.join(".", path);
         in.expect("(");
         Expr.Call special =
                 switch (name) {

@@ -1,5 +1,6 @@
 package io.millrace.app.sqltest.syntax;
 
+import io.millrace.base.SearchPath;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
@@ -76,7 +77,8 @@ final class Tokens {
             throw expected(what, null);
         }
         Place place = next();
-        return new Name(place.token().value(), place);
+        String first = place.token().value();
+        return new Name(accept(".") ? SearchPath.qualified(first, name(what).text()) : first, place);
     }
 
     /** One or more items with a separator between them. */

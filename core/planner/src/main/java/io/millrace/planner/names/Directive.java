@@ -1,0 +1,43 @@
+package io.millrace.planner.names;
+
+import io.millrace.base.SearchPath;
+import io.millrace.planner.text.SqlStatement;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A statement that says what the names in other statements mean. It is the same in both dialects, and is part of no pipeline. */
+public sealed interface Directive {
+    /** {@code CREATE SCHEMA}. */
+    record CreateSchema(String name, boolean isConditional) implements Directive {}
+
+    /** {@code DROP SCHEMA}, which only a client can send. */
+    record DropSchema(String name, boolean isConditional) implements Directive {}
+
+    /** {@code SET search_path} or {@code RESET search_path}. */
+    record SetPath(SearchPath path) implements Directive {}
+
+    /** {@code CREATE SERVER}: options that tables share by naming it. */
+    record CreateServer(String name, Map<String, String> options) implements Directive {}
+
+    /**
+     * {@code IMPORT FOREIGN SCHEMA}.
+     *
+     * @param listed the tables after {@code LIMIT TO} or {@code EXCEPT}
+     */
+    record ImportSchema(String remote, boolean isLimited, List<String> listed, String server, String into)
+            implements Directive {
+        public boolean includes(String table) {
+            return listed.contains(table) == isLimited;
+        }
+    }
+
+    /**
+     * Empty for any other statement.
+     *
+     * @throws SqlError if it is malformed
+     */
+    static Optional<Directive> of(SqlStatement statement) {
+        return Optional.ofNullable(new DirectiveParser(statement).parse());
+    }
+}

@@ -1,0 +1,272 @@
+package io.millrace.planner.names;
+
+import io.millrace.base.SearchPath;
+import io.millrace.data.NearestName;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
+import io.millrace.planner.text.StatementNames.Name;
+import io.millrace.planner.text.StatementNames.Written;
+import io.millrace.planner.text.TokenReplacements;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/**
+ * The schemas, servers and names that a set of scripts declares. {@link #resolve} makes a statement independent of them: an object of a
+ * schema gets {@linkplain SearchPath the project's name} as one quoted identifier, and a server's options replace its name. So the planner
+ * and the stored SQL of a pipeline need to know neither.
+ *
+ * @param schemas those besides {@code public}
+ * @param servers their options, by name
+ * @param defined empty unless there are schemas
+ */
+public record ProjectNames(Set<String> schemas, Map<String, Map<String, String>> servers, Set<Name> defined) {
+    public static final ProjectNames NONE = new ProjectNames(Set.of(), Map.of(), Set.of());
+
+    /** The option by which a table names its server. */
+    public static final String SERVER = "server";
+
+    /** @param files the statements of each, whose directives are well-formed */
+    public static ProjectNames of(List<List<SqlStatement>> files) {
+        return NONE.with(files, SearchPath.DEFAULT);
+    }
+
+    /** The same with the declarations of more files, each of which begins with this search path. */
+    ProjectNames with(List<List<SqlStatement>> files, SearchPath initial) {
+        ProjectNames all = new ProjectNames(new TreeSet<>(schemas), new TreeMap<>(servers), new HashSet<>(defined));
+        files.stream()
+                .flatMap(List::stream)
+                .flatMap(statement -> Directive.of(statement).stream())
+                .forEach(directive -> {
+                    if (directive instanceof Directive.CreateSchema schema) {
+                        all.schemas.add(schema.name());
+                    } else if (directive instanceof Directive.ImportSchema imported) {
+                        all.schemas.add(imported.into());
+                    } else if (directive instanceof Directive.CreateServer server) {
+                        all.servers.putIfAbsent(server.name(), server.options());
+                    }
+                });
+        all.schemas.remove(SearchPath.PUBLIC);
+        if (!all.schemas.isEmpty()) {
+            files.forEach(file -> all.addDefined(file, initial));
+        }
+        return all;
+    }
+
+    private void addDefined(List<SqlStatement> file, SearchPath initial) {
+        SearchPath path = initial;
+        for (SqlStatement statement : file) {
+            path = Directive.of(statement).orElse(null) instanceof Directive.SetPath set ? set.path() : path;
+            Written subject = StatementNames.writtenSubject(statement).orElse(null);
+            if (subject != null && creates(statement)) {
+                created(subject, path).ifPresent(name -> defined.add(Name.of(subject.kind(), name)));
+            }
+        }
+    }
+
+    private static boolean creates(SqlStatement statement) {
+        return statement.tokens().get(0).isWord("CREATE");
+    }
+
+    private Optional<String> created(Written subject, SearchPath path) {
+        List<String> existing = path.existing(schemas);
+        return existing.isEmpty() && subject.path().size() == 1
+                ? Optional.empty()
+                : SearchPath.of(existing).resolve(subject.path(), schemas, any -> true);
+    }
+
+    /** A script that is resolved by its own declarations. */
+    public static Script alone(Script script) {
+        return of(List.of(script.statements())).resolve(script);
+    }
+
+    /**
+     * The script without its directives, and with its names resolved; the same object if that changes nothing.
+     *
+     * @throws SqlError for an unknown schema or server
+     */
+    public Script resolve(Script script) {
+        List<SqlStatement> kept = new ArrayList<>();
+        TokenReplacements edits = new TokenReplacements();
+        SearchPath path = SearchPath.DEFAULT;
+        boolean hasDatabases = false;
+        boolean isInProject = true;
+        for (SqlStatement statement : script.statements()) {
+            Directive directive = Directive.of(statement).orElse(null);
+            if (directive != null) {
+                check(directive, statement);
+                path = directive instanceof Directive.SetPath set ? set.path() : path;
+                continue;
+            }
+            kept.add(statement);
+            hasDatabases |= statement.kind() == StatementKind.CREATE_DATABASE;
+            isInProject &= !Definitions.leavesDefaultDatabase(statement);
+            if (isInProject) {
+                if (!hasDatabases && statement.dialect() == SqlDialect.POSTGRES) {
+                    requireSchema(statement, path);
+                }
+                replaceNames(statement, path, edits);
+            }
+            replaceServer(statement, edits);
+        }
+        List<SqlStatement> resolved = kept.stream().map(edits::applyTo).toList();
+        return resolved.equals(script.statements()) ? script : new Script(script.files(), script.variables(), resolved);
+    }
+
+    /** The same for one statement. */
+    public SqlStatement resolve(SqlStatement statement, SearchPath path) {
+        TokenReplacements edits = new TokenReplacements();
+        replaceNames(statement, path, edits);
+        replaceServer(statement, edits);
+        return edits.applyTo(statement);
+    }
+
+    /** The text of a statement's source, with the schema before each name that this search path finds in one. */
+    public String qualify(SqlStatement statement, SearchPath path) {
+        requireSchema(statement, path);
+        NavigableMap<Integer, String> prefixes = new TreeMap<>();
+        meanings(statement, path).forEach((written, name) -> {
+            if (written.path().size() == 1) {
+                prefixes.put(
+                        written.first().start(),
+                        statement.dialect().quoted(name.substring(0, name.indexOf('.'))) + ".");
+            }
+        });
+        StringBuilder text = new StringBuilder(statement.source().text());
+        prefixes.descendingMap().forEach(text::insert);
+        return text.toString();
+    }
+
+    void check(Directive directive, SqlStatement statement) {
+        SqlToken first = statement.tokens().get(0);
+        if (directive instanceof Directive.DropSchema) {
+            throw SqlError.in(statement, first, "A schema cannot be dropped here", "Remove its CREATE SCHEMA.");
+        } else if (directive instanceof Directive.SetPath set
+                && set.path().existing(schemas).isEmpty()) {
+            throw noSchema(statement, first, set.path().schemas().get(0));
+        } else if (directive instanceof Directive.ImportSchema imported) {
+            var unused =
+                    server(statement, statement.identifier(imported.server()).orElse(first), imported.server());
+        } else if (directive instanceof Directive.CreateServer server
+                && !server.options().equals(servers.get(server.name()))) {
+            throw SqlError.in(
+                    statement,
+                    statement.tokens().get(2),
+                    "Server '" + server.name() + "' is already declared with other options",
+                    "Remove or rename one of the two.");
+        }
+    }
+
+    private void requireSchema(SqlStatement statement, SearchPath path) {
+        Written subject = StatementNames.writtenSubject(statement).orElse(null);
+        if (subject != null
+                && creates(statement)
+                && subject.path().size() <= 2
+                && !subject.path().get(0).equals("default_database")
+                && created(subject, path).isEmpty()) {
+            throw noSchema(
+                    statement, subject.first(), (subject.path().size() == 2 ? subject.path() : path.schemas()).get(0));
+        }
+    }
+
+    private SqlError noSchema(SqlStatement statement, SqlToken place, String name) {
+        return SqlError.in(
+                statement,
+                place,
+                "Schema '" + name + "' does not exist",
+                NearestName.hint(name, schemas, "Create it with CREATE SCHEMA " + name + "."));
+    }
+
+    private void replaceNames(SqlStatement statement, SearchPath path, TokenReplacements edits) {
+        meanings(statement, path)
+                .forEach((written, name) -> edits.replace(
+                        statement,
+                        written.first(),
+                        written.last(),
+                        statement.dialect().quoted(name)));
+    }
+
+    /** The project's names for those of a statement that are in a schema. */
+    private Map<Written, String> meanings(SqlStatement statement, SearchPath path) {
+        Map<Written, String> meanings = new LinkedHashMap<>();
+        if (schemas.isEmpty() && path.equals(SearchPath.DEFAULT)) {
+            return meanings;
+        }
+        Written subject = StatementNames.writtenSubject(statement).orElse(null);
+        List<Written> uses = new ArrayList<>(StatementNames.writtenUses(statement));
+        uses.addAll(path.equals(SearchPath.DEFAULT) ? List.of() : TypePlaces.in(statement));
+        for (Written use : uses) {
+            if (subject == null || !use.last().equals(subject.last())) {
+                lookUp(use, path).ifPresent(name -> meanings.put(use, name));
+            }
+        }
+        if (subject != null) {
+            Optional<String> name = creates(statement) ? created(subject, path) : lookUp(subject, path);
+            name.or(() -> path.resolve(subject.path(), schemas, any -> true)).ifPresent(found -> {
+                meanings.put(subject, found);
+                newName(statement)
+                        .ifPresent(renamed -> meanings.put(
+                                new Written(subject.kind(), List.of(renamed.value()), renamed, renamed),
+                                SearchPath.qualified(SearchPath.schemaOf(found, schemas), renamed.value())));
+            });
+        }
+        meanings.entrySet().removeIf(meaning -> meaning.getValue()
+                .equals(meaning.getKey().last().value()));
+        return meanings;
+    }
+
+    private Optional<String> lookUp(Written use, SearchPath path) {
+        return path.resolve(use.path(), schemas, name -> defined.contains(Name.of(use.kind(), name)));
+    }
+
+    /** A renamed object stays in its schema. */
+    private static Optional<SqlToken> newName(SqlStatement statement) {
+        List<SqlToken> tokens = statement.tokens();
+        int last = tokens.size() - 1;
+        return last > 2
+                        && tokens.get(last - 2).isWord("RENAME")
+                        && tokens.get(last - 1).isWord("TO")
+                ? Optional.of(tokens.get(last))
+                : Optional.empty();
+    }
+
+    /** The table's own options take precedence. */
+    private void replaceServer(SqlStatement statement, TokenReplacements edits) {
+        SqlToken name = statement.kind() == StatementKind.CREATE_TABLE
+                ? statement.optionValue(SERVER).orElse(null)
+                : null;
+        if (name != null && statement.optionKey("connector").isEmpty()) {
+            String options = server(statement, name, name.value()).entrySet().stream()
+                    .filter(option -> statement.optionKey(option.getKey()).isEmpty())
+                    .map(option -> SqlToken.literal(option.getKey()) + " = " + SqlToken.literal(option.getValue()))
+                    .collect(Collectors.joining(", "));
+            edits.replace(statement, statement.optionKey(SERVER).orElseThrow(), name, options);
+        }
+    }
+
+    private Map<String, String> server(SqlStatement statement, SqlToken place, String name) {
+        Map<String, String> options = servers.get(name);
+        if (options == null || !options.containsKey("connector")) {
+            throw SqlError.in(
+                    statement,
+                    place,
+                    "Server '" + name + "' " + (options == null ? "does not exist" : "has no connector"),
+                    "Declare it with CREATE SERVER " + name + " WITH ('connector' = …).");
+        }
+        return options;
+    }
+}

@@ -1,0 +1,38 @@
+package io.millrace.planner.names;
+
+import io.millrace.base.SearchPath;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
+import java.util.List;
+
+/** Resolves the statements of an interactive session, each by the project and the statements before it. */
+public final class SessionNames {
+    private ProjectNames names = ProjectNames.NONE;
+    private SearchPath path = SearchPath.DEFAULT;
+
+    public void know(ProjectNames project) {
+        names = project;
+    }
+
+    /** Runs a statement if it is a {@link Directive}; returns whether it is one. */
+    public boolean run(SqlStatement statement) {
+        Directive directive = Directive.of(statement).orElse(null);
+        if (directive instanceof Directive.ImportSchema) {
+            throw SqlError.in(
+                    statement,
+                    statement.tokens().get(0),
+                    "A schema cannot be imported here",
+                    "Write this statement into a file of the project.");
+        } else if (directive != null) {
+            names = names.with(List.of(List.of(statement)), path);
+            names.check(directive, statement);
+            path = directive instanceof Directive.SetPath set ? set.path() : path;
+        }
+        return directive != null;
+    }
+
+    public SqlStatement resolve(SqlStatement statement) {
+        names = names.with(List.of(List.of(statement)), path);
+        return names.resolve(statement, path);
+    }
+}
