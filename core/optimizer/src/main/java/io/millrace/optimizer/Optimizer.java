@@ -28,7 +28,7 @@ public final class Optimizer {
 
     private Optimizer() {}
 
-    private static List<Pass> passes(PlanningContext context) {
+    private static List<Pass> passes(PlanningContext context, boolean isRead) {
         Pass inline = new Pass("inline results with one reader", SharedResults::inlineUnshared);
         Pass simplify = eachTree("simplify and fold constants", new Simplification(context)::apply);
         Pass prune = new Pass("prune columns", ColumnPruning::apply);
@@ -40,7 +40,7 @@ public final class Optimizer {
                 eachTree("attach time windows to aggregates", WindowAggregates::apply),
                 eachTree("push filters down", new FilterPushdown(context, true)::apply),
                 eachTree("recognize top-N", TopNRecognition::apply),
-                eachTree("decorrelate", new Decorrelation(context)::apply),
+                eachTree("decorrelate", new Decorrelation(context, isRead)::apply),
                 eachTree("push filters into new joins", new FilterPushdown(context, false)::apply),
                 new Pass("filter shared tables", plan -> SharedResults.filterUpsertTables(plan, context)),
                 simplify,
@@ -60,15 +60,26 @@ public final class Optimizer {
      * @param stages gets the plan as given and after each pass, with a name
      */
     public static Plan optimize(LogicalPlan given, PlanningContext context, BiConsumer<String, LogicalPlan> stages) {
+        return Lowering.plan(rewrite(given, passes(context, false), stages), context);
+    }
+
+    /** Runs the passes for a query that another executor runs once. Its columns keep their ids. */
+    public static LogicalNode forRead(LogicalNode query, PlanningContext context) {
+        return rewrite(new LogicalPlan(List.of(query)), passes(context, true), (name, plan) -> {})
+                .roots()
+                .get(0);
+    }
+
+    private static LogicalPlan rewrite(LogicalPlan given, List<Pass> passes, BiConsumer<String, LogicalPlan> stages) {
         LogicalPlan plan = given;
         assert isValid(AS_WRITTEN, plan, true);
         stages.accept(AS_WRITTEN, plan);
-        for (Pass pass : passes(context)) {
+        for (Pass pass : passes) {
             plan = pass.rewrite.apply(plan);
             assert isValid(pass.name, plan, false);
             stages.accept(pass.name, plan);
         }
-        return Lowering.plan(plan, context);
+        return plan;
     }
 
     private static boolean isValid(String stage, LogicalPlan plan, boolean allowsNamedTypes) {

@@ -3,6 +3,7 @@ package io.millrace.sql;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.millrace.base.SearchPath;
+import io.millrace.plan.postgres.TextType;
 import io.millrace.serve.http.ApiException;
 import io.millrace.serve.http.SqlQueries;
 import io.millrace.serve.table.ServedTables;
@@ -29,6 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the statement of an HTTP request in a session of its own. */
 final class HttpQueries implements SqlQueries {
@@ -120,11 +122,17 @@ final class HttpQueries implements SqlQueries {
 
     private static String json(Object[] row, List<ResultColumn> columns) {
         for (int i = 0; i < row.length; i++) {
-            row[i] = row[i] instanceof String json && columns.get(i).type().base() == BaseType.JSON
-                    ? new RawValue(json)
-                    : row[i];
+            BaseType type = columns.get(i).type().base();
+            row[i] = type == BaseType.JSON || type == BaseType.JSONB ? nested(row[i]) : row[i];
         }
         return JsonValues.write(Arrays.asList(row)).toString();
+    }
+
+    private static @Nullable Object nested(@Nullable Object value) {
+        if (value instanceof List<?> array) {
+            return array.stream().map(HttpQueries::nested).toList();
+        }
+        return value instanceof String json ? new RawValue(TextType.asJson(json)) : value;
     }
 
     private static RuntimeException refusal(SqlFailure failure, String sql) {

@@ -3,7 +3,6 @@ package io.millrace.app.command;
 import io.millrace.app.check.OfflineProject;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
-import io.millrace.planner.text.SqlDialect;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,7 +55,7 @@ final class ProjectOptions {
             Path folder, ParseResult up, Map<String, String> places, Map<String, String> given) {
         Map<String, String> all = new LinkedHashMap<>(places);
         all.put("DATA", folder.toAbsolutePath().normalize().toString());
-        all.putAll(up.matchedOptionValue("--dialect", SqlDialect.FLINK).asVariables());
+        all.putAll(ServiceSettings.language(up));
         all.putAll(up.matchedOptionValue("--set", Map.<String, String>of()));
         all.putAll(given);
         return all;

@@ -61,6 +61,9 @@ final class ServeCommand implements Callable<Integer> {
     @Mixin
     private SqlPortOptions sqlPort = new SqlPortOptions();
 
+    @Mixin
+    private ClientTypesOption clientTypes = new ClientTypesOption();
+
     private @Nullable Path tableFolder() {
         Path folder = state != null ? state : HERE.resolve(".millrace");
         return state != null || Files.isDirectory(folder) ? folder.resolve("tables") : null;
@@ -76,6 +79,7 @@ final class ServeCommand implements Callable<Integer> {
                         ServeOptions.of(brokers).withAddress(address).withTableFolder(tableFolder()),
                         List::of,
                         PipelineControl.NONE)) {
+            serving.showTypes(clientTypes.value, () -> null);
             // Before the port opens: a reader must not be told that a table does not exist.
             TableCatalog catalog = serving.followCatalog();
             catalog.current().get();

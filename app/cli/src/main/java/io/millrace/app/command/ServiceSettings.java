@@ -3,11 +3,14 @@ package io.millrace.app.command;
 import io.millrace.app.settings.Settings;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.text.SqlDialect;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -50,15 +53,25 @@ public final class ServiceSettings {
                 .subcommand();
     }
 
-    /** The dialect of a project, for commands that take none of its other settings. */
-    static SqlDialect dialect(Path folder) {
+    /** The dialect and the client types of a project, as variables of its scripts. */
+    static Map<String, String> language(ParseResult up) {
+        Map<String, String> variables = new LinkedHashMap<>(
+                up.matchedOptionValue("--dialect", SqlDialect.FLINK).asVariables());
+        variables.putAll(
+                up.matchedOptionValue(ClientTypesOption.NAME, ClientTypes.TEXT).asVariables());
+        return variables;
+    }
+
+    /** The same for commands that take none of the project's other settings. */
+    static Map<String, String> language(Path folder) {
         try {
             Path file = folder.resolve("millrace.yaml");
             boolean mayBeSet = System.getenv("MILLRACE_DIALECT") != null
+                    || System.getenv("MILLRACE_CLIENT_TYPES") != null
                     || (Files.isRegularFile(file)
                             && Files.readString(file, StandardCharsets.ISO_8859_1)
-                                    .contains("dialect"));
-            return mayBeSet ? parsed(folder).matchedOptionValue("--dialect", SqlDialect.FLINK) : SqlDialect.FLINK;
+                                    .matches("(?s).*(dialect|client-types).*"));
+            return mayBeSet ? language(parsed(folder)) : Map.of();
         } catch (IOException e) {
             throw new MillraceException(
                     ErrorCode.USAGE, "The settings in " + folder + " cannot be read: " + e, null, e);

@@ -9,6 +9,7 @@ import io.millrace.app.service.Service;
 import io.millrace.app.service.Standby;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.serve.ServeOptions;
 import io.millrace.serve.http.HttpAddress;
 import java.time.Duration;
@@ -34,6 +35,7 @@ final class Stage implements AutoCloseable {
                         .withTableFolder(project.states().tableFolder()),
                 service::statuses,
                 service);
+        serving.showTypes(ClientTypes.of(project.variables()), service::catalog);
     }
 
     PipelineStates states() {

@@ -80,6 +80,9 @@ final class UpCommand implements Callable<Integer> {
             description = "The SQL dialect of the project's files, tests and 'millrace sql'. Default: flink.")
     private SqlDialect dialect = SqlDialect.FLINK;
 
+    @Mixin
+    private ClientTypesOption clientTypes = new ClientTypesOption();
+
     @Option(
             names = "--run-folders",
             paramLabel = "FOLDER",
@@ -387,6 +390,7 @@ final class UpCommand implements Callable<Integer> {
         all.put(LogOptions.REGISTRY_VARIABLE, addresses.registry());
         all.put("DATA", folder.toAbsolutePath().normalize().toString());
         all.putAll(dialect.asVariables());
+        all.putAll(clientTypes.value.asVariables());
         all.putAll(variables);
         Path states = (ownLog == null ? writable.resolve(".millrace") : ownLog).resolve("pipelines");
         return new Project(

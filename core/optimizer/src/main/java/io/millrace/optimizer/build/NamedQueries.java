@@ -23,7 +23,19 @@ public final class NamedQueries {
     private final IdentityHashMap<Object, Shared> shared = new IdentityHashMap<>();
     private int reads;
 
+    private final int maxCopiedReads;
+
     public NamedQueries(PlanningContext context) {
+        this(context, MAX_COPIED_READS);
+    }
+
+    /** All readers of a query share one result, as they must if it can be random. */
+    public static NamedQueries withoutCopies(PlanningContext context) {
+        return new NamedQueries(context, -1);
+    }
+
+    private NamedQueries(PlanningContext context, int maxCopiedReads) {
+        this.maxCopiedReads = maxCopiedReads;
         this.context = context;
     }
 
@@ -33,7 +45,7 @@ public final class NamedQueries {
         Shared known = shared.get(query);
         if (known == null) {
             Relation rows = copy.get();
-            if (reads - before <= MAX_COPIED_READS
+            if (reads - before <= maxCopiedReads
                     || !rows.node().outerIds().isEmpty()
                     || readsWorkingTable(rows.node())) {
                 return rows;

@@ -44,7 +44,7 @@ public final class ColumnPruning {
 
     public static LogicalPlan apply(LogicalPlan plan) {
         ColumnPruning pruning = new ColumnPruning();
-        List<LogicalNode> roots = map(plan.roots(), root -> pruning.prune(root, Set.of()));
+        List<LogicalNode> roots = map(plan.roots(), root -> pruning.prune(root, root.ids()));
         List<SharedNode.Definition> definitions = List.copyOf(plan.readers().keySet());
         Map<SharedNode.Definition, LogicalNode> pruned = new HashMap<>();
         for (int i = definitions.size() - 1; i >= 0; i--) {

@@ -22,6 +22,7 @@ import io.millrace.optimizer.logical.ProjectNode;
 import io.millrace.optimizer.logical.Scalars;
 import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.optimizer.logical.TableFunctionNode;
+import io.millrace.optimizer.logical.TopNNode;
 import io.millrace.optimizer.logical.ValuesNode;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.FieldAccess;
@@ -40,7 +41,11 @@ import org.apache.flink.table.types.logical.LogicalType;
 public final class Decorrelation {
     private final PlanningContext context;
 
-    public Decorrelation(PlanningContext context) {
+    private final boolean isRead;
+
+    /** @param isRead whether the plan runs once. It then computes a subquery only for the rows that a filter or a limit has left */
+    public Decorrelation(PlanningContext context, boolean isRead) {
+        this.isRead = isRead;
         this.context = context;
     }
 
@@ -60,6 +65,7 @@ public final class Decorrelation {
         if (type == JoinType.LEFT && condition.equals(TRUE) && isExactlyOneRow(right)) {
             return join(JoinType.INNER, left, right, TRUE);
         }
+        boolean prefersDomain = isRead && hasRightColumns && isRestricted(left);
         if (right instanceof FilterNode filter
                 && (isFunction || !filter.input().outerIds().isEmpty())) {
             return join(type, left, filter.input(), and(filter.condition(), condition));
@@ -89,8 +95,9 @@ public final class Decorrelation {
             Assignment constant = context.assign("$all", TRUE);
             EmptyGroups empty = new EmptyGroups(context, total);
             AggregateNode groups = total.with(total.input(), List.of(), empty.calls());
-            Optional<CorrelatedFilters.Lifted> lifted =
-                    new CorrelatedFilters(context, left.ids()).liftThroughGroups(groups);
+            Optional<CorrelatedFilters.Lifted> lifted = prefersDomain
+                    ? Optional.empty()
+                    : new CorrelatedFilters(context, left.ids()).liftThroughGroups(groups);
             LogicalNode joined = lifted.isPresent()
                     ? new JoinNode(
                             JoinType.LEFT,
@@ -109,9 +116,17 @@ public final class Decorrelation {
         }
         return new CorrelatedFilters(context, left.ids())
                 .lift(right)
+                .filter(lifted -> !prefersDomain)
                 .<LogicalNode>map(
                         lifted -> new JoinNode(type, left, apply(lifted.node()), and(lifted.condition(), condition)))
                 .orElseGet(() -> overDomain(type, left, right, condition));
+    }
+
+    private static boolean isRestricted(LogicalNode node) {
+        return node instanceof FilterNode
+                || node instanceof TopNNode
+                || node instanceof SharedNode
+                || node.inputs().stream().anyMatch(Decorrelation::isRestricted);
     }
 
     private static boolean isFunctionCall(LogicalNode node) {

@@ -117,6 +117,22 @@ public record Kernel(Method method, LogicalType resultType) {
         };
     }
 
+    /** About how many characters a call returns, for the kernels that can return far more than they get; otherwise 0. */
+    public long generatedLength(@Nullable Object[] arguments) {
+        if (arguments.length < 2 || !(arguments[0] instanceof String text)) {
+            return 0;
+        }
+        return switch (method.getName()) {
+            case "repeat" -> arguments[1] instanceof Number count ? count.longValue() * text.length() : 0;
+            case "lpad", "rpad" -> arguments[1] instanceof Number length ? length.longValue() : 0;
+            case "replace" ->
+                arguments[1] instanceof String from && !from.isEmpty() && arguments[2] instanceof String to
+                        ? (long) (text.length() - text.replace(from, "").length()) / from.length() * to.length()
+                        : 0;
+            default -> 0;
+        };
+    }
+
     public String plannedName() {
         return PREFIX + method.getName().toLowerCase(Locale.ROOT) + "$" + code(resultType);
     }

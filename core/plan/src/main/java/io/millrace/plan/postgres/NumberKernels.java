@@ -248,7 +248,9 @@ public final class NumberKernels {
     }
 
     static void requireDivisor(boolean isNotZero) {
-        require(isNotZero, "division by zero");
+        if (!isNotZero) {
+            throw new DivisionByZeroException();
+        }
     }
 
     static void require(boolean condition, String otherwise) {

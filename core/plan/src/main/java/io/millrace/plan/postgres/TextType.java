@@ -79,6 +79,14 @@ public record TextType(int tag) {
         return varchar.matches() ? ofLength(Integer.parseInt(varchar.group(1))) : Optional.empty();
     }
 
+    /** The same, but that of the elements for an array. */
+    public static Optional<TextType> parseElement(String declaration) {
+        return parse(
+                declaration.startsWith("ARRAY<")
+                        ? declaration.substring("ARRAY<".length(), declaration.lastIndexOf('>'))
+                        : declaration);
+    }
+
     private static Optional<TextType> ofLength(int length) {
         int tag = VarCharType.MAX_LENGTH - length;
         boolean isKnown = (tag > 0 && tag <= of(Family.BPCHAR).tag)
@@ -103,6 +111,21 @@ public record TextType(int tag) {
         return family() == Family.JSON || family() == Family.JSONB;
     }
 
+    /** Whether projects have had it as plain text; see {@link ClientTypes}. */
+    public boolean wasText() {
+        return isJson() || family() == Family.UUID || family() == Family.XML;
+    }
+
+    /** Whether its values have another order than their texts; see {@link TypeKernels#sortKey}. */
+    public boolean hasSortKey() {
+        return !wasText() && family() != Family.OPAQUE;
+    }
+
+    /** Whether equal values can be stored differently, as {@code 1 day} and {@code 24:00:00} are. */
+    public boolean hasSpellings() {
+        return family() == Family.CITEXT || family() == Family.INTERVAL || (family() == Family.BPCHAR && length() == 0);
+    }
+
     /** That of a {@code char(n)}; otherwise 0. */
     public int length() {
         return tag > FIRST_CHAR && tag < FIRST_OPAQUE ? tag - FIRST_CHAR : 0;
@@ -122,6 +145,24 @@ public record TextType(int tag) {
         return length() > 0
                 ? TypeKernels.paddedChar(text, length(), false)
                 : (String) ConversionKernels.parseValue(text, code(), "");
+    }
+
+    /** As {@link #canonical}, but any other text stays as it is. */
+    public String canonicalIfValid(String text) {
+        try {
+            return canonical(text);
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            return text;
+        }
+    }
+
+    /** A stored {@code json} or {@code jsonb} as one line of JSON. Older rows can have any text, which becomes a string. */
+    public static String asJson(String stored) {
+        try {
+            return JsonValue.parse(stored).written().replace('\n', ' ').replace('\r', ' ');
+        } catch (IllegalArgumentException e) {
+            return JsonValue.quote(stored);
+        }
     }
 
     @Override

@@ -2,10 +2,12 @@ package io.millrace.planner.catalog;
 
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.EditableSyntax;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
@@ -41,6 +43,7 @@ public final class ProjectCatalog {
     private final ProjectNames names;
     private final Definitions definitions = new Definitions();
     private final List<Pipeline> pipelines;
+    private @Nullable ReadDefinitions forReads;
     private final Map<String, Pipeline> byName = new HashMap<>();
 
     /** By the name of a table, those of the pipelines that fill it. */
@@ -141,6 +144,21 @@ public final class ProjectCatalog {
 
     public ProjectNames names() {
         return names;
+    }
+
+    public synchronized ReadDefinitions forReads() {
+        if (forReads == null) {
+            forReads = new ReadDefinitions(
+                    definitions,
+                    files.stream()
+                            .flatMap(file -> file.statements().stream())
+                            .filter(statement -> statement.kind() == StatementKind.SET
+                                    && statement.tokens().size() > 1
+                                    && !statement.tokens().get(1).value().equals(SqlDialect.KEY))
+                            .map(SqlStatement::file)
+                            .collect(Collectors.toSet()));
+        }
+        return forReads;
     }
 
     public Definitions definitions() {

@@ -88,6 +88,11 @@ final class Aggregates {
         /** Makes a call a value of the query. */
         Value place(Aggregation call);
 
+        /** The order in which values are collected by a call that names none. */
+        default List<Block.Order> inputOrder() {
+            return List.of();
+        }
+
         /** Otherwise averages and variances are made of sums and counts. */
         default boolean hasAverages() {
             return false;
@@ -236,7 +241,8 @@ final class Aggregates {
     private @Nullable Value sum(Value value) {
         return switch (value.kind()) {
             case INT2, INT4 -> skipping("SUM", Type.INT8, casts.to(value, Kind.INT8));
-            case INT8, NUMERIC -> skipping("SUM", binding.sumOf(value.type()), casts.to(value, Kind.NUMERIC));
+            case INT8, NUMERIC ->
+                skipping("SUM", Type.withDigits(Type.MAX_DIGITS, value.type().scale()), casts.to(value, Kind.NUMERIC));
             case FLOAT4, FLOAT8 -> skipping("SUM", value.type(), value);
             case INTERVAL ->
                 modifiers.isDistinct()

@@ -21,21 +21,26 @@ import io.millrace.planner.postgres.catalog.LostOrder;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Query;
 import io.millrace.planner.postgres.syntax.Span;
+import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Casts;
 import io.millrace.planner.postgres.value.Functions;
 import io.millrace.planner.postgres.value.GenericFunctions;
 import io.millrace.planner.postgres.value.Invalid;
+import io.millrace.planner.postgres.value.Kind;
+import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Operators;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
@@ -45,10 +50,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What the binders of one statement share. */
 final class Binding {
-    private static final Set<String> TYPED_BY_CONSTANTS =
-            Set.of("+", "-", "*", "/", "round", "trunc", "extract", "date_part", "date_trunc", "date_bin", "dateadd");
-
-    private static final int DIGITS_OF_COUNT = 10;
 
     final Catalog catalog;
     final Casts casts;
@@ -66,15 +67,14 @@ final class Binding {
 
     private final Map<Span, Integer> recursions = new HashMap<>();
     private final Function<Span, Place> places;
-    private boolean movesColumns;
 
     /** A call of a function that is written in Flink's dialect. */
     record InlineCall(InlineFunction function, List<Expression> arguments) {}
 
-    /** The types of the calls so far, if the statement is only described; null if it is planned. */
-    private @Nullable Map<Span, QueryDescription.Call> calls;
+    /** Null unless the statement is a {@link BoundRead}. */
+    private @Nullable List<BoundRead.Argument> arguments;
 
-    /** For expressions and descriptions, which are not planned. */
+    /** Without places for the errors of the optimizer. */
     Binding(Catalog catalog, ZoneId zone) {
         this(catalog, zone, span -> cause -> cause);
     }
@@ -147,24 +147,63 @@ final class Binding {
                 : value;
     }
 
-    /** From now on only types are wanted. Returns the calls, as they are going to be found. */
-    Collection<QueryDescription.Call> describeOnly() {
-        calls = new LinkedHashMap<>();
-        return calls.values();
+    /** For a {@link BoundRead}, or a view within one. */
+    static Binding forRead(Catalog catalog, ZoneId zone, List<BoundRead.Argument> arguments) {
+        Binding binding = new Binding(catalog, zone);
+        binding.arguments = arguments;
+        return binding;
     }
 
-    /** The type of a sum of exact numbers. The SQL port needs digits to spare: at 38, DuckDB drops places when it combines two types. */
-    Type sumOf(Type summand) {
-        return Type.withDigits(calls == null ? Type.MAX_DIGITS : summand.whole() + DIGITS_OF_COUNT, summand.scale());
+    boolean isRead() {
+        return arguments != null;
+    }
+
+    /** Null unless the name is that of a parameter, such as {@code $1}. */
+    @Nullable
+    Value parameter(Expr.Name name) {
+        if (arguments == null || name.parts().size() > 1 || !name.parts().get(0).matches("\\$[1-9]\\d{0,4}")) {
+            return null;
+        }
+        int position = Integer.parseInt(name.parts().get(0).substring(1)) - 1;
+        if (position >= arguments.size()) {
+            return null;
+        }
+        BoundRead.Argument argument = arguments.get(position);
+        Value text = Literals.of(new Expr.Literal(
+                name.at(), Objects.requireNonNullElse(argument.text(), "null"), argument.text() != null));
+        Type type = argument.type() != null
+                ? argument.type()
+                : casts.parameterTypes().get(position);
+        return type == null
+                ? text.from(Value.Origin.PARAMETER, List.of(Literals.integer(position)))
+                : casts.to(text, type);
+    }
+
+    /** A read has one value of the clock, and can call the functions whose results a view could not keep. Null for any other call. */
+    @Nullable
+    Value ofRead(Expr.Call call) {
+        Instant now = isRead() && call.arguments().isEmpty() ? catalog.now().orElse(null) : null;
+        if (now == null) {
+            return null;
+        }
+        Value instant = Literals.of(ChronoUnit.MICROS.between(Instant.EPOCH, now), Type.of(Kind.TIMESTAMPTZ));
+        return switch (call.name()) {
+            case "now", "current_timestamp", "transaction_timestamp" -> instant;
+            case "localtimestamp" -> casts.to(instant, Kind.TIMESTAMP);
+            case "current_date" -> casts.to(instant, Kind.DATE);
+            case "random" -> BuiltIns.strict("RAND", Type.FLOAT8);
+            case "gen_random_uuid" -> BuiltIns.strict("UUID", Type.of(Kind.UUID));
+            default -> null;
+        };
     }
 
     /**
-     * Refuses a query that uses a lost order. The SQL port, for which statements are described, keeps it.
+     * Refuses a query that uses a lost order. A read keeps it.
      *
      * @param place where the query needs an ORDER BY
      */
     void requireKept(LostOrder order, String place) {
-        if (calls == null && order != LostOrder.NONE) {
+        if (!isRead() && order != LostOrder.NONE) {
             throw Invalid.unsupported(
                     "Relying on the order of a subquery",
                     "Write the ORDER BY " + place
@@ -174,35 +213,11 @@ final class Binding {
         }
     }
 
-    void noteMovedColumns() {
-        movesColumns = true;
-    }
-
-    /** Whether a join with USING or NATURAL has changed the order of its left side's columns. */
-    boolean movesColumns() {
-        return movesColumns;
-    }
-
-    Value noteCall(Expr.Call call, Value value) {
-        if (calls != null) {
-            calls.put(
-                    call.at(),
-                    new QueryDescription.Call(
-                            call.name(),
-                            call.at().start(),
-                            call.at().end(),
-                            value.type().sql()));
-        }
-        return value;
-    }
-
-    /** A description does not compute a function of constants, such as {@code repeat}, unless a type may depend on them. */
-    List<Value> operands(String function, List<Value> values) {
-        return calls == null || TYPED_BY_CONSTANTS.contains(function)
-                ? values
-                : values.stream()
-                        .map(value -> value.isNull() ? value : Value.of(value.expression(), value.type()))
-                        .toList();
+    /** A read leaves a series of integers to its executor, which has no limit for it. */
+    List<Value> seriesOperands(String function, List<Value> values) {
+        return isRead() && function.equals("generate_series")
+                ? map(values, value -> value.kind().isInteger() ? Value.of(value.expression(), value.type()) : value)
+                : values;
     }
 
     /** A table's name as Flink knows it: the schema {@code public} is its current database. */

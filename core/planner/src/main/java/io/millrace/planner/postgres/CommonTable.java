@@ -1,5 +1,6 @@
 package io.millrace.planner.postgres;
 
+import static io.millrace.optimizer.logical.Lists.concat;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.zip;
 import static java.util.Objects.requireNonNull;
@@ -77,7 +78,15 @@ final class CommonTable {
             return first;
         }
         Relation rows = binding.catalog.namedQueries().read(this, this::copy);
-        return requireNonNull(shape).reading(rows);
+        Block copy = requireNonNull(shape);
+        Block read = copy.reading(rows);
+        List<Column> keys =
+                rows.columns().subList(copy.columns().size(), rows.columns().size());
+        return new Block(
+                read.rows(),
+                read.columns(),
+                zip(keys, copy.order(), (column, key) -> key.by(key.value().in(column))),
+                read.inherited());
     }
 
     private Relation copy() {
@@ -85,7 +94,9 @@ final class CommonTable {
         Block block = binding.at(definition.at(), () -> bind(definition.query(), scope));
         isBeingBound = false;
         shape = block;
-        return block.project(binding.context);
+        // In a read, the sort keys follow the columns.
+        List<Field> keys = binding.isRead() ? map(block.order(), key -> new Field("key", key.value())) : List.of();
+        return block.withColumns(concat(block.columns(), keys)).project(binding.context);
     }
 
     private Block bind(Query query, Scope visible) {

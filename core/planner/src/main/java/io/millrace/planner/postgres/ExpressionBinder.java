@@ -121,11 +121,13 @@ final class ExpressionBinder {
                 .toList();
     }
 
-    /** Any column that the rows can be ordered by. */
+    /** Any column that the rows can be ordered by. A read takes them as they come. */
     Optional<Value> anyColumn() {
         Groups groups = scope.grouping();
         return (groups != null && groups.isExplicit() ? groups.keyValues() : map(scope.columns(), Field::value))
-                .stream().filter(value -> Operators.isPlain(value.kind())).findFirst();
+                .stream()
+                        .filter(value -> !binding.isRead() && Operators.isPlain(value.kind()))
+                        .findFirst();
     }
 
     private @Nullable Value groupKey(Expr expr) {
@@ -196,7 +198,8 @@ final class ExpressionBinder {
         } else if (rows().isRow(expr)) {
             return rows().record(expr);
         } else if (expr instanceof Expr.Name name) {
-            return scope.resolve(name);
+            Value parameter = binding.parameter(name);
+            return parameter != null ? parameter : scope.resolve(name);
         } else if (expr instanceof Expr.Cast cast) {
             return cast(cast);
         } else if (expr instanceof Expr.Case conditional) {
@@ -206,7 +209,7 @@ final class ExpressionBinder {
         } else if (expr instanceof Expr.Operator operator) {
             return operator(operator);
         } else if (expr instanceof Expr.Call call) {
-            return binding.noteCall(call, call(call));
+            return call(call);
         } else if (expr instanceof Expr.Subquery subquery) {
             return new SubqueryBinder(binding, scope).value(subquery);
         } else if (expr instanceof Expr.Quantified test) {
@@ -222,7 +225,7 @@ final class ExpressionBinder {
     }
 
     private Value quantified(Expr.Quantified test) {
-        Value left = binding.operands(test.symbol(), List.of(bind(test.left()))).get(0);
+        Value left = bind(test.left());
         return binding.operators.quantified(test.symbol(), test.isAll(), left, bind(test.right()));
     }
 
@@ -310,7 +313,7 @@ final class ExpressionBinder {
         if (Operators.COMPARISONS.contains(symbol) && children.stream().anyMatch(ExpressionBinder::isLogicalTime)) {
             return compareWithLogicalTime(symbol, children);
         }
-        return binding.operators.apply(symbol, binding.operands(symbol, bind(children)));
+        return binding.operators.apply(symbol, bind(children));
     }
 
     private static boolean isLogicalTime(Expr expr) {
@@ -323,7 +326,7 @@ final class ExpressionBinder {
     private Value compareWithLogicalTime(String symbol, List<Expr> sides) {
         boolean isFirst = isLogicalTime(sides.get(0));
         Value other = bind(sides.get(isFirst ? 1 : 0));
-        Value now = Functions.call(casts, "now", List.of());
+        Value now = call(new Expr.Call(sides.get(0).at(), "now", List.of(), Expr.Modifiers.NONE));
         if (other.kind().isNumber()) {
             Value micros = Value.kernel("timestampValue", Type.INT8, now);
             now = Value.kernel("scaled", Type.numeric(18, 3), micros, Literals.integer(3));
@@ -345,12 +348,16 @@ final class ExpressionBinder {
                 .map(Catalog.JavaFunction::kind)
                 .orElse(null);
         if (inline == null && kind == null) {
+            Value ofRead = call.modifiers().equals(Expr.Modifiers.NONE) ? binding.ofRead(call) : null;
+            if (ofRead != null) {
+                return ofRead;
+            }
             requireKnown(name);
         }
         if (!call.modifiers().equals(Expr.Modifiers.NONE)) {
             throw new Invalid(name + " is not an aggregate function", null);
         }
-        List<Value> arguments = binding.operands(
+        List<Value> arguments = binding.seriesOperands(
                 name,
                 rows().arguments(name, inline == null && kind == null ? SpecialArguments.of(call) : call.arguments()));
         if (inline != null) {
@@ -458,6 +465,8 @@ final class ExpressionBinder {
                 && modifiers.order().stream().anyMatch(key -> bind(key.value()).kind() == Kind.INTERVAL)) {
             throw Invalid.unsupported(call.name() + " of intervals", "Order by extract(epoch FROM …).");
         }
+        boolean takesInputOrder =
+                Aggregates.collects(call.name()) && modifiers.order().isEmpty() && !modifiers.isDistinct();
         Aggregates aggregates = new Aggregates(
                 binding,
                 modifiers,
@@ -466,7 +475,7 @@ final class ExpressionBinder {
                                 order(modifiers.order()),
                                 modifiers.order(),
                                 (key, written) -> key.by(casts.resolved(bind(written.value()))))
-                        : order(modifiers.order()),
+                        : takesInputOrder ? place.inputOrder() : order(modifiers.order()),
                 modifiers.filter() == null ? null : condition(modifiers.filter()),
                 place);
         // A row's text differs where its fields do.

@@ -1,6 +1,7 @@
 package io.millrace.planner.postgres;
 
 import static io.millrace.optimizer.logical.Lists.append;
+import static io.millrace.optimizer.logical.Lists.concat;
 import static io.millrace.optimizer.logical.Lists.map;
 import static io.millrace.optimizer.logical.Lists.matching;
 import static io.millrace.optimizer.logical.Lists.zip;
@@ -22,11 +23,13 @@ import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.syntax.Expr;
 import io.millrace.planner.postgres.syntax.Source;
 import io.millrace.planner.postgres.syntax.Span;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.Invalid;
 import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -40,6 +43,11 @@ final class FromBinder {
     private final boolean needsElementOrder;
     private final List<Block.Order> elementOrder = new ArrayList<>();
     private List<Block.Order> subqueryOrder = List.of();
+
+    /** In a read, the orders of the items after the first. */
+    private final List<Block.Order> laterOrders = new ArrayList<>();
+
+    private int items;
 
     /** @param needsElementOrder whether the query uses {@link #elementOrder} */
     FromBinder(Binding binding, Scope outer, boolean needsElementOrder) {
@@ -69,9 +77,30 @@ final class FromBinder {
         return all;
     }
 
-    /** Empty unless the only item is a subquery with an ORDER BY. */
+    /** The order in which an aggregate collects the rows. */
+    List<Block.Order> collectedOrder() {
+        return concat(subqueryOrder, laterOrders);
+    }
+
+    /** A query as an item. Only a read keeps its order. */
+    private Block nested(Block query) {
+        if (!binding.isRead()) {
+            return query.nested(context);
+        }
+        Block block = query.nestedInOrder(context);
+        List<Block.Order> order = map(
+                block.order(), key -> new Block.Order(key.value().padded(), -1, key.isDescending(), key.isNullFirst()));
+        if (items == 1) {
+            subqueryOrder = order;
+        } else {
+            laterOrders.addAll(order);
+        }
+        return block;
+    }
+
+    /** The ORDER BY of a subquery that is the only item, or in a read the first. */
     List<Block.Order> subqueryOrder() {
-        return subqueryOrder;
+        return subqueryOrder.isEmpty() ? subqueryOrder : collectedOrder();
     }
 
     /** For each function that returns rows, a value that ascends with them. */
@@ -107,6 +136,7 @@ final class FromBinder {
     }
 
     private From item(Source source, From visible) {
+        items += source instanceof Source.Join ? 0 : 1;
         return binding.at(source.at(), () -> {
             if (source instanceof Source.Join join) {
                 return join(From.NONE, join, visible);
@@ -139,7 +169,7 @@ final class FromBinder {
     private From derived(Block query, String name, Source.Alias alias, Span at) {
         return From.of(
                 Objects.requireNonNullElse(alias.name(), name),
-                renamed(query.nested(context), alias, at),
+                renamed(nested(query), alias, at),
                 List.of(),
                 From.Plain.TABLE);
     }
@@ -154,6 +184,15 @@ final class FromBinder {
         if (common != null) {
             return common.read();
         }
+        Statement.CreateAs view =
+                binding.catalog.expandedView(Binding.flinkPath(path)).orElse(null);
+        if (view != null) { // It has the time zone that it has in a pipeline.
+            Block query = new QueryBinder(
+                            Binding.forRead(binding.catalog, ZoneId.systemDefault(), List.of()), Scope.EMPTY)
+                    .resolved(view.query());
+            return query.withColumns(Field.renamed(query.columns(), view.columns(), at))
+                    .nestedInOrder(context);
+        }
         Catalog.Table table = binding.table(path, at);
         Relation rows = table.rows().get();
         List<Field> columns = zip(
@@ -165,11 +204,15 @@ final class FromBinder {
 
     private From table(Source.Table source, From visible) {
         List<String> path = source.path();
-        Catalog.Table table = outer.commonTable(path) == null ? binding.table(path, source.at()) : null;
+        Catalog.Table table = outer.commonTable(path) == null
+                        && binding.catalog.expandedView(Binding.flinkPath(path)).isEmpty()
+                ? binding.table(path, source.at())
+                : null;
         Value time = source.asOf() == null
                 ? null
                 : expressions(visible, "FOR SYSTEM_TIME").bind(source.asOf());
-        Block rows = relation(path, source.at());
+        Block named = relation(path, source.at());
+        Block rows = named.order().isEmpty() ? named : nested(named);
         From.Pairing pairing =
                 time == null ? From.Plain.TABLE : new From.Versioned(join -> versioned(join, time, rows));
         return From.of(
@@ -248,14 +291,16 @@ final class FromBinder {
     private Block elements(Source.Function source, String name, ExpressionBinder expressions) {
         Expr.Call call = source.call();
         Value array = SetFunctions.array(
-                binding.casts, call.name(), binding.operands(call.name(), expressions.bind(call.arguments())));
-        boolean isNumbered = needsElementOrder && !SetFunctions.ascends(call);
+                binding.casts, call.name(), binding.seriesOperands(call.name(), expressions.bind(call.arguments())));
+        boolean isOrdered = !collectedOrder().isEmpty();
+        boolean isNumbered = (needsElementOrder || isOrdered) && !SetFunctions.ascends(call);
         Unnest rows = Unnest.of(binding, array, source.hasOrdinality() || isNumbered);
         if (isNumbered) {
             binding.catalog.noteCorrection(PlanCorrection.ELEMENT_ORDER);
         }
-        if (needsElementOrder) {
-            elementOrder.add(Block.Order.ascending((isNumbered ? rows.ordinality() : rows.element()).padded()));
+        if (needsElementOrder || isOrdered) {
+            (isOrdered ? laterOrders : elementOrder)
+                    .add(Block.Order.ascending((isNumbered ? rows.ordinality() : rows.element()).padded()));
         }
         List<Field> columns = array.type().element().kind() == Kind.STRUCT
                 ? rows.fields()

@@ -53,6 +53,8 @@ final class Groups implements Aggregates.Placement {
     private final List<Set<Key>> sets;
     private final Map<Aggregation, Column> calls = new LinkedHashMap<>();
     private final Map<List<Key>, Column> masks = new LinkedHashMap<>();
+    private List<Block.Order> inputOrder = List.of();
+
     /** The error for the first column that was read while the query did not seem to be grouped. */
     private @Nullable Supplier<Refusal> ungrouped;
 
@@ -118,6 +120,16 @@ final class Groups implements Aggregates.Placement {
                             call.result().name(), call.result().type().copy(!hasValue && !call.isCount()));
                 })
                 .reference());
+    }
+
+    Groups inOrder(List<Block.Order> order) {
+        inputOrder = order;
+        return this;
+    }
+
+    @Override
+    public List<Block.Order> inputOrder() {
+        return inputOrder;
     }
 
     @Override
@@ -196,7 +208,7 @@ final class Groups implements Aggregates.Placement {
 
     /** The groups of some rows, after all clauses have been bound; the rows themselves if the query is not grouped. */
     LogicalNode over(LogicalNode input) {
-        if (!isExplicit() && calls.isEmpty()) {
+        if (isEmpty()) {
             return input;
         } else if (ungrouped != null) {
             throw ungrouped.get();
@@ -234,5 +246,10 @@ final class Groups implements Aggregates.Placement {
                 isFiltered ? rows.column(filter).reference() : TRUE,
                 call.isDistinct(),
                 false);
+    }
+
+    /** Whether nothing has made the query a grouped one so far. */
+    boolean isEmpty() {
+        return !isExplicit() && calls.isEmpty();
     }
 }

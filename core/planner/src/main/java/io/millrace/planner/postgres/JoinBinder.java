@@ -49,9 +49,7 @@ final class JoinBinder {
         List<String> leftNames = map(left.columns(), Field::name);
         List<String> shared =
                 join.isNatural() ? matching(leftNames, map(right.columns(), Field::name)::contains) : join.using();
-        if (!leftNames.stream().limit(shared.size()).toList().equals(shared)) {
-            binding.noteMovedColumns();
-        }
+
         Expression condition = (asof == null ? condition(join, shared, left, right) : asof.condition()).expression();
         From first = padsLeft(type) ? left.padded(binding) : left;
         From second = type == JoinType.LEFT || type == JoinType.FULL ? right.padded(binding) : right;

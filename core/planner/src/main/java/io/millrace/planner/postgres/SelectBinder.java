@@ -50,6 +50,7 @@ final class SelectBinder implements ExpressionBinder.SelectList {
     /** The order of the rows of such functions or such a subquery; empty unless the query uses it. */
     private final List<Block.Order> elementOrder;
 
+    private final List<Block.Order> collectedOrder;
     private final Scope rows;
     private final WindowCalls windowCalls;
     private final List<Item> items = new ArrayList<>();
@@ -76,10 +77,11 @@ final class SelectBinder implements ExpressionBinder.SelectList {
         FromBinder sources = new FromBinder(binding, outer, limitsElements || picksByOrder());
         this.from = sources.bind(select.from());
         this.subqueryOrder = sources.subqueryOrder();
-        this.limitsSubquery = isLimited
-                && sortKeys.isEmpty()
+        this.collectedOrder = sources.collectedOrder();
+        this.limitsSubquery = sortKeys.isEmpty()
                 && keepsOrder()
-                && !hasCall(call -> call.modifiers().over() != null);
+                && (binding.isRead()
+                        || (isLimited && !hasCall(call -> call.modifiers().over() != null)));
         this.elementOrder = concat(picksByOrder() ? subqueryOrder : List.of(), sources.elementOrder());
         this.windowCalls = new WindowCalls(binding);
         this.rows = outer.inner(from.tables(), from.columns());
@@ -100,18 +102,20 @@ final class SelectBinder implements ExpressionBinder.SelectList {
 
     Block bind() {
         Expression where = condition(select.where(), rows, "WHERE");
-        Groups grouping = grouping();
+        Groups grouping = grouping().inOrder(collectedOrder);
         Scope scope = rows.grouped(grouping);
         requireNoUseOfOrder();
         List<Field> columns = items.stream()
                 .map(item -> new Field(item.name, selected(item, scope)))
                 .toList();
-        List<Block.Order> order = (limitsElements || limitsSubquery) && sets.isEmpty()
-                ? concat(subqueryOrder, elementOrder)
-                : sortKeys.stream()
-                        .map(key -> QueryBinder.orderBy(casts, key, columns, resultValue(key.value(), columns, scope)))
-                        .filter(key -> !key.value().isConstant())
-                        .toList();
+        List<Block.Order> order =
+                (limitsElements || limitsSubquery) && (sets.isEmpty() || binding.isRead()) && grouping.isEmpty()
+                        ? concat(subqueryOrder, elementOrder)
+                        : sortKeys.stream()
+                                .map(key -> QueryBinder.orderBy(
+                                        casts, key, columns, resultValue(key.value(), columns, scope)))
+                                .filter(key -> !key.value().isConstant())
+                                .toList();
         List<Value> distinctOn = select.distinctOn().stream()
                 .map(expr -> Invalid.at(expr.at(), () -> casts.identity(resultValue(expr, columns, scope))))
                 .toList();
@@ -120,7 +124,11 @@ final class SelectBinder implements ExpressionBinder.SelectList {
                 binding, grouping.over(Rows.filtered(binding, from.rows().get(), where)), having);
         Rows result = new Rows(binding, sets.over(windowCalls.over(groups)));
         List<Field> selected = Field.mapped(columns, result::resolve);
-        List<Block.Order> sorted = map(order, key -> key.by(result.resolve(key.value())));
+        List<Block.Order> sorted = map(
+                order.isEmpty() || select.isDistinct() || !distinctOn.isEmpty()
+                        ? order
+                        : concat(order, sets.positions()),
+                key -> key.by(result.resolve(key.value())));
         List<Value> keys = map(distinctOn, result::resolve);
         return deduplicated(new Block(result.node(), selected, sorted, LostOrder.NONE), keys)
                 .inheriting(inheritedOrder());
@@ -172,7 +180,8 @@ final class SelectBinder implements ExpressionBinder.SelectList {
                 && call.modifiers().over() == null
                 && call.modifiers().order().isEmpty()
                 && !call.modifiers().isDistinct());
-        if ((picksByOrder() && subqueryOrder.isEmpty()) || (collects && from.lostOrder() == LostOrder.SORTED)) {
+        if ((picksByOrder() && subqueryOrder.isEmpty())
+                || (collects && collectedOrder.isEmpty() && from.lostOrder() == LostOrder.SORTED)) {
             binding.requireKept(
                     from.lostOrder(), "in this query: within the aggregate, the window, or after DISTINCT ON");
         }

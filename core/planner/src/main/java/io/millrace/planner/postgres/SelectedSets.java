@@ -55,6 +55,16 @@ final class SelectedSets {
         return unnests.isEmpty() && arrays.isEmpty();
     }
 
+    /** In a read, the elements of a row keep their order through a sort. */
+    List<Block.Order> positions() {
+        List<Value> values = !binding.isRead()
+                ? List.of()
+                : arrays.isEmpty()
+                        ? map(unnests.values(), Unnest::ordinality)
+                        : List.of(Value.of(position.reference()));
+        return map(values, Block.Order::ascending);
+    }
+
     /** The element of the array in each row. */
     Value element(Value array) {
         if (array.type().element().kind() == Kind.STRUCT) {
@@ -71,7 +81,7 @@ final class SelectedSets {
                 throw refusal();
             }
         }
-        return unnests.computeIfAbsent(array.expression(), absent -> Unnest.of(binding, array, false))
+        return unnests.computeIfAbsent(array.expression(), absent -> Unnest.of(binding, array, binding.isRead()))
                 .element();
     }
 

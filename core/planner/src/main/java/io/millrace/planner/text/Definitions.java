@@ -252,6 +252,11 @@ public final class Definitions {
                 .toList();
     }
 
+    public boolean isUnambiguous(Name name) {
+        List<Definition> best = best(byName.getOrDefault(name, List.of()));
+        return best.stream().allMatch(other -> meanTheSame(best.get(0), other));
+    }
+
     /** One definition of each name, also where that is ambiguous. */
     public List<Definition> all() {
         return byName.values().stream().map(each -> best(each).get(0)).toList();

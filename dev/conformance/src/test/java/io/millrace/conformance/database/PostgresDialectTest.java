@@ -12,7 +12,6 @@ import io.millrace.planner.SqlSession;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectPlanner;
-import io.millrace.planner.postgres.QueryDescription;
 import io.millrace.planner.result.PlannedQuery;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
@@ -325,32 +324,6 @@ class PostgresDialectTest {
 
         assertThat(columns(query)).containsExactly("a INT", "id STRING", "b INT", "next STRING");
         assertThat(query.script().planJson()).contains("\"2026-02-28 00:00:00\"");
-    }
-
-    @Test
-    void aDescriptionHasTypesAndComputesNothing() {
-        QueryDescription found = QueryDescription.of(
-                        "SELECT repeat('x', 2000000000), round(avg(n), 2), sum(n) FROM t, generate_series(1, 2000000000)",
-                        table -> List.of(Map.entry("n", "INT NOT NULL")))
-                .orElseThrow();
-
-        assertThat(found.columns())
-                .containsExactly(
-                        Map.entry("repeat", "STRING"),
-                        Map.entry("round", "DECIMAL(23, 2)"),
-                        Map.entry("sum", "BIGINT"));
-        assertThat(QueryDescription.of("SELECT list_sum([1])", table -> List.of()))
-                .isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"*, JOIN, n, 0", "*, ASOF JOIN, n, 0", "*, JOIN, id, 3", "n, ASOF JOIN, n, 1"})
-    void aDescriptionHasNoColumnsIfDuckDbOrdersThemOtherwise(String items, String join, String key, int columns) {
-        String sql = "SELECT " + items + " FROM a " + join + " b USING (" + key + ")";
-        assertThat(QueryDescription.of(sql, table -> List.of(Map.entry("id", "INT"), Map.entry("n", "INT")))
-                        .orElseThrow()
-                        .columns())
-                .hasSize(columns);
     }
 
     @Test

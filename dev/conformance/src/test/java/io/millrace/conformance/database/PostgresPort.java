@@ -1,8 +1,9 @@
 package io.millrace.conformance.database;
 
-import io.millrace.planner.postgres.QueryDescription;
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.rights.UserRights;
+import io.millrace.serve.table.ColumnTypes;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
@@ -35,9 +36,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.apache.flink.types.Row;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.jdbc.PgResultSet;
@@ -61,9 +60,10 @@ final class PostgresPort implements AutoCloseable {
     private final Connection client;
 
     PostgresPort() throws SQLException {
+        tables.setTypes(new ColumnTypes(ClientTypes.POSTGRES, ColumnTypes.DEFAULT.labels()));
         client = DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + endpoint.port() + "/millrace?user=test");
         try (Statement statement = client.createStatement()) {
-            statement.execute("SET TIME ZONE 'UTC'");
+            statement.execute("SET TIME ZONE 'UTC'; SET millrace.duckdb_dialect = off");
         }
     }
 
@@ -122,6 +122,7 @@ final class PostgresPort implements AutoCloseable {
             case "timestamp without time zone" -> result.getObject(column, LocalDateTime.class);
             case "timestamp with time zone" ->
                 result.getObject(column, OffsetDateTime.class).toInstant();
+            case "json", "jsonb", "uuid", "interval", "inet", "cidr" -> result.getString(column);
             default -> value;
         };
     }
@@ -168,16 +169,6 @@ final class PostgresPort implements AutoCloseable {
         @Override
         public boolean isPostgres() {
             return true;
-        }
-
-        @Override
-        public Optional<QueryTypes> typesOf(String query, Function<String, List<Map.Entry<String, String>>> columns) {
-            return QueryDescription.of(query, columns)
-                    .map(found -> new QueryTypes(
-                            found.columns(),
-                            found.calls().stream()
-                                    .map(call -> new CallType(call.function(), call.start(), call.end(), call.type()))
-                                    .toList()));
         }
 
         @Override

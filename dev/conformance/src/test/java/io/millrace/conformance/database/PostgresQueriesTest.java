@@ -32,7 +32,7 @@ class PostgresQueriesTest {
     /** So many random queries share their data. */
     private static final int BATCH = 10;
 
-    /** Ends a listed query that the SQL port refuses, or answers as its reference says and not as PostgreSQL does. */
+    /** Ends a listed query that the SQL port refuses. */
     private static final String VIEW_ONLY = "-- view only";
 
     private static final String WAYS = System.getProperty("postgres.ways", "view,port");
@@ -77,7 +77,7 @@ class PostgresQueriesTest {
 
     @Test
     void randomFramesAgree() throws Exception {
-        compare(seed -> new FrameMaker(seed).query() + " /* seed " + seed + " */ " + VIEW_ONLY);
+        compare(seed -> new FrameMaker(seed).query() + " /* seed " + seed + " */");
     }
 
     private void compare(LongFunction<String> maker) throws Exception {
@@ -98,8 +98,7 @@ class PostgresQueriesTest {
     }
 
     private static String randomQuery(long seed) {
-        PostgresQueryMaker maker = new PostgresQueryMaker(seed);
-        return maker.query() + " /* seed " + seed + " */ " + (maker.isViewOnly() ? VIEW_ONLY : "");
+        return new PostgresQueryMaker(seed).query() + " /* seed " + seed + " */";
     }
 
     /** @param queries by a number that chooses how their input is cut into epochs */

@@ -142,8 +142,6 @@ final class PostgresQueryMaker {
     /** How many more subqueries may read a query instead of a table. */
     private int nestedQueries = 2;
 
-    private boolean isViewOnly;
-
     PostgresQueryMaker(long seed) {
         // The first numbers of neighboring seeds are alike.
         this.random = new Random(new Random(seed).nextLong());
@@ -151,11 +149,6 @@ final class PostgresQueryMaker {
 
     String query() {
         return select(2, sorts(true)).sql;
-    }
-
-    /** Whether the last query has a form that DuckDB gets wrong: a FILTER that guards its argument, or a correlated ROLLUP. */
-    boolean isViewOnly() {
-        return isViewOnly;
     }
 
     private <T> T any(List<T> choices) {
@@ -379,7 +372,7 @@ final class PostgresQueryMaker {
 
     private String aggregate(Sort sort, List<Term> columns) {
         if (sort == Sort.INT && oneIn(8)) {
-            isViewOnly = true;
+
             return "max(12 / %s) FILTER (WHERE %1$s <> 0)"
                     .formatted(term(Sort.INT, columns, 0).replaceFirst("^0$", "1"));
         }
@@ -392,7 +385,7 @@ final class PostgresQueryMaker {
         List<String> items = new ArrayList<>();
         List<String> keys = new ArrayList<>();
         boolean rollsUp = oneIn(8);
-        isViewOnly |= rollsUp && !outerColumns.isEmpty();
+
         for (Sort sort : sorts) {
             String key = plainTerm(sort, oneIn(3) ? withOuter(input.columns) : input.columns);
             if (sort != Sort.ROUGH

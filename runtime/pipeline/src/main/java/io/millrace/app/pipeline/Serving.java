@@ -4,6 +4,7 @@ import io.millrace.connect.protobuf.ProtobufFields;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedIndex;
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.result.PlannedScript;
@@ -23,6 +24,7 @@ import io.millrace.serve.pipeline.VerifyControl;
 import io.millrace.serve.project.DashboardFolder;
 import io.millrace.serve.project.ShownProject;
 import io.millrace.serve.rights.BrokerAcls;
+import io.millrace.serve.table.ColumnTypes;
 import io.millrace.serve.table.QueryException;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
@@ -33,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +128,12 @@ public final class Serving implements AutoCloseable {
         return server.tables();
     }
 
+    /** @param catalog the project's newest SQL, which has the labels of its enums; null where that is not known */
+    public void showTypes(ClientTypes clients, Supplier<@Nullable ProjectCatalog> catalog) {
+        tables().setTypes(new ColumnTypes(clients, type -> Optional.ofNullable(catalog.get())
+                .flatMap(known -> known.forReads().types().labels(type))));
+    }
+
     BrokerAcls acls() {
         return server.acls();
     }
@@ -153,6 +162,7 @@ public final class Serving implements AutoCloseable {
                         String.valueOf(file.getFileName()), () -> script.files().get(0), script.variables())),
                 script.variables(),
                 new ProjectCatalog.Options(List.of(), any -> true));
+        showTypes(ClientTypes.of(script.variables()), () -> catalog);
         showProject(file.resolveSibling(""), () -> catalog, ShownProject.Writers.NOBODY);
     }
 

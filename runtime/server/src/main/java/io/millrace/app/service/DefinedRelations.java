@@ -7,9 +7,9 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.planner.ClientDdl;
+import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
-import io.millrace.planner.postgres.QueryDescription;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions.Definition;
@@ -28,13 +28,11 @@ import java.io.Reader;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -127,13 +125,9 @@ final class DefinedRelations implements ProjectRelations {
     }
 
     @Override
-    public Optional<QueryTypes> typesOf(String query, Function<String, List<Map.Entry<String, String>>> tables) {
-        return QueryDescription.of(query, tables)
-                .map(found -> new QueryTypes(
-                        found.columns(),
-                        found.calls().stream()
-                                .map(call -> new CallType(call.function(), call.start(), call.end(), call.type()))
-                                .toList()));
+    public ReadDefinitions definitions() {
+        Known now = known();
+        return now == null ? ReadDefinitions.NONE : now.catalog().forReads();
     }
 
     /** For the catalog, the plans of running pipelines have the columns of most relations, and spare loading the planner. */

@@ -17,6 +17,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ final class ChangeStream implements TableChange.Listener {
     private static final long STEP_MILLIS = 250;
 
     private final ServedTable table;
+    private final UnaryOperator<byte[]> shown;
     private final ChangeFilter filter;
     private final Supplier<List<String>> staleness;
     private final StreamSlots slots;
@@ -48,6 +50,7 @@ final class ChangeStream implements TableChange.Listener {
             long heartbeatMillis) {
         this.staleness = staleness;
         this.table = table;
+        this.shown = table.forHttp();
         this.filter = filter;
         this.slots = slots;
         this.queueLimit = queueLimit;
@@ -196,9 +199,9 @@ final class ChangeStream implements TableChange.Listener {
 
     private byte[] snapshotData(StoredRow row) {
         JsonBytes json = new JsonBytes().ascii("{\"op\":\"snapshot\",\"key\":");
-        json = table.descriptor().appendOnly() ? json.ascii("null") : json.raw(table.keyOf(row));
+        json = table.descriptor().appendOnly() ? json.ascii("null") : json.raw(shown.apply(table.keyOf(row)));
         return json.ascii(",\"row\":")
-                .raw(filter.project(row.json()))
+                .raw(shown.apply(filter.project(row.json())))
                 .ascii("}")
                 .toByteArray();
     }
@@ -221,9 +224,9 @@ final class ChangeStream implements TableChange.Listener {
         JsonBytes json =
                 new JsonBytes().ascii("{\"op\":").quoted(change.operation().word());
         json.ascii(",\"key\":");
-        json = key == null ? json.ascii("null") : json.raw(key);
+        json = key == null ? json.ascii("null") : json.raw(shown.apply(key));
         json.ascii(",\"row\":");
-        json = row == null ? json.ascii("null") : json.raw(filter.project(row));
+        json = row == null ? json.ascii("null") : json.raw(shown.apply(filter.project(row)));
         return json.ascii(",\"timestamp\":")
                 .number(change.timestampMillis())
                 .ascii("}")

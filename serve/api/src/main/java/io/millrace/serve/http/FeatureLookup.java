@@ -14,11 +14,13 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the rows of keys in one table, and writes them with their age. */
 final class FeatureLookup {
     private final ServedTable table;
+    private final UnaryOperator<byte[]> shown;
     private final FeatureRequest.Wanted wanted;
     private final List<String> keyFields;
     private final List<String> columns;
@@ -27,6 +29,7 @@ final class FeatureLookup {
 
     FeatureLookup(ServedTable table, FeatureRequest.Wanted wanted) {
         this.table = table;
+        this.shown = table.forHttp();
         this.wanted = wanted;
         TableDescriptor described = table.descriptor();
         if (described.visibleKey().isEmpty()) {
@@ -103,7 +106,10 @@ final class FeatureLookup {
                     parts.add(value.asText());
                 }
             }
-            rows.add(parts.size() == keyFields.size() ? KeySpelling.find(table.descriptor(), parts, table::get) : null);
+            rows.add(
+                    parts.size() == keyFields.size()
+                            ? KeySpelling.find(table.descriptor(), parts, table::get, table::query)
+                            : null);
         }
         return rows;
     }
@@ -120,10 +126,10 @@ final class FeatureLookup {
         }
         json.ascii("{\"status\":\"present\",\"ageMillis\":" + age + ",\"values\":");
         if (columns.isEmpty()) {
-            json.raw(row.json()).ascii("}");
+            json.raw(shown.apply(row.json())).ascii("}");
             return;
         }
-        byte[][] slices = values.slices(row.json());
+        byte[][] slices = values.slices(shown.apply(row.json()));
         for (int i = 0; i < slices.length; i++) {
             json.ascii(i == 0 ? "{" : ",").quoted(columns.get(i)).ascii(":");
             if (slices[i] == null) {

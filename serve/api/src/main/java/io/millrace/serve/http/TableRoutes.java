@@ -126,7 +126,7 @@ final class TableRoutes {
                     described.topic(),
                     state.word(),
                     state.problem() != null ? state.problem() : message(state, sample),
-                    described.columns(),
+                    described.columns().stream().map(tables.types()::named).toList(),
                     described.visibleKey(),
                     described.alert(),
                     TableQuery.all(described, 1).orders().stream()
@@ -342,7 +342,7 @@ final class TableRoutes {
             json.ascii(i == 0 ? "" : ",").quoted(query.orders().get(i).term());
         }
         json.ascii("],\"state\":").quoted(state.word());
-        json.ascii(",\"rows\":").rows(result.rows());
+        json.ascii(",\"rows\":").rows(result.rows(), tables.types().forHttp(table.descriptor()));
         if (table.descriptor().hasHiddenKey()) {
             json.ascii(",\"keys\":")
                     .raw(JsonResponses.bytes(
@@ -370,7 +370,7 @@ final class TableRoutes {
             return;
         }
         point.warnings().forEach(warning -> warn(context, warning));
-        StoredRow row = KeySpelling.find(described, parts, point.of(table)::get);
+        StoredRow row = KeySpelling.find(described, parts, point.of(table)::get, point.of(table)::query);
         if (row == null) {
             throw new ApiException(
                     404,
@@ -379,7 +379,7 @@ final class TableRoutes {
                     "Keys are the values of " + String.join(",", described.primaryKey())
                             + ". To include events that were just sent, add ?wait=true.");
         }
-        JsonResponses.answer(context, row.json());
+        JsonResponses.answer(context, table.forHttp().apply(row.json()));
     }
 
     /** The key with which a path ends. */
@@ -432,7 +432,7 @@ final class TableRoutes {
                     "snapshot takes true or false, not '" + snapshot + "'.",
                     "Write ?snapshot=true to get the current rows first.");
         }
-        ChangeFilter filter = changeFilter(table.descriptor(), context.queryParamMap());
+        ChangeFilter filter = changeFilter(table, context.queryParamMap());
         Long known = lastEvent(context);
         Supplier<UserRights> user = rights.following(context);
         return events -> {
@@ -443,7 +443,8 @@ final class TableRoutes {
     }
 
     /** A misspelled filter must not give all rows. Only a name with a leading underscore, as against caches, is ignored. */
-    private static ChangeFilter changeFilter(TableDescriptor table, Map<String, List<String>> given) {
+    private static ChangeFilter changeFilter(ServedTable served, Map<String, List<String>> given) {
+        TableDescriptor table = served.descriptor();
         Map<String, List<String>> parameters = new LinkedHashMap<>(given);
         parameters.remove("snapshot");
         parameters
@@ -465,7 +466,7 @@ final class TableRoutes {
                         NearestName.hint(column, names, "GET /api/tables lists its columns."));
             }
         }
-        return new ChangeFilter(table, TableQuery.parse(table, parameters, 1).filters(), columns);
+        return new ChangeFilter(served, TableQuery.parse(table, parameters, 1).filters(), columns);
     }
 
     /** The last change that a client had before its connection broke; browsers send it by themselves. */

@@ -51,10 +51,7 @@ public final class Arguments {
         } else if (value instanceof byte[] bytes) {
             return "unhex('" + HexFormat.of().formatHex(bytes) + "')";
         }
-        String text = TextValues.write(value, type, ZoneOffset.UTC);
-        if (text.indexOf(0) >= 0) {
-            throw new SqlFailure(SqlState.BAD_TEXT, "a parameter cannot have the character 0x00");
-        }
+        String text = text(value, type);
         return "CAST(" + Token.string(text) + " AS "
                 + (value instanceof BigDecimal decimal ? typeOf(decimal) : type.duckName()) + ")";
     }
@@ -69,5 +66,14 @@ public final class Arguments {
                     "Round it, or send it as a double.");
         }
         return "DECIMAL(" + digits + "," + scale + ")";
+    }
+
+    /** A value in PostgreSQL's text format. */
+    public static String text(Object value, SqlType type) {
+        String text = TextValues.write(value, type, ZoneOffset.UTC);
+        if (text.indexOf(0) >= 0) {
+            throw new SqlFailure(SqlState.BAD_TEXT, "a parameter cannot have the character 0x00");
+        }
+        return text;
     }
 }

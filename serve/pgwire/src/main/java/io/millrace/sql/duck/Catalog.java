@@ -1,6 +1,7 @@
 package io.millrace.sql.duck;
 
 import io.millrace.base.SearchPath;
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;
@@ -107,7 +108,9 @@ final class Catalog {
         insert(
                 sql,
                 "served_columns",
-                now.stream().flatMap(table -> columnRows(table).stream()).toList());
+                now.stream()
+                        .flatMap(table -> columnRows(table, tables.types().clients()).stream())
+                        .toList());
         sql.append("""
                 DELETE FROM known_relations WHERE relation_schema <> 'pg_catalog';
                 INSERT INTO known_relations SELECT oid, relname, served_schema FROM pg_class_rows;""");
@@ -198,11 +201,11 @@ final class Catalog {
                 key.stream().map(column -> names.indexOf(column) + 1).toList());
     }
 
-    private List<String> columnRows(TableDescriptor table) {
+    private List<String> columnRows(TableDescriptor table, ClientTypes clients) {
         int id = id(table.name());
         List<String> columns = new ArrayList<>();
         for (TableColumn column : table.columns()) {
-            SqlType type = SqlType.ofFlink(column.type());
+            SqlType type = SqlType.forClients(column.type(), clients);
             int keyPosition = table.visibleKey().indexOf(column.name()) + 1;
             columns.add(row(
                     id,

@@ -2,7 +2,11 @@ package io.millrace.sql.duck;
 
 import io.millrace.base.Threads;
 import io.millrace.base.WorkFolder;
+import io.millrace.optimizer.logical.Lists;
+import io.millrace.planner.postgres.BoundRead;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.sql.plan.PrintedQuery;
+import io.millrace.sql.plan.ReadCatalog;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
@@ -20,11 +24,14 @@ import java.util.Properties;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.duckdb.DuckDBDriver;
 import org.jspecify.annotations.Nullable;
 
 /** The DuckDB that all sessions share. It holds no rows, and is loaded when the first query needs it. */
 public final class DuckDatabase implements AutoCloseable {
+    public static final List<ResultColumn> PLAN = DuckQuery.PLAN;
+
     private static final int MAX_IDLE_CONNECTIONS = 8;
     private static final long WATCH_MILLIS = 20;
     private static final String LOCK = """
@@ -67,6 +74,31 @@ public final class DuckDatabase implements AutoCloseable {
         return running;
     }
 
+    /** It does not load DuckDB. */
+    public PrintedQuery print(BoundRead query, ReadCatalog catalog) {
+        return new PrintedQuery(
+                query,
+                catalog.context(),
+                name -> TableScan.call(Objects.requireNonNull(catalog.read().get(name))),
+                ValueSizes.maxValueBytes(memoryBytes));
+    }
+
+    /** @param explain the words before the query, if it is explained */
+    public Rows run(List<Token> explain, PrintedQuery query, List<ResultColumn> columns, QueryContext context) {
+        DuckQuery running = query(Lists.append(explain, new Token(Token.Kind.SQL, query.sql(), -1)), query, context);
+        running.start(columns);
+        return running;
+    }
+
+    /** Whether a query may call {@code format} with one of DuckDB's templates, which PostgreSQL would return as it is. */
+    public static boolean hasOwnTemplate(List<Token> query) {
+        return IntStream.range(2, query.size())
+                .anyMatch(i -> query.get(i - 2).is("format")
+                        && query.get(i - 1).is("(")
+                        && (query.get(i).kind() == Token.Kind.PARAMETER
+                                || FormatTemplate.isDuckDbs(query.get(i).text())));
+    }
+
     /** Runs the query of a write, which may convert only what PostgreSQL converts. */
     public Rows runStrictly(List<Token> query, QueryContext context) {
         DuckQuery running = query(query, context);
@@ -99,13 +131,17 @@ public final class DuckDatabase implements AutoCloseable {
     }
 
     private DuckQuery query(List<Token> query, QueryContext context) {
+        return query(query, null, context);
+    }
+
+    private DuckQuery query(List<Token> query, @Nullable PrintedQuery printed, QueryContext context) {
         if (DuckDatabase.class.getResource("/org/duckdb/DuckDBDriver.class") == null) {
             throw new SqlFailure(
                     SqlState.SQL_UNAVAILABLE,
                     "this query needs DuckDB, which is not installed",
                     "Run 'millrace install sql' on the server, then start Millrace again.");
         }
-        return new DuckQuery(this, query, context, pace.ofQuery(context.cancellation()));
+        return new DuckQuery(this, query, printed, context, pace.ofQuery(context.cancellation()));
     }
 
     synchronized DuckConnection borrow(List<Token> query) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.plan.PrintedQuery;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.SqlTable;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One query in DuckDB, from its text to its last row. Rows are computed as they are asked for. */
 final class DuckQuery implements Rows {
-    private static final List<ResultColumn> PLAN = List.of(new ResultColumn("QUERY PLAN", BaseType.TEXT.single()));
+    static final List<ResultColumn> PLAN = List.of(new ResultColumn("QUERY PLAN", BaseType.TEXT.single()));
 
     private final DuckDatabase database;
     private final QueryContext context;
@@ -40,6 +41,9 @@ final class DuckQuery implements Rows {
     private final UnservedRelations unserved;
     private final Future<?> watch;
     private final Map<String, TableDescriptor> scanned = new HashMap<>();
+
+    /** Null if the query is a client's text. */
+    private final @Nullable PrintedQuery printed;
 
     private DuckText query;
     private DuckText text;
@@ -63,7 +67,13 @@ final class DuckQuery implements Rows {
         T of(PreparedStatement statement) throws SQLException;
     }
 
-    DuckQuery(DuckDatabase database, List<Token> statement, QueryContext context, Runnable betweenChunks) {
+    DuckQuery(
+            DuckDatabase database,
+            List<Token> statement,
+            @Nullable PrintedQuery printed,
+            QueryContext context,
+            Runnable betweenChunks) {
+        this.printed = printed;
         Tokens tokens = new Tokens(statement);
         this.isExplained = tokens.take("explain");
         String explain = tokens.take("analyze") || tokens.take("(", "analyze", ")") ? "EXPLAIN ANALYZE" : "EXPLAIN";
@@ -74,7 +84,7 @@ final class DuckQuery implements Rows {
         this.context = context;
         this.betweenChunks = betweenChunks;
         this.unserved = new UnservedRelations(database, context);
-        this.query = Dialect.translate(tokens.rest(), context);
+        this.query = printed != null ? new DuckText(tokens.rest()) : Dialect.translate(tokens.rest(), context);
         this.text = isExplained ? query.between(explain, "") : query;
         this.memory = new NativeMemory(database.memoryBytes());
         this.connection = database.borrow(statement);
@@ -117,6 +127,12 @@ final class DuckQuery implements Rows {
         TableScan.Reading reading = new TableScan.Reading(this::scan, betweenChunks);
         scans = reading;
         try (reading) {
+            if (printed != null) {
+                printed.kernels().open(this::checkInterrupted);
+                connection.setZone(context.zone());
+                statement = connection.jdbc().prepareStatement(text.sql());
+                return use.of(statement);
+            }
             JsonNode tree = new QueryGuard(query, context.tables().keySet()).check(connection.jdbc());
             unserved.provide(tree);
             Scripts.requireSmallExpansion(tree);
@@ -205,12 +221,16 @@ final class DuckQuery implements Rows {
         String name = table.descriptor().name();
         SqlTable.requireReadable(name, table.state(), table.isSettled());
         List<TableColumn> its = table.descriptor().columns();
-        if (context.tables().keySet().stream().filter(name::equalsIgnoreCase).count() > 1
-                || its.stream()
-                                .map(column -> column.name().toLowerCase(Locale.ROOT))
-                                .distinct()
-                                .count()
-                        < its.size()) {
+        if (printed == null
+                && (context.tables().keySet().stream()
+                                        .filter(name::equalsIgnoreCase)
+                                        .count()
+                                > 1
+                        || its.stream()
+                                        .map(column -> column.name().toLowerCase(Locale.ROOT))
+                                        .distinct()
+                                        .count()
+                                < its.size())) {
             throw new SqlFailure(
                     SqlState.NOT_SUPPORTED,
                     "the name of table \"" + name + "\", or of one of its columns, differs from another in case only",
@@ -239,6 +259,12 @@ final class DuckQuery implements Rows {
             result = execute(statement);
             return found;
         });
+    }
+
+    /** Starts a printed query. */
+    void start(List<ResultColumn> known) {
+        columns = known;
+        result = prepare(this::execute);
     }
 
     /** Fails the query at a value that DuckDB has room for, but that would fill Java's heap. */
@@ -284,7 +310,9 @@ final class DuckQuery implements Rows {
             boolean hasRow = result.next();
             checkInterrupted();
             if (hasRow) {
-                return isExplained ? new Object[] {result.getString(2)} : DuckValues.row(result, columns);
+                return isExplained
+                        ? new Object[] {result.getString(2)}
+                        : printed != null ? printed.row(result) : DuckValues.row(result, columns);
             }
             close();
             return null;
@@ -298,6 +326,10 @@ final class DuckQuery implements Rows {
     private SqlFailure failed(SQLException cause) {
         close();
         checkInterrupted();
+        SqlFailure ofKernel = printed == null ? null : printed.kernels().failure();
+        if (ofKernel != null) {
+            return ofKernel;
+        }
         String message = String.valueOf(cause.getMessage());
         if (message.contains("millrace: value too large")) {
             return ValueSizes.tooLarge(String.format(
@@ -331,6 +363,9 @@ final class DuckQuery implements Rows {
         } finally {
             if (scans != null) {
                 scans.endScans();
+            }
+            if (printed != null) {
+                printed.kernels().close();
             }
         }
     }

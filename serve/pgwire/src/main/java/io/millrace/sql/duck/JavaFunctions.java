@@ -2,6 +2,7 @@ package io.millrace.sql.duck;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.millrace.base.Json;
+import io.millrace.sql.plan.KernelCalls;
 import io.millrace.sql.text.SqlFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -18,6 +19,7 @@ final class JavaFunctions {
     private JavaFunctions() {}
 
     static void register(Connection connection) throws SQLException {
+        KernelCalls.register(connection);
         try (DuckDBScalarFunctionBuilder builder = DuckDBFunctions.scalarFunction()) {
             builder.withName("millrace_format")
                     .withParameters(String.class, Long.class)

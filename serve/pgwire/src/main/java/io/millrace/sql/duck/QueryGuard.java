@@ -32,7 +32,7 @@ final class QueryGuard {
             "pg_options_to_table",
             "pg_partition_ancestors");
     private static final Pattern INTERNAL_FUNCTION = Pattern.compile(
-            "millrace_(format|text|sum_type|noted?)|current_setting|getvariable|write_log|setseed|(next|set|curr)val|json_(de)?serialize_.*|get_block_size|duckdb_.*");
+            "millrace_(kernel|format|text|sum_type|noted?)|current_setting|getvariable|write_log|setseed|(next|set|curr)val|json_(de)?serialize_.*|get_block_size|duckdb_.*");
     private static final Pattern INTERNAL_TABLE = Pattern.compile("(duckdb|pragma|sqlite|pg)_.*");
     private static final Set<String> SCHEMAS = Set.of("", "public", Catalog.INFORMATION);
 

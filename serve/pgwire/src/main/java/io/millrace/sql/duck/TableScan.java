@@ -141,10 +141,14 @@ final class TableScan implements DuckDBTableFunction<TableScan.Bound, TableScan.
         return table.name() + GeneratedKey.withColumns(table);
     }
 
+    /** The FROM item, whose columns are {@code c0}, {@code c1}, … */
+    static String call(TableDescriptor table) {
+        return NAME + "(" + Token.string(signature(table)) + ")";
+    }
+
     /** The query of a table's view, which has the first of its stored columns. */
     static String select(TableDescriptor table, List<TableColumn> columns) {
-        StringJoiner items = new StringJoiner(
-                ", ", "SELECT ", " FROM " + NAME + "(" + Token.string(signature(table)) + ") AS stored");
+        StringJoiner items = new StringJoiner(", ", "SELECT ", " FROM " + call(table) + " AS stored");
         for (int i = 0; i < columns.size(); i++) {
             SqlType type = SqlType.ofFlink(columns.get(i).type());
             String stored = "stored.c" + i;

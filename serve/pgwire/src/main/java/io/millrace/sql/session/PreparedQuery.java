@@ -1,38 +1,64 @@
 package io.millrace.sql.session;
 
-import io.millrace.serve.table.ReadPoint;
+import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.range;
+import static io.millrace.optimizer.logical.Lists.zip;
+
+import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.serve.table.TableColumn;
 import io.millrace.sql.duck.Arguments;
+import io.millrace.sql.duck.DuckDatabase;
+import io.millrace.sql.duck.QueryContext;
+import io.millrace.sql.plan.TypedColumns;
 import io.millrace.sql.table.IndexScan;
 import io.millrace.sql.table.KeyLookup;
 import io.millrace.sql.table.Rows;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
+import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A query: a look-up by key if it is one, else DuckDB's. */
+/**
+ * A query. It runs in the first of three ways that applies: as a look-up by key; as a {@link PlannedRead}; or as DuckDB reads its text. The last is the way of a
+ * project in Flink's dialect, and of the queries that a view could not have, such as those of the catalog.
+ */
 final class PreparedQuery implements Prepared {
     private final Session session;
     private final List<Token> tokens;
+    private final QueryPlanner planner;
     private final List<SqlType> types;
+    private final ClientTypes clients;
+    private final boolean isWhole;
     private @Nullable KeyLookup lookup;
 
-    private final boolean hasViewTypes;
+    /** Why the binder last refused the query; null if it has not. */
+    private @Nullable SqlFailure refusal;
+
+    /** Whether the client has been told the columns that DuckDB gives for the text. */
+    private boolean isDescribedAsText;
 
     /** For a part of another statement. */
     PreparedQuery(Session session, List<Token> tokens, List<@Nullable SqlType> declared) {
         this(session, tokens, declared, false);
     }
 
-    /** @param hasViewTypes see {@link TypedQuery} */
-    PreparedQuery(Session session, List<Token> tokens, List<@Nullable SqlType> declared, boolean hasViewTypes) {
-        this.hasViewTypes = hasViewTypes;
+    /** @param isWhole whether it may be planned */
+    PreparedQuery(Session session, List<Token> tokens, List<@Nullable SqlType> declared, boolean isWhole) {
+        this.isWhole = isWhole;
         this.session = session;
         this.tokens = tokens;
+        this.clients = session.tables().clientTypes();
         this.lookup = KeyLookup.of(tokens, session.tables());
         List<@Nullable SqlType> all = new ArrayList<>(declared);
         for (Token token : tokens) {
@@ -40,12 +66,46 @@ final class PreparedQuery implements Prepared {
                 all.add(null);
             }
         }
+        this.planner = new QueryPlanner(session, tokens, all);
         for (int i = 0; lookup != null && i < all.size(); i++) {
             all.set(i, Objects.requireNonNullElse(all.get(i), lookup.typeOf(i)));
         }
-        this.types = all.contains(null)
-                ? session.database().parameterTypes(tokens, all, session.context(tokens))
-                : List.copyOf(all);
+        this.types = all.contains(null) ? inferred(all) : List.copyOf(all);
+    }
+
+    private List<SqlType> inferred(List<@Nullable SqlType> declared) {
+        Supplier<List<SqlType>> ofText =
+                () -> session.database().parameterTypes(tokens, declared, session.context(tokens));
+        PlannedRead planned = planned(Collections.nCopies(declared.size(), null));
+        return planned == null
+                ? asText(ofText)
+                : forClients(
+                        wanted -> map(
+                                range(declared.size()),
+                                i -> Objects.requireNonNullElseGet(declared.get(i), () -> SqlType.forClients(
+                                                planned.parameterType(i).sql(), wanted)
+                                        .withoutFreeScale())),
+                        ofText);
+    }
+
+    /** Until a project asks for {@code jsonb} and {@code uuid}, such a value is text if it is stored, and has DuckDB's type if it is computed. */
+    private List<SqlType> forClients(Function<ClientTypes, List<SqlType>> planned, Supplier<List<SqlType>> ofText) {
+        List<SqlType> wanted = planned.apply(clients);
+        List<SqlType> real = planned.apply(ClientTypes.POSTGRES);
+        try {
+            List<SqlType> former = wanted.equals(real) ? wanted : ofText.get();
+            return former.size() != wanted.size()
+                    ? wanted
+                    : map(range(wanted.size()), i -> {
+                        SqlType type = real.get(i).base() == BaseType.JSONB
+                                        && !real.get(i).isArray()
+                                ? BaseType.JSON.single()
+                                : real.get(i);
+                        return former.get(i).equals(type) ? type : wanted.get(i);
+                    });
+        } catch (SqlFailure e) {
+            return wanted; // only the binder accepts the query
+        }
     }
 
     private @Nullable KeyLookup lookup() {
@@ -55,6 +115,49 @@ final class PreparedQuery implements Prepared {
         }
         // The transaction may read an earlier table of that name, with other columns.
         return session.transaction().keepsMoment() || session.hasWritten() ? null : lookup;
+    }
+
+    /** Null if the query is left to DuckDB. */
+    private @Nullable PlannedRead planned(List<@Nullable String> arguments) {
+        refusal = null;
+        if (!isWhole
+                || DuckDatabase.hasOwnTemplate(tokens)
+                || !(session.database().relations().isPostgres()
+                        || clients == ClientTypes.POSTGRES
+                        || typedColumns().hasStrictType())) {
+            return null;
+        }
+        try {
+            return planner.plan(arguments);
+        } catch (SqlFailure e) {
+            if (session.settings().get(Settings.DUCKDB_DIALECT).equals("off")) {
+                throw e;
+            }
+            refusal = e;
+            return null;
+        }
+    }
+
+    private TypedColumns typedColumns() {
+        return new TypedColumns(tokens, planner.namedTables());
+    }
+
+    /** Runs a step of DuckDB. If neither it nor the binder understands the query, the client gets both reasons. */
+    private <T> T asText(Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (SqlFailure e) {
+            if (refusal == null
+                    || !Set.of(SqlState.SYNTAX, SqlState.UNKNOWN_FUNCTION, SqlState.MALFORMED_QUERY)
+                            .contains(e.state())) {
+                throw e;
+            }
+            throw new SqlFailure(
+                    refusal.state() == SqlState.MALFORMED_QUERY ? e.state() : refusal.state(),
+                    String.valueOf(refusal.getMessage()),
+                    (Objects.toString(refusal.hint(), "") + " DuckDB cannot run it either: " + e.getMessage()).strip(),
+                    refusal.offset());
+        }
     }
 
     @Override
@@ -73,31 +176,87 @@ final class PreparedQuery implements Prepared {
         if (byKey != null) {
             return byKey.columns();
         }
-        TypedQuery query = typed();
-        return query.columns(session.database()
-                .describe(
-                        Arguments.bind(query.tokens(), types, Collections.nCopies(types.size(), null)),
-                        session.context(tokens)));
+        PlannedRead planned = planned(Collections.nCopies(types.size(), null));
+        isDescribedAsText = planned == null;
+        return planned == null ? typedColumns().forClients(asText(this::columnsOfText), clients) : columns(planned);
     }
 
-    private TypedQuery typed() {
-        return hasViewTypes ? TypedQuery.of(tokens, types, session) : TypedQuery.unchanged(tokens);
+    private List<ResultColumn> columnsOfText() {
+        return session.database()
+                .describe(
+                        Arguments.bind(tokens, types, Collections.nCopies(types.size(), null)),
+                        session.context(tokens));
+    }
+
+    private List<ResultColumn> columns(PlannedRead planned) {
+        if (!planner.explain().isEmpty()) {
+            return DuckDatabase.PLAN;
+        }
+        // The digits of a parameter are not known when the query is described.
+        boolean hasDigits = types.stream().noneMatch(type -> type.base() == BaseType.NUMERIC);
+        return zip(
+                planned.columns(clients),
+                forClients(
+                        wanted -> map(planned.columns(wanted), ResultColumn::type),
+                        () -> map(columnsOfText(), ResultColumn::type)),
+                (column, type) -> new ResultColumn(
+                        column.name(), hasDigits ? type : new SqlType(type.base(), type.isArray(), 0, 0)));
     }
 
     @Override
     public Rows run(List<@Nullable Object> arguments) {
+        ZoneId zone = session.settings().zone();
         KeyLookup byKey = lookup();
-        ReadPoint point = session.read(tokens);
-        Rows found = byKey == null
-                ? null
-                : byKey.run(point, types, arguments, session.settings().zone());
+        Rows found = byKey == null ? null : byKey.run(session.read(tokens), types, arguments, zone);
         if (found != null) {
             return found;
         }
-        TypedQuery query = typed();
-        IndexScan scan =
-                new IndexScan(tokens, types, arguments, session.settings().zone());
-        return query.rows(
-                session.database().run(Arguments.bind(query.tokens(), types, arguments), session.context(point, scan)));
+        IndexScan scan = new IndexScan(tokens, types, arguments, zone);
+        return run(arguments, named -> session.context(session.read(named), scan));
+    }
+
+    /** @param context gives what the query reads, for tokens that name all its tables */
+    Rows run(List<@Nullable Object> arguments, Function<List<Token>, QueryContext> context) {
+        List<@Nullable String> texts = new ArrayList<>();
+        for (int i = 0; i < types.size(); i++) {
+            Object value = arguments.get(i);
+            texts.add(value == null ? null : Arguments.text(value, types.get(i)));
+        }
+        PlannedRead planned = isDescribedAsText ? null : planned(texts);
+        if (planned != null) {
+            return planned.run(planner.explain(), columns(planned), context.apply(planned.withTables(tokens)));
+        }
+        TypedColumns typed = typedColumns();
+        Rows rows =
+                asText(() -> session.database().run(Arguments.bind(tokens, types, arguments), context.apply(tokens)));
+        try {
+            typed.misread(texts.stream().filter(Objects::nonNull).toList()).forEach(this::reportMisread);
+            if (refusal != null
+                    && refusal.state() == SqlState.BAD_TEXT
+                    && clients == ClientTypes.POSTGRES
+                    && !typed.isEmpty()) {
+                throw refusal;
+            }
+        } catch (SqlFailure e) {
+            rows.close();
+            throw e;
+        }
+        return rows.as(typed.forClients(rows.columns(), clients));
+    }
+
+    /** An error, unless such a query has been answered before the project had the column's type. */
+    private void reportMisread(TableColumn column) {
+        String reason = "Only DuckDB can run this query, and it takes column \"" + column.name()
+                + "\" for text. Cast the column to text, or write the query as a view could have it.";
+        if (clients == ClientTypes.TEXT && !TypedColumns.isStrict(column)) {
+            session.warn(reason);
+        } else if (refusal == null) {
+            throw new SqlFailure(SqlState.NOT_SUPPORTED, reason);
+        } else {
+            throw refusal.state() == SqlState.BAD_TEXT
+                    ? refusal
+                    : new SqlFailure(
+                            SqlState.NOT_SUPPORTED, String.valueOf(refusal.getMessage()), reason, refusal.offset());
+        }
     }
 }

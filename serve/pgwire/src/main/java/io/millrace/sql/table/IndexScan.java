@@ -1,5 +1,6 @@
 package io.millrace.sql.table;
 
+import io.millrace.plan.postgres.TextType;
 import io.millrace.serve.store.Selection;
 import io.millrace.serve.store.SortKey;
 import io.millrace.serve.store.UnreadableRowsException;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -178,7 +180,13 @@ public final class IndexScan {
             List<Token> right = sides.rest();
             boolean isColumnFirst = column(left) >= 0;
             int column = column(isColumnFirst ? left : right);
-            Object cell = column < 0 || !isComparable(column) ? null : cell(column, isColumnFirst ? right : left);
+            Object cell = column < 0
+                            || !(isComparable(column)
+                                    || textType(column)
+                                            .filter(own -> own.family() == TextType.Family.ENUM)
+                                            .isPresent())
+                    ? null
+                    : cell(column, isColumnFirst ? right : left);
             return cell != null && equalities.putIfAbsent(column, cell) == null;
         }
 
@@ -203,6 +211,10 @@ public final class IndexScan {
                             .orElse(-1);
         }
 
+        private Optional<TextType> textType(int column) {
+            return table.descriptor().columns().get(column).textType();
+        }
+
         private ValueType type(int column) {
             return table.columns().layout().types().get(column);
         }
@@ -211,6 +223,9 @@ public final class IndexScan {
         private boolean isComparable(int column) {
             SqlType type = columns.get(column).type();
             return !type.isArray()
+                    && textType(column)
+                            .map(own -> own.family() == TextType.Family.UUID)
+                            .orElse(true)
                     && switch (type.base()) {
                         case JSON, BYTEA -> false;
                         case TIMESTAMP, TIMESTAMPTZ -> !type(column).hasBytes();
@@ -224,7 +239,12 @@ public final class IndexScan {
             String text = value.size() == 1 && value.get(0).kind() == Token.Kind.PARAMETER
                     ? argument(value.get(0).parameter(), base)
                     : constant(value, base);
-            Object cell = text == null ? null : type(column).parse(text);
+            Object cell = text == null
+                            || textType(column)
+                                    .filter(own -> !own.canonicalIfValid(text).equals(text))
+                                    .isPresent()
+                    ? null
+                    : type(column).parse(text);
             if (text != null && cell != null && isExactNumber(base)) {
                 return new BigDecimal(type(column).text(cell)).compareTo(new BigDecimal(text)) == 0 ? cell : null;
             }
@@ -235,7 +255,7 @@ public final class IndexScan {
             Object value = arguments.get(parameter);
             BaseType given = types.get(parameter).base();
             boolean fits = (given == column && column != BaseType.FLOAT4 && column != BaseType.FLOAT8)
-                    || (given.isText() && column.isText())
+                    || ((given.isText() || given == BaseType.UUID) && column.isText())
                     || (isExactNumber(given) && isExactNumber(column));
             return value != null && fits && !types.get(parameter).isArray() ? JsonValues.text(value) : null;
         }

@@ -84,6 +84,9 @@ public final class KeyLookup {
             boolean isNumber =
                     value.kind() == Token.Kind.NUMBER && keyTypes[part].base().isWholeNumber();
             if (keyTypes[part].isArray()
+                    || table.textType(column)
+                            .filter(type -> type.hasSpellings() || type.isJson())
+                            .isPresent()
                     || !(isNumber || value.kind() == Token.Kind.STRING || value.kind() == Token.Kind.PARAMETER)) {
                 return false;
             }
@@ -155,8 +158,20 @@ public final class KeyLookup {
             if (value == null) {
                 return null;
             }
-            texts.add(JsonValues.text(value));
-            hasOneSpelling &= type.isText() || type.isWholeNumber() || type == BaseType.DATE || type == BaseType.BOOL;
+            String text = JsonValues.text(value);
+            try {
+                texts.add(table.textType(table.indexOf(key.get(part)))
+                        .map(own -> own.canonical(text))
+                        .orElse(text));
+            } catch (IllegalArgumentException e) {
+                return null;
+            }
+            hasOneSpelling &= texts.get(part).equals(text); // older rows can have a uuid as it was written
+            hasOneSpelling &= type == BaseType.UUID
+                    || type.isText()
+                    || type.isWholeNumber()
+                    || type == BaseType.DATE
+                    || type == BaseType.BOOL;
         }
         TableDescriptor descriptor = table.served().descriptor();
         TableMoment moment = point.moments().get(descriptor.name());
@@ -181,7 +196,8 @@ public final class KeyLookup {
         BaseType base = given.base();
         return !given.isArray()
                 && (base == column
-                        || (base.isText() && column.isText())
+                        || (base.isText() && (column.isText() || column == BaseType.UUID))
+                        || (base == BaseType.UUID && column.isText())
                         || (base.isWholeNumber() && column.isWholeNumber()));
     }
 

@@ -1,13 +1,11 @@
 package io.millrace.sql.table;
 
+import io.millrace.planner.ReadDefinitions;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.TableDescriptor;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,16 +67,6 @@ public interface ProjectRelations {
     /** @param warn tells the client something about the result; it is called on the session's thread */
     record Reader(UserRights rights, Cancellation cancellation, Consumer<String> warn) {}
 
-    /**
-     * The names and types that a query would have as a view. Types are written as in Flink SQL.
-     *
-     * @param columns each with its type; none for EXPLAIN
-     */
-    record QueryTypes(List<Map.Entry<String, String>> columns, List<CallType> calls) {}
-
-    /** The call of a function, from one offset of a query's text to before another, and the type of its result. */
-    record CallType(String function, int start, int end, String type) {}
-
     List<Relation> list();
 
     /** Those besides {@code public}. */
@@ -86,18 +74,14 @@ public interface ProjectRelations {
         return Set.of();
     }
 
-    /** Whether the project is written in PostgreSQL's dialect, so that {@link #typesOf} applies. */
+    /** Whether the project is written in PostgreSQL's dialect, so that queries are bound as its views are. */
     default boolean isPostgres() {
         return false;
     }
 
-    /**
-     * Empty if that dialect does not accept the query.
-     *
-     * @param tables gives the columns of a table or view with their types, and none for an unknown name
-     */
-    default Optional<QueryTypes> typesOf(String query, Function<String, List<Map.Entry<String, String>>> tables) {
-        return Optional.empty();
+    /** What such queries can use besides tables. */
+    default ReadDefinitions definitions() {
+        return ReadDefinitions.NONE;
     }
 
     /**

@@ -31,6 +31,29 @@ public interface Rows extends AutoCloseable {
     @Override
     default void close() {}
 
+    /** The same rows, with other types that have the same values in Java. */
+    default Rows as(List<ResultColumn> others) {
+        Rows rows = this;
+        return others.equals(columns())
+                ? this
+                : new Rows() {
+                    @Override
+                    public List<ResultColumn> columns() {
+                        return others;
+                    }
+
+                    @Override
+                    public @Nullable Object @Nullable [] next() {
+                        return rows.next();
+                    }
+
+                    @Override
+                    public void close() {
+                        rows.close();
+                    }
+                };
+    }
+
     static Rows of(List<ResultColumn> columns, List<@Nullable Object[]> rows) {
         return new Listed(columns, rows.iterator(), null);
     }

@@ -1,5 +1,7 @@
 package io.millrace.sql.table;
 
+import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.TextType;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableDescriptor;
@@ -10,11 +12,13 @@ import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextValues;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,14 +34,25 @@ public final class SqlTable {
     SqlTable(ServedTable served, TableRights rights) {
         this.rights = rights;
         this.served = served;
-        this.columns = columns(served.descriptor());
-        this.fields = new JsonFields(columns);
+        this.columns = columns(served.descriptor(), served.types().clients());
+        this.fields = new JsonFields(columns(served.descriptor()));
     }
 
     public static List<ResultColumn> columns(TableDescriptor table) {
         return table.columns().stream()
                 .map(column -> new ResultColumn(column.name(), SqlType.ofFlink(column.type())))
                 .toList();
+    }
+
+    /** With the types that clients get. */
+    public static List<ResultColumn> columns(TableDescriptor table, ClientTypes clients) {
+        return table.columns().stream()
+                .map(column -> new ResultColumn(column.name(), SqlType.forClients(column.type(), clients)))
+                .toList();
+    }
+
+    Optional<TextType> textType(int column) {
+        return served.descriptor().columns().get(column).textType();
     }
 
     List<ResultColumn> columns() {
@@ -117,6 +132,9 @@ public final class SqlTable {
             return JsonFields.elements(text).stream()
                     .map(element -> value(element, type.element()))
                     .toList();
+        }
+        if (type.equals(BaseType.NUMERIC.single())) {
+            return SqlType.shortest(new BigDecimal(new String(text, StandardCharsets.UTF_8)));
         }
         return type.base() == BaseType.BYTEA
                 ? Base64.getDecoder().decode(text)

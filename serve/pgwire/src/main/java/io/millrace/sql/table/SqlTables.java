@@ -2,6 +2,7 @@ package io.millrace.sql.table;
 
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
@@ -110,5 +111,9 @@ public final class SqlTables {
 
     public Stream<TableDescriptor> descriptors() {
         return served.all().stream().map(ServedTable::descriptor);
+    }
+
+    public ClientTypes clientTypes() {
+        return served.types().clients();
     }
 }

@@ -295,6 +295,6 @@ public final class SubscribeSyntax {
                             ? texts.stream().map(Token::name).collect(Collectors.joining(","))
                             : texts.get(0)));
         }
-        return new ChangeFilter(descriptor(), filters, List.of());
+        return new ChangeFilter(table.served(), filters, List.of());
     }
 }

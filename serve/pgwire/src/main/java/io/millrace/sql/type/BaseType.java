@@ -26,11 +26,13 @@ public enum BaseType {
     /** Only the catalog has it: at most one ASCII character. */
     CHAR(18, 1002, 1, "\"char\"", "VARCHAR"),
     OID(26, 1028, 4, "oid", "UINTEGER"),
-    // Only parameters have these.
+    // DuckDB has no types for these.
     VARCHAR(1043, 1015, -1, "character varying", "VARCHAR"),
     BPCHAR(1042, 1014, -1, "character", "VARCHAR"),
     NAME(19, 1003, 64, "name", "VARCHAR"),
-    JSONB(3802, 3807, -1, "jsonb", "JSON");
+    JSONB(3802, 3807, -1, "jsonb", "JSON"),
+    INET(869, 1041, -1, "inet", "VARCHAR"),
+    CIDR(650, 651, -1, "cidr", "VARCHAR");
 
     final int oid;
     final int arrayOid;

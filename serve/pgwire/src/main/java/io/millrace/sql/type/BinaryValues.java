@@ -1,5 +1,7 @@
 package io.millrace.sql.type;
 
+import io.millrace.plan.postgres.Interval;
+import io.millrace.plan.postgres.Network;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.ByteArrayOutputStream;
@@ -25,8 +27,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 public final class BinaryValues {
     private static final LocalDateTime ORIGIN = LocalDateTime.of(2000, 1, 1, 0, 0);
     private static final long MICROS = 1_000_000;
-    private static final Pattern INTERVAL_PART = Pattern.compile("(-?\\d+) ([ymd])|(-?)(\\d+):(\\d+):([\\d.]+)");
 
     /** A decimal is a row of digits to this base. */
     private static final BigInteger BASE = BigInteger.valueOf(10_000);
@@ -64,6 +63,7 @@ public final class BinaryValues {
             case INT2VECTOR ->
                 array(Stream.of(value.toString().split(" ")).map(Short::valueOf).toList(), BaseType.INT2.single());
             case INTERVAL -> interval(value.toString());
+            case INET, CIDR -> network(Network.parse(value.toString()), type);
             case UUID -> HexFormat.of().parseHex(value.toString().replace("-", ""));
             case CHAR ->
                 value.toString().isEmpty() ? new byte[1] : value.toString().getBytes(StandardCharsets.UTF_8);
@@ -115,26 +115,36 @@ public final class BinaryValues {
     }
 
     private static byte[] interval(String text) {
-        int months = 0;
-        int days = 0;
-        long micros = 0;
-        for (Matcher part = INTERVAL_PART.matcher(text); part.find(); ) {
-            if (part.group(1) == null) {
-                long minutes = Long.parseLong(part.group(4)) * 60 + Long.parseLong(part.group(5));
-                micros = minutes * 60 * MICROS
-                        + new BigDecimal(part.group(6)).movePointRight(6).longValue();
-                micros *= part.group(3).isEmpty() ? 1 : -1;
-            } else if (part.group(2).equals("d")) {
-                days = Integer.parseInt(part.group(1));
-            } else {
-                months += Integer.parseInt(part.group(1)) * (part.group(2).equals("y") ? 12 : 1);
-            }
-        }
+        Interval parts = Interval.parse(text);
         return ByteBuffer.allocate(16)
-                .putLong(micros)
-                .putInt(days)
-                .putInt(months)
+                .putLong(parts.micros())
+                .putInt(parts.days())
+                .putInt(parts.months())
                 .array();
+    }
+
+    /** The family, the length of the mask, whether it is a cidr, the length of the address, and the address. */
+    private static byte[] network(Network value, SqlType type) {
+        int bytes = value.width() / Byte.SIZE;
+        return ByteBuffer.allocate(4 + bytes)
+                .put(new byte[] {
+                    (byte) (bytes == 4 ? 2 : 3),
+                    (byte) value.mask(),
+                    (byte) (type.base() == BaseType.CIDR ? 1 : 0),
+                    (byte) bytes
+                })
+                .put(value.address().setBit(value.width()).toByteArray(), 1, bytes)
+                .array();
+    }
+
+    private static String readNetwork(ByteBuffer in, SqlType type) {
+        int mask = in.getShort() & 0xff;
+        byte[] address = new byte[in.getShort() & 0xff];
+        in.get(address);
+        if (address.length != 4 && address.length != 16) {
+            throw invalid(type);
+        }
+        return new Network(new BigInteger(1, address), Byte.SIZE * address.length, mask).withMask();
     }
 
     /** Dimensions, whether there are nulls, the type; length and first index of the dimension; each element after its length. */
@@ -186,6 +196,7 @@ public final class BinaryValues {
             case TIMESTAMPTZ -> ORIGIN.plus(in.getLong(), ChronoUnit.MICROS).atOffset(ZoneOffset.UTC);
             case INTERVAL -> in.getLong() + " microseconds " + in.getInt() + " days " + in.getInt() + " months";
             case INT2VECTOR -> throw invalid(type);
+            case INET, CIDR -> readNetwork(in, type);
             case UUID -> new UUID(in.getLong(), in.getLong()).toString();
             case CHAR -> utf8(in).replace("\0", "");
             case JSONB -> {

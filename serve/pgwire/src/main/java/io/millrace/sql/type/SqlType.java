@@ -1,5 +1,11 @@
 package io.millrace.sql.type;
 
+import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.TextType;
+import io.millrace.planner.postgres.value.Type;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -8,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The type of a column or parameter. An array has one dimension and is a {@link List} in Java; what is nested in any other way is JSON.
  *
- * @param precision of a decimal; 0 if it has none
+ * @param precision of a decimal, or the length of a {@code char(n)}; 0 if it has none
  */
 public record SqlType(BaseType base, boolean isArray, int precision, int scale) {
     private static final Pattern DECIMAL = Pattern.compile("DECIMAL\\((\\d+), ?(\\d+)\\).*");
@@ -37,6 +43,34 @@ public record SqlType(BaseType base, boolean isArray, int precision, int scale) 
                     case "TIMESTAMP_LTZ" -> BaseType.TIMESTAMPTZ;
                     default -> BaseType.JSON;
                 });
+    }
+
+    /** The same as clients get it. Enums, {@code citext} and opaque types are text, which is how drivers read the types that they do not know. */
+    public static SqlType forClients(String type, ClientTypes clients) {
+        SqlType stored = ofFlink(type);
+        TextType own = TextType.parseElement(type).orElse(null);
+        if (own == null || (own.wasText() && clients == ClientTypes.TEXT)) {
+            return clients == ClientTypes.TEXT ? stored : stored.withoutFreeScale();
+        }
+        return switch (own.family()) {
+            case JSON, JSONB, UUID, INTERVAL, INET, CIDR, BPCHAR ->
+                new SqlType(BaseType.valueOf(own.family().name()), stored.isArray, own.length(), 0);
+            default -> stored;
+        };
+    }
+
+    /** Whether a decimal type stands for a {@code numeric} whose scale varies. */
+    public static boolean isFreeNumeric(int precision, int scale) {
+        return precision == Type.NUMERIC.precision() && scale >= Type.NUMERIC.scale();
+    }
+
+    public SqlType withoutFreeScale() {
+        return isFreeNumeric(precision, scale) ? new SqlType(base, isArray, 0, 0) : this;
+    }
+
+    /** Without zeros at the end of its fraction. */
+    public static BigDecimal shortest(BigDecimal number) {
+        return number.setScale(Math.max(0, number.stripTrailingZeros().scale()), RoundingMode.UNNECESSARY);
     }
 
     /** By DuckDB's name. What PostgreSQL has no type for is text. */
@@ -99,7 +133,7 @@ public record SqlType(BaseType base, boolean isArray, int precision, int scale) 
 
     /** Precision and scale as PostgreSQL packs them. */
     public int modifier() {
-        return precision == 0 ? -1 : (precision << 16) + scale + 4;
+        return precision == 0 ? -1 : base == BaseType.BPCHAR ? precision + 4 : (precision << 16) + scale + 4;
     }
 
     public String sqlName() {
@@ -111,6 +145,7 @@ public record SqlType(BaseType base, boolean isArray, int precision, int scale) 
     }
 
     private String suffix() {
-        return (precision == 0 ? "" : "(" + precision + "," + scale + ")") + (isArray ? "[]" : "");
+        return (precision == 0 ? "" : "(" + precision + (base == BaseType.BPCHAR ? "" : "," + scale) + ")")
+                + (isArray ? "[]" : "");
     }
 }

@@ -37,3 +37,14 @@ CREATE MACRO generate_series
   (low, high, step BIGINT) AS system.main.generate_series(low, high, checked_step(low, high, step)),
   (low, high, step INTERVAL) AS system.main.generate_series(low, high, checked_step(low, high, step)),
   (low, high, step TEXT) AS system.main.generate_series(low, high, checked_step(low, high, step::INTERVAL));
+
+-- For printed plans.
+CREATE MACRO within_result_limit(given, most) AS
+  [CASE WHEN strlen(whole) > most THEN error('millrace: result too large') ELSE whole END FOR whole IN [given]][1];
+CREATE MACRO only_value(found) AS
+  found[CASE WHEN len(found) > 1 THEN raise_error('CARDINALITY_VIOLATION', 'more than one row returned by a subquery used as an expression')::BIGINT ELSE 1 END];
+CREATE MACRO discrete_percentile(sorted, fraction) AS sorted[greatest(1, ceil(fraction::DOUBLE * list_count(sorted))::BIGINT)];
+CREATE MACRO continuous_percentile(sorted, fraction) AS
+  [CASE WHEN place = floor(place) THEN sorted[1 + place::BIGINT]
+        ELSE sorted[1 + floor(place)::BIGINT] + (place - floor(place)) * (sorted[1 + ceil(place)::BIGINT] - sorted[1 + floor(place)::BIGINT]) END
+   FOR place IN [fraction::DOUBLE * (list_count(sorted) - 1)]][1];

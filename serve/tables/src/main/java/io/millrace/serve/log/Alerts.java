@@ -19,14 +19,18 @@ public final class Alerts {
      * alert. Called before the table is followed.
      */
     public void watch(ServedTable table) {
-        String name = table.descriptor().name();
-        table.listen(change -> add(name, change));
+
+        table.listen(change -> add(table, change));
     }
 
-    private synchronized void add(String table, TableChange change) {
+    private synchronized void add(ServedTable table, TableChange change) {
         byte[] row = change.row();
         if (row != null && change.operation() == TableChange.Operation.INSERT) {
-            newest.add(new Alert(newest.count() + 1, table, change.timestampMillis(), row));
+            newest.add(new Alert(
+                    newest.count() + 1,
+                    table.descriptor().name(),
+                    change.timestampMillis(),
+                    table.forHttp().apply(row)));
         }
     }
 

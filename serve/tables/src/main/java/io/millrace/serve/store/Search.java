@@ -79,6 +79,7 @@ public final class Search {
                     .takeWhile(term -> selection.equalities().containsKey(term.column()))
                     .count();
             boolean ordered = !order.isEmpty()
+                    && order.stream().allMatch(term -> term.collation() == null)
                     && fixed < terms.size()
                     && terms.get(fixed).column() == order.get(0).column();
             if (fixed > prefix || (fixed == prefix && ordered && !isOrdered)) {
@@ -354,20 +355,18 @@ public final class Search {
     }
 
     private int compare(SegmentReader reader, int row, SortKey term, @Nullable Object cell) {
+        if (term.collation() != null) {
+            return term.compare(
+                    reader.vector(term.column()).cell(row), cell, layout.types().get(term.column()));
+        }
         return reader.vector(term.column()).compare(row, cell, layout.types().get(term.column()), term);
     }
 
     private int compare(Candidate left, Candidate right) {
         for (int i = 0; i < order.size(); i++) {
             SortKey term = order.get(i);
-            Object one = left.cells()[i];
-            Object other = right.cells()[i];
-            int result = term.order(
-                    one == null,
-                    other == null,
-                    one == null || other == null
-                            ? 0
-                            : layout.types().get(term.column()).compare(one, other));
+            int result = term.compare(
+                    left.cells()[i], right.cells()[i], layout.types().get(term.column()));
             if (result != 0) {
                 return result;
             }

@@ -31,6 +31,7 @@ public final class ChangeFilter {
     private static final byte[] NO_COLUMNS = {'{', '}'};
 
     private final TableDescriptor table;
+    private final ColumnTypes types;
     private final List<RowFilter> filters;
     private final List<String> columns;
     private final List<String> tested;
@@ -45,8 +46,9 @@ public final class ChangeFilter {
      * @param filters all must hold
      * @param columns empty for all
      */
-    public ChangeFilter(TableDescriptor table, List<RowFilter> filters, List<String> columns) {
-        this.table = table;
+    public ChangeFilter(ServedTable served, List<RowFilter> filters, List<String> columns) {
+        this.table = served.descriptor();
+        this.types = served.types();
         this.filters = List.copyOf(filters);
         this.columns = columns.stream().distinct().toList();
         this.tested = filters.stream()
@@ -59,7 +61,7 @@ public final class ChangeFilter {
         this.remembersKeys = !table.appendOnly() && !table.visibleKey().containsAll(tested);
         for (RowFilter filter : filters) {
             ValueType type = ValueType.of(filter.column().type());
-            Selection.Test test = filter.test(type);
+            Selection.Test test = filter.test(type, types);
             tests.add(text -> test.accepts(text == null ? null : type.parse(text)));
         }
     }
@@ -75,7 +77,7 @@ public final class ChangeFilter {
             return moment.rows().iterator();
         }
         Selection wanted =
-                new TableQuery(filters, List.of(), 1).selection(moment.columns().layout());
+                new TableQuery(filters, List.of(), 1).selection(moment.columns().layout(), types);
         TableMoment candidates = wanted.equalities().isEmpty()
                 ? moment
                 : moment.narrowedTo(new Selection(wanted.equalities(), List.of(), List.of(), Integer.MAX_VALUE));

@@ -3,6 +3,7 @@ package io.millrace.serve.table;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.function.UnaryOperator;
 
 /** Builds JSON around rows that are JSON already, without parsing or copying them twice. */
 public final class JsonBytes extends ByteArrayOutputStream {
@@ -33,7 +34,7 @@ public final class JsonBytes extends ByteArrayOutputStream {
     }
 
     /** The rows as a JSON array. */
-    public JsonBytes rows(Iterable<StoredRow> rows) {
+    public JsonBytes rows(Iterable<StoredRow> rows, UnaryOperator<byte[]> shown) {
         write('[');
         boolean first = true;
         for (StoredRow row : rows) {
@@ -41,7 +42,7 @@ public final class JsonBytes extends ByteArrayOutputStream {
                 write(',');
             }
             first = false;
-            raw(row.json());
+            raw(shown.apply(row.json()));
         }
         write(']');
         return this;

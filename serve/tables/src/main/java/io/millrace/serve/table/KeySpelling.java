@@ -1,9 +1,11 @@
 package io.millrace.serve.table;
 
+import io.millrace.plan.postgres.TextType;
 import io.millrace.serve.store.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Keys are stored as text, but a client may spell a time or a number in another way. */
@@ -14,13 +16,28 @@ public final class KeySpelling {
      * Looks a row up by the values of its key.
      *
      * @param lookUp finds a row by the exact text of its key
+     * @param search for a key such as a {@code citext}, whose spelling in the table is not known
      * @throws QueryException if a time cannot be read
      */
     public static @Nullable StoredRow find(
-            TableDescriptor table, List<String> parts, Function<List<String>, @Nullable StoredRow> lookUp) {
+            TableDescriptor table,
+            List<String> parts,
+            Function<List<String>, @Nullable StoredRow> lookUp,
+            Function<TableQuery, QueryResult> search) {
         StoredRow row = lookUp.apply(parts);
         if (row != null) {
             return row;
+        }
+        List<TableColumn> key = table.visibleKey().stream().map(table::column).toList();
+        if (key.stream()
+                .anyMatch(column ->
+                        column.textType().filter(TextType::hasSpellings).isPresent())) {
+            List<RowFilter> filters = IntStream.range(0, key.size())
+                    .mapToObj(i -> new RowFilter(key.get(i), RowFilter.Comparison.EQ, parts.get(i)))
+                    .toList();
+            return search.apply(new TableQuery(filters, List.of(), 1)).rows().stream()
+                    .findFirst()
+                    .orElse(null);
         }
         List<String> stored = stored(table, parts);
         return stored.equals(parts) ? null : lookUp.apply(stored);
@@ -31,6 +48,9 @@ public final class KeySpelling {
         List<String> stored = new ArrayList<>(parts);
         for (int i = 0; i < parts.size(); i++) {
             TableColumn column = table.column(table.primaryKey().get(i));
+            if (column != null && column.textType().isPresent()) {
+                stored.set(i, column.textType().get().canonicalIfValid(parts.get(i)));
+            }
             if (column == null || column.kind() == TableColumn.Kind.TEXT) {
                 continue;
             }

@@ -1,5 +1,6 @@
 package io.millrace.serve.table;
 
+import io.millrace.plan.postgres.TextType;
 import io.millrace.serve.store.Selection;
 import io.millrace.serve.store.ValueType;
 import java.math.BigDecimal;
@@ -10,6 +11,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToIntFunction;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -69,12 +71,20 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
     /** The value as a cell of the column; null if no cell is exactly this value, as for half a timestamp or a third decimal place. */
     @Nullable
     Object cell(ValueType type) {
+        TextType own = column.textType().orElse(null);
+        if (own != null) {
+            return own.hasSpellings()
+                            || own.isJson()
+                            || !own.canonicalIfValid(value).equals(value)
+                    ? null
+                    : type.parse(value);
+        }
         Object cell = type.kind() == ValueType.Kind.JSON ? null : type.parse(value);
         return cell != null && order(type).applyAsInt(cell) == 0 ? cell : null;
     }
 
     /** A null passes only {@code .null=true}, as in SQL. */
-    Selection.Test test(ValueType type) {
+    Selection.Test test(ValueType type, ColumnTypes types) {
         if (comparison == Comparison.NULL) {
             boolean wantsNull = value.equals("true");
             return cell -> wantsNull == (cell == null);
@@ -85,9 +95,15 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
                     cell != null && type.text(cell).toLowerCase(Locale.ROOT).contains(part);
         }
         if (comparison == Comparison.IN) {
-            return anyOf(alternatives(column, value), type);
+            return anyOf(alternatives(column, value), type, types);
         }
         Object other = cell(type);
+        TextType own = column.textType().orElse(null);
+        if (own != null && (other == null || (comparison != Comparison.EQ && comparison != Comparison.NE))) {
+            UnaryOperator<String> key = types.sortKeys(column).orElse(own::canonicalIfValid);
+            String wanted = key.apply(value);
+            return cell -> cell != null && accepts(key.apply(type.text(cell)).compareTo(wanted));
+        }
         ToIntFunction<Object> order = other == null ? order(type) : cell -> type.compare(cell, other);
         return cell -> cell != null && accepts(order.applyAsInt(cell));
     }
@@ -144,13 +160,13 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
                 "Separate the values with commas. Put a value that contains a comma or a quote in double quotes, and double its quotes.");
     }
 
-    private static Selection.Test anyOf(List<RowFilter> alternatives, ValueType type) {
+    private static Selection.Test anyOf(List<RowFilter> alternatives, ValueType type, ColumnTypes types) {
         Set<Object> cells = new TreeSet<>(type::compare);
         List<Selection.Test> inexact = new ArrayList<>();
         for (RowFilter alternative : alternatives) {
             Object cell = alternative.cell(type);
             if (cell == null) {
-                inexact.add(alternative.test(type));
+                inexact.add(alternative.test(type, types));
             } else {
                 cells.add(cell);
             }

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,7 @@ public final class ServedTable {
     private final ChangeFeed feed;
     private final LastRecords lastRecords = new LastRecords();
     private final RowWriter writer;
+    private final Supplier<ColumnTypes> types;
 
     private RowTable rows;
 
@@ -74,7 +76,9 @@ public final class ServedTable {
             Object lock,
             TableTopics topics,
             DiskPause pause,
-            Consumer<ServedTable> reload) {
+            Consumer<ServedTable> reload,
+            Supplier<ColumnTypes> types) {
+        this.types = types;
         this.pause = pause;
         this.memory = new TableMemory(this, lock, pause);
         this.reload = reload;
@@ -515,5 +519,14 @@ public final class ServedTable {
     /** The key of a row as {@link TableChange#key} has it. */
     public byte[] keyOf(StoredRow row) {
         return decoder.keyOf(row);
+    }
+
+    public ColumnTypes types() {
+        return types.get();
+    }
+
+    /** See {@link ColumnTypes#forHttp}. */
+    public UnaryOperator<byte[]> forHttp() {
+        return types().forHttp(descriptor);
     }
 }

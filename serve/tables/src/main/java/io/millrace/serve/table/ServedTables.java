@@ -33,6 +33,8 @@ public final class ServedTables {
     private volatile ReadPoints readPoints = this::present;
     private volatile Map<String, String> heldWriters = Map.of();
 
+    private volatile ColumnTypes types = ColumnTypes.DEFAULT;
+
     public ServedTables(TableTopics topics) {
         this.topics = topics;
     }
@@ -209,7 +211,7 @@ public final class ServedTables {
 
     /** Any record of a held topic may be a partial result. */
     private ServedTable newTable(TableDescriptor descriptor) {
-        ServedTable table = new ServedTable(descriptor, rowsLock, topics, pause, this::reload);
+        ServedTable table = new ServedTable(descriptor, rowsLock, topics, pause, this::reload, this::types);
         String writer = heldWriters.get(descriptor.topic());
         if (writer != null) {
             table.hold(writer, Map.of());
@@ -238,6 +240,14 @@ public final class ServedTables {
     /** Done when a table has all that is committed to its topic now. */
     public CompletableFuture<Void> current(TableDescriptor table) {
         return topics.current(List.of(table.topic()));
+    }
+
+    public ColumnTypes types() {
+        return types;
+    }
+
+    public void setTypes(ColumnTypes ofProject) {
+        types = ofProject;
     }
 
     public Optional<ServedTable> find(String name) {

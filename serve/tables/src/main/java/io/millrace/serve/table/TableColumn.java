@@ -1,6 +1,8 @@
 package io.millrace.serve.table;
 
+import io.millrace.plan.postgres.TextType;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A column of a served table.
@@ -36,5 +38,10 @@ public record TableColumn(String name, String type) {
             case "BOOLEAN" -> Kind.BOOLEAN;
             default -> Kind.TEXT;
         };
+    }
+
+    /** Empty unless it has one of PostgreSQL's types that are stored as text. */
+    public Optional<TextType> textType() {
+        return TextType.parse(type);
     }
 }

@@ -109,7 +109,7 @@ public final class TableMoment {
 
     /** Rows by filter and order, see {@link TableQuery}. */
     public QueryResult query(TableQuery query) {
-        Search search = new Search(rows, query.selection(rows.layout()));
+        Search search = new Search(rows, query.selection(rows.layout(), table.types()));
         String after = query.after();
         if (after != null) {
             search.startAfter(PageToken.read(after, descriptor(), status.generation(), query));
@@ -127,7 +127,7 @@ public final class TableMoment {
 
     /** Passes on every row that the query's filters accept, in no particular order and without a limit. */
     public void forEachMatch(TableQuery query, Consumer<StoredRow> action) {
-        Search search = new Search(rows, query.selection(rows.layout()));
+        Search search = new Search(rows, query.selection(rows.layout(), table.types()));
         search.forEachMatch(row -> action.accept(stored(row)));
         noteVisited(search.visited());
     }

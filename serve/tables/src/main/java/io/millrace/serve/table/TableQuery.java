@@ -73,7 +73,7 @@ public record TableQuery(
     }
 
     /** The same in terms of the table's stored columns. */
-    Selection selection(RowLayout layout) {
+    Selection selection(RowLayout layout, ColumnTypes types) {
         Map<Integer, Object> equalities = new HashMap<>();
         List<Selection.Condition> conditions = new ArrayList<>();
         for (RowFilter filter : filters) {
@@ -81,11 +81,15 @@ public record TableQuery(
             ValueType type = layout.types().get(column);
             Object cell = filter.comparison() == RowFilter.Comparison.EQ ? filter.cell(type) : null;
             if (cell == null || equalities.putIfAbsent(column, cell) != null) {
-                conditions.add(new Selection.Condition(column, filter.test(type)));
+                conditions.add(new Selection.Condition(column, filter.test(type, types)));
             }
         }
         List<SortKey> order = orders.stream()
-                .map(term -> new SortKey(layout.names().indexOf(term.column().name()), term.descending(), false))
+                .map(term -> new SortKey(
+                        layout.names().indexOf(term.column().name()),
+                        term.descending(),
+                        false,
+                        types.sortKeys(term.column()).orElse(null)))
                 .toList();
         return new Selection(equalities, conditions, order, limit);
     }

@@ -10,7 +10,9 @@ import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
+import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +65,16 @@ public interface Catalog {
 
     default UserTypes types() {
         return UserTypes.NONE;
+    }
+
+    /** For a read: a plain view whose query takes its place. */
+    default Optional<Statement.CreateAs> expandedView(List<String> path) {
+        return Optional.empty();
+    }
+
+    /** For a read: when its transaction began. */
+    default Optional<Instant> now() {
+        return Optional.empty();
     }
 
     default List<String> tableNames() {

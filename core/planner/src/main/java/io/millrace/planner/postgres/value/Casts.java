@@ -7,8 +7,10 @@ import io.millrace.planner.postgres.syntax.TypeName;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Function;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
@@ -24,6 +26,7 @@ public final class Casts {
     private final boolean isZoneFixed;
 
     private final UserTypes types;
+    private final Map<Integer, Type> parameterTypes = new HashMap<>();
 
     public Casts(ZoneId zone, UserTypes types) {
         this.types = types;
@@ -55,6 +58,19 @@ public final class Casts {
     /** The name of a type for the kernels that read or order its values. */
     public Value code(Type type) {
         return Literals.text(types.code(type));
+    }
+
+    /** By position, the type that each parameter without one was first converted to. */
+    public Map<Integer, Type> parameterTypes() {
+        return parameterTypes;
+    }
+
+    private void noteParameter(Value value, Type type) {
+        if (value.origin() == Value.Origin.PARAMETER && value.parts().get(0).value() instanceof Integer position) {
+            parameterTypes.putIfAbsent(
+                    position,
+                    type.kind() == Kind.ARRAY ? type.element().unmodified().array() : type.unmodified());
+        }
     }
 
     Value zone() {
@@ -119,6 +135,7 @@ public final class Casts {
 
     /** To the kind of a type, with the precision that keeps the value. */
     public Value to(Value value, Type type) {
+        noteParameter(value, type);
         if (value.isNull()) {
             return Literals.of(
                     null,
@@ -172,6 +189,7 @@ public final class Casts {
 
     /** To a type with its precision. */
     public Value exactly(Value given, Type type) {
+        noteParameter(given, type);
         if (given.type().equals(type) || given.isNull()) {
             return given.isNull() ? Literals.of(null, type) : given;
         } else if (given.kind() == Kind.ARRAY && type.kind() == Kind.ARRAY) {

@@ -1,6 +1,7 @@
 package io.millrace.planner.postgres.value;
 
 import io.millrace.optimizer.logical.PlanningException;
+import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
 import java.time.DateTimeException;
 import java.util.Locale;
@@ -32,7 +33,10 @@ public final class Invalid extends RuntimeException {
             throw place.error(String.valueOf(e.getMessage()), e.hint());
         } catch (ArithmeticException | IllegalArgumentException | DateTimeException e) {
             String message = String.valueOf(e.getMessage());
-            throw place.error(message.substring(0, 1).toUpperCase(Locale.ROOT) + message.substring(1), null);
+            Refusal refusal =
+                    place.error(message.substring(0, 1).toUpperCase(Locale.ROOT) + message.substring(1), null);
+            refusal.initCause(e);
+            throw refusal;
         }
     }
 }

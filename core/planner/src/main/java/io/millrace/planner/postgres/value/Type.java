@@ -150,9 +150,9 @@ public record Type(Kind kind, LogicalType logical) {
         return kind.isScalar() && !kind.isNamed() ? of(kind) : this;
     }
 
-    /** Whether equal values can be stored differently, as {@code 1 day} and {@code 24:00:00} are. */
+    /** See {@link TextType#hasSpellings}. */
     public boolean hasSpellings() {
-        return kind == Kind.CITEXT || kind == Kind.INTERVAL || (kind == Kind.BPCHAR && stored().length() == 0);
+        return kind.hasSortKey() && stored().hasSpellings();
     }
 
     public Type array() {

@@ -1,5 +1,6 @@
 package io.millrace.planner.postgres.value;
 
+import io.millrace.base.SearchPath;
 import io.millrace.plan.postgres.EnumLabels;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.planner.postgres.syntax.TypeDefinition;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 
 /** The enums, domains and opaque types that have been defined, by their qualified names. Immutable. */
 public record UserTypes(Map<String, TypeDefinition> byName, List<String> searchPath) {
-    public static final UserTypes NONE = new UserTypes(Map.of(), List.of("public"));
+    public static final UserTypes NONE = new UserTypes(Map.of(), List.of(SearchPath.PUBLIC));
 
     /** Adds or replaces a type. */
     public UserTypes with(TypeDefinition given) {
@@ -67,8 +68,7 @@ public record UserTypes(Map<String, TypeDefinition> byName, List<String> searchP
     }
 
     private Optional<TypeDefinition> find(String name) {
-        return Stream.concat(
-                        searchPath.stream().map(schema -> TypeName.qualified(List.of(schema, name))), Stream.of(name))
+        return Stream.concat(searchPath.stream().map(schema -> SearchPath.qualified(schema, name)), Stream.of(name))
                 .flatMap(qualified -> Stream.ofNullable(byName.get(qualified)))
                 .findFirst();
     }
@@ -112,11 +112,15 @@ public record UserTypes(Map<String, TypeDefinition> byName, List<String> searchP
     }
 
     public List<String> labels(Type enumeration) {
-        if (definition(enumeration.stored()).orElse(null) instanceof TypeDefinition.Enumeration known) {
-            return known.labels();
-        }
-        throw new Invalid(
-                "The labels of this enum are not known", "Define it with CREATE TYPE, or cast the value to text.");
+        return labels(enumeration.stored())
+                .orElseThrow(() -> new Invalid(
+                        "The labels of this enum are not known",
+                        "Define it with CREATE TYPE, or cast the value to text."));
+    }
+
+    public Optional<List<String>> labels(TextType enumeration) {
+        return definition(enumeration)
+                .map(known -> known instanceof TypeDefinition.Enumeration found ? found.labels() : null);
     }
 
     /** The name of a type for the kernels that read or order its values. */

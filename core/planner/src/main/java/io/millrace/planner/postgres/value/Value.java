@@ -30,6 +30,8 @@ public record Value(
     /** A longer array, such as a series, stays a call. */
     private static final int MAX_FOLDED_ELEMENTS = 100;
 
+    private static final int MAX_FOLDED_LENGTH = 1 << 16;
+
     public enum Origin {
         OTHER,
         EVENT_TIME,
@@ -39,7 +41,9 @@ public record Value(
         /** {@code ARRAY[…]}. */
         ELEMENTS,
         /** A text that is cast to JSON. */
-        JSON_TEXT
+        JSON_TEXT,
+        /** A parameter without a type; its part is its position. */
+        PARAMETER
     }
 
     public Value {
@@ -80,7 +84,8 @@ public record Value(
         Kernel kernel = Kernel.of(name, type.flink());
         if (!kernel.acceptsNull() && Stream.of(arguments).anyMatch(Value::isNull)) {
             return Literals.of(null, type);
-        } else if (Stream.of(arguments).allMatch(Value::isConstant)) {
+        } else if (Stream.of(arguments).allMatch(Value::isConstant)
+                && kernel.generatedLength(Stream.of(arguments).map(Value::value).toArray()) <= MAX_FOLDED_LENGTH) {
             Object result =
                     kernel.evaluate(Stream.of(arguments).map(Value::value).toArray());
             if (!(result instanceof List<?> array) || array.size() <= MAX_FOLDED_ELEMENTS) {

@@ -1,0 +1,168 @@
+package io.millrace.sql.plan;
+
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.optimizer.logical.Aggregation;
+import io.millrace.optimizer.logical.Column;
+import io.millrace.optimizer.logical.Scalars;
+import io.millrace.optimizer.logical.SortKey;
+import io.millrace.optimizer.logical.WindowNode;
+import io.millrace.plan.expression.FunctionIdentifier;
+import io.millrace.plan.postgres.Interval;
+import io.millrace.plan.spec.Exclusion;
+import io.millrace.plan.spec.ExtraAggregate;
+import io.millrace.plan.spec.WindowBound;
+import java.util.List;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
+
+/** Prints the calls of aggregate and window functions. */
+final class AggregatePrinter {
+    private final ScalarPrinter scalars;
+
+    AggregatePrinter(ScalarPrinter scalars) {
+        this.scalars = scalars;
+    }
+
+    /** @param over the OVER clause; empty for a group */
+    String print(Aggregation call, String over) {
+        if (!(call.function() instanceof FunctionIdentifier.BuiltIn function)) {
+            throw new UnprintableException("The function " + call.function().displayName());
+        }
+        List<String> arguments = map(call.arguments(), scalars::print);
+        String suffix =
+                (call.filter().equals(Scalars.TRUE) ? "" : " FILTER (WHERE " + scalars.print(call.filter()) + ")")
+                        + over;
+        String distinct = call.isDistinct() ? "DISTINCT " : "";
+        String rest = "(" + distinct + String.join(", ", arguments) + ")" + suffix;
+        String sql =
+                switch (function.name()) {
+                    case "COUNT",
+                            "SUM",
+                            "AVG",
+                            "MIN",
+                            "MAX",
+                            "ROW_NUMBER",
+                            "RANK",
+                            "DENSE_RANK",
+                            "PERCENT_RANK",
+                            "CUME_DIST",
+                            "NTILE",
+                            "LAG",
+                            "LEAD" -> function.name() + rest;
+                    case "$SUM0" -> "coalesce(sum" + rest + ", 0)";
+                    case "$WELFORD_M2$1" -> "var_pop" + rest + " * count" + rest;
+                    case "ARRAY_AGG", "FOUND_VALUES" -> "list" + rest;
+                    default ->
+                        extra(
+                                ExtraAggregate.parse(function.name())
+                                        .orElseThrow(() -> new UnprintableException("The function " + function.name())),
+                                distinct,
+                                arguments,
+                                suffix);
+                };
+        return Representation.cast(sql, call.result().type());
+    }
+
+    private static String extra(ExtraAggregate function, String distinct, List<String> all, String suffix) {
+        int count = all.size() - function.order().size();
+        String arguments = distinct + String.join(", ", all.subList(0, count));
+        String order = orderBy(map(
+                function.order(), key -> sortKey(all.get(count + key.index()), key.isAscending(), key.nullIsLast())));
+        String plain = function.kind() + "(" + arguments + ")" + suffix;
+        return switch (function.kind()) {
+            case ARRAY_AGG -> "list(" + arguments + order + ")" + suffix;
+            // DuckDB's own functions need the fraction as a literal, and the plan has it in a column.
+            case PERCENTILE_CONT, PERCENTILE_DISC ->
+                (function.kind() == ExtraAggregate.Kind.PERCENTILE_CONT ? "continuous" : "discrete")
+                        + "_percentile(list_sort(list(" + all.get(1) + ")" + suffix
+                        + (function.order().get(0).isAscending() ? ", 'ASC'" : ", 'DESC'") + ", 'NULLS LAST'), max("
+                        + arguments + "))";
+            case MODE -> "list_mode(list(" + all.get(0) + order + ")" + suffix + ")";
+            case CORR, REGR_SLOPE, REGR_INTERCEPT, REGR_R2 -> "nullif(" + plain + ", 'NaN')";
+            default -> plain;
+        };
+    }
+
+    private static String sortKey(String value, boolean isAscending, boolean nullIsLast) {
+        return value + (isAscending ? " ASC" : " DESC") + (nullIsLast ? " NULLS LAST" : " NULLS FIRST");
+    }
+
+    private static String orderBy(List<String> keys) {
+        return keys.isEmpty() ? "" : " ORDER BY " + String.join(", ", keys);
+    }
+
+    static String order(List<SortKey> keys) {
+        return orderBy(map(keys, key -> sortKey(NodePrinter.name(key.column()), key.isAscending(), key.nullIsLast())));
+    }
+
+    static String over(List<Column> partition, String rest) {
+        return " OVER (" + (partition.isEmpty() ? "" : "PARTITION BY " + NodePrinter.names(partition)) + rest + ")";
+    }
+
+    String over(WindowNode window) {
+        WindowNode.Frame frame = window.frame();
+        List<WindowBound> bounds = List.of(frame.lower(), frame.upper());
+        String unit = frame.isRows()
+                ? " ROWS"
+                : bounds.stream().anyMatch(WindowBound.Groups.class::isInstance) ? " GROUPS" : " RANGE";
+        boolean hasDistance = unit.equals(" RANGE")
+                && bounds.stream()
+                        .anyMatch(bound -> bound instanceof WindowBound.Bounded
+                                || bound instanceof WindowBound.Calendar
+                                || bound instanceof WindowBound.Infinite);
+        String order = hasDistance
+                ? orderBy(map(
+                        window.order(),
+                        key -> sortKey(rangeKey(key.column(), bounds), key.isAscending(), key.nullIsLast())))
+                : order(window.order());
+        return over(
+                window.partition(),
+                order + unit + " BETWEEN " + bound(frame.lower()) + " AND " + bound(frame.upper())
+                        + (frame.exclusion() == Exclusion.NO_OTHERS
+                                ? ""
+                                : " EXCLUDE " + frame.exclusion().name().replace('_', ' ')));
+    }
+
+    /** The sort key in a type to which DuckDB adds the distances as PostgreSQL does. */
+    private static String rangeKey(Column key, List<WindowBound> bounds) {
+        String name = NodePrinter.name(key);
+        if (key.type().is(LogicalTypeFamily.TIMESTAMP)) {
+            boolean isZoned = bounds.stream()
+                    .anyMatch(bound -> bound instanceof WindowBound.Calendar calendar
+                            && !calendar.zone().isEmpty());
+            return (isZoned ? "make_timestamptz(" : "make_timestamp(") + name + ")";
+        } else if (key.type().is(LogicalTypeFamily.APPROXIMATE_NUMERIC)
+                || bounds.stream().anyMatch(WindowBound.Infinite.class::isInstance)) {
+            return name + "::DOUBLE";
+        }
+        return key.type().is(LogicalTypeFamily.INTEGER_NUMERIC) ? name + "::HUGEINT" : name;
+    }
+
+    private String bound(WindowBound bound) {
+        if (bound instanceof WindowBound.Bounded distance) {
+            String offset = scalars.print(distance.offset());
+            return at(
+                    distance.offset().type().is(LogicalTypeFamily.INTERVAL)
+                            ? "to_microseconds(1000 * " + offset + ")"
+                            : offset,
+                    distance.isPreceding());
+        } else if (bound instanceof WindowBound.Groups groups) {
+            return at(String.valueOf(groups.count()), groups.isPreceding());
+        } else if (bound instanceof WindowBound.Calendar calendar) {
+            Interval parts = Interval.parse(calendar.interval());
+            return at(
+                    "(to_months(" + parts.months() + ") + to_days(" + parts.days() + ") + to_microseconds("
+                            + parts.micros() + "))",
+                    calendar.isPreceding());
+        } else if (bound instanceof WindowBound.Infinite infinite) {
+            return at("'Infinity'::DOUBLE", infinite.isPreceding());
+        }
+        return bound instanceof WindowBound.CurrentRow
+                ? "CURRENT ROW"
+                : at("UNBOUNDED", bound instanceof WindowBound.UnboundedPreceding);
+    }
+
+    private static String at(String distance, boolean isPreceding) {
+        return distance + (isPreceding ? " PRECEDING" : " FOLLOWING");
+    }
+}

@@ -1,0 +1,174 @@
+package io.millrace.sql.plan;
+
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.base.SearchPath;
+import io.millrace.optimizer.build.NamedQueries;
+import io.millrace.optimizer.build.Relation;
+import io.millrace.optimizer.logical.Lists;
+import io.millrace.optimizer.logical.PlanningContext;
+import io.millrace.optimizer.logical.ScanNode;
+import io.millrace.plan.expression.ConstantEvaluator;
+import io.millrace.plan.spec.CatalogTable;
+import io.millrace.planner.ReadDefinitions;
+import io.millrace.planner.postgres.catalog.Catalog;
+import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.postgres.catalog.LostOrder;
+import io.millrace.planner.postgres.syntax.Statement;
+import io.millrace.planner.postgres.value.UserTypes;
+import io.millrace.serve.table.TableColumn;
+import io.millrace.serve.table.TableDescriptor;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.connector.source.DynamicTableSource;
+import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
+import org.apache.iceberg.Table;
+
+/** What one binding of a client's query can name: the served tables, and the definitions of the project. */
+public final class ReadCatalog implements Catalog {
+    private final PlanningContext context =
+            new PlanningContext(new Configuration(), (one, other, settings) -> ConstantEvaluator.Comparison.UNKNOWN);
+    private final NamedQueries namedQueries = NamedQueries.withoutCopies(context);
+    private final Map<String, Optional<InlineFunction>> functions = new HashMap<>();
+    private final Map<String, TableDescriptor> read = new LinkedHashMap<>();
+    private final ReadDefinitions definitions;
+    private final Function<String, Optional<TableDescriptor>> tables;
+    private final SearchPath path;
+    private final ZonedDateTime now;
+
+    /** @param now the start of the transaction, in the session's time zone */
+    public ReadCatalog(
+            ReadDefinitions definitions,
+            Function<String, Optional<TableDescriptor>> tables,
+            SearchPath path,
+            ZonedDateTime now) {
+        this.definitions = definitions;
+        this.tables = tables;
+        this.path = path;
+        this.now = now;
+    }
+
+    /** By name, the tables, views and sources that have been asked for. */
+    public Map<String, TableDescriptor> read() {
+        return read;
+    }
+
+    @Override
+    public PlanningContext context() {
+        return context;
+    }
+
+    @Override
+    public NamedQueries namedQueries() {
+        return namedQueries;
+    }
+
+    @Override
+    public ZoneId zone() {
+        return now.getZone();
+    }
+
+    @Override
+    public Optional<Instant> now() {
+        return Optional.of(now.toInstant());
+    }
+
+    @Override
+    public UserTypes types() {
+        return definitions.types().withSearchPath(path.schemas());
+    }
+
+    @Override
+    public Optional<Statement.CreateAs> expandedView(List<String> name) {
+        return definitions.view(String.join(".", name));
+    }
+
+    @Override
+    public Optional<InlineFunction> inlineFunction(String name) {
+        // Not with computeIfAbsent, because one function can call another.
+        Optional<InlineFunction> function = functions.containsKey(name)
+                ? functions.get(name)
+                : definedName(name).flatMap(found -> definitions.function(found, this));
+        functions.put(name, function);
+        return function;
+    }
+
+    private Optional<String> definedName(String function) {
+        return Stream.concat(
+                        path.schemas().stream().map(schema -> SearchPath.qualified(schema, function)),
+                        Stream.of(function))
+                .filter(definitions::hasFunction)
+                .findFirst();
+    }
+
+    /** Whether the project defines it in Java or in Flink's dialect, so that only the engine can call it. */
+    public boolean needsEngine(String function) {
+        return definedName(function)
+                .filter(name -> !definitions.isExpandableFunction(name))
+                .isPresent();
+    }
+
+    @Override
+    public Optional<Table> table(List<String> written) {
+        String name = String.join(".", written);
+        return Optional.ofNullable(read.get(name)).or(() -> tables.apply(name)).map(table -> {
+            read.put(name, table);
+            List<TableColumn> columns = name.equals(table.name()) ? table.columns() : table.storedColumns();
+            // Any cell can be NULL: other programs can write a table's topic.
+            RowType type = new RowType(map(
+                    columns,
+                    column -> new RowType.RowField(
+                            column.name(),
+                            LogicalTypeParser.parse(column.type(), ReadCatalog.class.getClassLoader())
+                                    .copy(true))));
+            ScanNode.Source source = new ScanNode.Source(
+                    new CatalogTable(
+                            ObjectIdentifier.of("millrace", "public", name),
+                            new CatalogTable.Definition(
+                                    List.of(),
+                                    List.of(),
+                                    table.visibleKey(),
+                                    List.of(),
+                                    List.of(),
+                                    null,
+                                    Map.of(),
+                                    "")),
+                    type,
+                    List.of(),
+                    new StoredRows());
+            return new Table(
+                    type,
+                    table.visibleKey(),
+                    List.of(),
+                    LostOrder.NONE,
+                    () -> new Relation(new ScanNode(
+                            source,
+                            map(type.getFields(), field -> context.column(field.getName(), field.getType())),
+                            Lists.range(columns.size()))));
+        });
+    }
+
+    /** A source that takes over no part of a query. */
+    private record StoredRows() implements DynamicTableSource {
+        @Override
+        public DynamicTableSource copy() {
+            return this;
+        }
+
+        @Override
+        public String asSummaryString() {
+            return "stored rows";
+        }
+    }
+}
