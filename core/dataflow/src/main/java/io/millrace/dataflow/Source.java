@@ -265,4 +265,9 @@ public interface Source extends AutoCloseable {
     /** Stops what readers wait for and releases everything; safe to call twice, and from any thread. */
     @Override
     void close();
+
+    /** How results over this source can differ from those of its database, in whole sentences. Called from any thread. */
+    default List<String> caveats() {
+        return List.of();
+    }
 }

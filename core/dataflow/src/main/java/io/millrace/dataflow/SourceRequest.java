@@ -3,6 +3,7 @@ package io.millrace.dataflow;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.flink.table.expressions.ResolvedExpression;
 import org.apache.flink.table.types.logical.BigIntType;
@@ -88,5 +89,13 @@ public record SourceRequest(
     /** Number of physical columns at the head of the produced type. */
     public int physicalColumnCount() {
         return producedType.getFieldCount() - metadataKeys.size();
+    }
+
+    /** The table without the columns that nothing reads. */
+    public TableDefinition tableAsRead() {
+        return table.withColumns(IntStream.range(0, paths.size())
+                .filter(needed::get)
+                .mapToObj(i -> paths.get(i).get(0))
+                .toList());
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.dataflow;
 
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,9 @@ public record TableDefinition(
         List<String> primaryKey,
         List<String> partitionKeys,
         Map<String, String> options) {
+    /** The primary key by which a table of a database is declared that has none. The connector makes up its values. */
+    public static final String ROW_ID = "$rowid";
+
     public TableDefinition {
         primaryKey = List.copyOf(primaryKey);
         partitionKeys = List.copyOf(partitionKeys);
@@ -33,5 +37,15 @@ public record TableDefinition(
         Map<String, String> all = new HashMap<>(defaults);
         all.putAll(options);
         return new TableDefinition(identifier, name, physicalType, primaryKey, partitionKeys, all);
+    }
+
+    /** The same table with only some of its columns, and its key. */
+    public TableDefinition withColumns(Collection<String> names) {
+        RowType type = new RowType(
+                physicalType.isNullable(),
+                physicalType.getFields().stream()
+                        .filter(field -> names.contains(field.getName()) || primaryKey.contains(field.getName()))
+                        .toList());
+        return new TableDefinition(identifier, name, type, primaryKey, partitionKeys, options);
     }
 }

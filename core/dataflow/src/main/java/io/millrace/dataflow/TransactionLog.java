@@ -1,6 +1,7 @@
 package io.millrace.dataflow;
 
 import java.util.NavigableMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -35,4 +36,7 @@ public interface TransactionLog {
      * @param needsTime whether boundaries must also advance {@link Boundary#timeMillis} while the database is quiet
      */
     Subscription subscribe(Runnable onBoundary, boolean needsTime);
+
+    /** Asks for a boundary that has all transactions that the database has committed by now, and gives its id. Cancel it to stop waiting. */
+    CompletableFuture<Long> sync();
 }

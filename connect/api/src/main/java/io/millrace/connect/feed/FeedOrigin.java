@@ -51,6 +51,11 @@ public interface FeedOrigin {
     @Nullable
     Window read(String topic, BiConsumer<byte[], byte[]> rows, RowPace pace) throws InterruptedException;
 
+    /** Those of some columns that a topic keeps current. It need not keep one that no pipeline reads. */
+    default List<String> copiedColumns(String topic, List<String> declared) throws InterruptedException {
+        return declared;
+    }
+
     /** Starts to copy a topic's table again. The next {@link #read} waits for that. */
     void copyAgain(String topic, String reason) throws InterruptedException;
 }

@@ -2,11 +2,20 @@ package io.millrace.connect.feed;
 
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.TableDefinition;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A table of a running pipeline that reads a feed. Tables that share a feed can declare different columns. */
 public interface FeedReader {
     TableDefinition table();
+
+    /** The table without the columns that this pipeline does not read. */
+    default TableDefinition tableAsRead() {
+        return table();
+    }
+
+    /** Sets what those who query the pipeline's results are told, although it is healthy. */
+    default void setCaveats(List<String> caveats) {}
 
     /** The table as its feed sees it: with the feed's name and topic. */
     default TableDefinition tableOfFeed() {

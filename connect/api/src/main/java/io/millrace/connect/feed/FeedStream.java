@@ -57,6 +57,17 @@ public interface FeedStream {
     /** Whether a pipeline needs the time of boundaries to advance while the source is quiet. */
     boolean needsTime();
 
+    /** Sets who is told, on any thread, that a read has asked for all that the source has committed. */
+    default void onSyncRequest(Runnable listener) {}
+
+    /** The number of the newest such request; 0 before the first. */
+    default long lastSyncRequest() {
+        return 0;
+    }
+
+    /** Says that the last boundary has all that the source had committed when a request was made. */
+    default void completeSync(long request) {}
+
     /** Whether all pipelines of the project run, so that a topic without a reader is not needed any more. */
     boolean areAllReadersPresent();
 

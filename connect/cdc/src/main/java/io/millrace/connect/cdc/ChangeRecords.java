@@ -15,18 +15,24 @@ import io.millrace.connect.feed.FeedStream;
 import io.millrace.data.Limits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TimeZone;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +54,8 @@ final class ChangeRecords {
             TextNode.valueOf(UNAVAILABLE),
             BinaryNode.valueOf(UNAVAILABLE.getBytes(StandardCharsets.UTF_8)),
             TextNode.valueOf("{\"" + UNAVAILABLE + "\":\"" + UNAVAILABLE + "\"}"));
+
+    private static final int DIGEST_BYTES = 18;
 
     /** Leaves room for the key and the headers. */
     private static final int MAX_ROW_BYTES = Limits.MAX_EVENT_BYTES - (64 << 10);
@@ -86,6 +94,9 @@ final class ChangeRecords {
     List<FeedEvent> events(StreamTable table, Struct change) throws IOException, SQLException {
         Struct before = change.getStruct("before");
         Struct after = change.getStruct("after");
+        if (table.keyless != null) {
+            return List.of(byContent(table, change, after));
+        }
         ObjectNode key = after == null ? null : key(table, after);
         ObjectNode oldKey = before == null ? null : key(table, before);
         List<FeedEvent> events = new ArrayList<>(2);
@@ -96,12 +107,33 @@ final class ChangeRecords {
             byte[] keyBytes = JSON.writeValueAsBytes(key);
             ObjectNode row = JSON.createObjectNode();
             after.schema().fields().forEach(column -> row.set(column.name(), value(table, after, column)));
+            table.countPlaces(row);
             boolean isOfLog = !change.getString("op").equals("r");
             if (!isOfLog || !catalog.omitsValues() || complete(table, change, key, keyBytes, row)) {
                 events.add(event(table, change, keyBytes, bytes(table, row)));
             }
         }
         return events;
+    }
+
+    /** The old or new row of a change for {@link KeylessRows}. Columns that were added since the copy do not count. */
+    FeedEvent byContent(StreamTable table, Struct change, Struct values) throws IOException {
+        Struct before = change.getStruct("before");
+        ObjectNode row = JSON.createObjectNode();
+        for (String name :
+                new TreeSet<>(Objects.requireNonNull(table.schema).columns().keySet())) {
+            Field column = values.schema().field(name);
+            if (column != null) {
+                JsonNode value = value(table, values, column);
+                row.set(name, before != null && PLACEHOLDERS.contains(value) ? value(table, before, column) : value);
+            }
+        }
+        table.countPlaces(row);
+        byte[] bytes = JSON.writeValueAsBytes(row);
+        MessageDigest digest = KeyRanges.sha256();
+        digest.update(table(change.getStruct("source")).getBytes(StandardCharsets.UTF_8));
+        return describe(
+                table, change, Base64.getUrlEncoder().encode(Arrays.copyOf(digest.digest(bytes), DIGEST_BYTES)), bytes);
     }
 
     /** Like {@link #events}, for a table whose key is not unique within a transaction. */
@@ -230,7 +262,8 @@ final class ChangeRecords {
         if (missing.isEmpty()) {
             return true;
         }
-        Set<String> declared = table.selection.columns();
+        Set<String> declared =
+                table.selection.columns().stream().filter(table::hasColumn).collect(Collectors.toSet());
         omit(table, row, column -> missing.contains(column) && !declared.contains(column));
         missing.retainAll(declared);
         byte[] previous = recent == null || missing.isEmpty() ? null : recent.get(table.topic, keyBytes);

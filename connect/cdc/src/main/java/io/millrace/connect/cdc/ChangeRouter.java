@@ -2,6 +2,7 @@ package io.millrace.connect.cdc;
 
 import io.millrace.connect.cdc.StreamTable.Phase;
 import io.millrace.connect.feed.FeedEvent;
+import java.io.IOException;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
@@ -92,7 +93,10 @@ final class ChangeRouter implements AutoCloseable {
         if (!isActive(table)) {
             return;
         }
-        if ((table.mayShareKeys() || hasNetChanges(table))
+        Map<String, Integer> places = table.places;
+        if (table.keyless != null) {
+            count(table, table.keyless, change);
+        } else if ((table.mayShareKeys() || hasNetChanges(table))
                 && !change.getString("op").equals("r")) {
             NetChanges net = netChanges.computeIfAbsent(table, added -> new NetChanges(table.name()));
             form.count(table, change, table.rowIdentity(name), net);
@@ -100,6 +104,28 @@ final class ChangeRouter implements AutoCloseable {
             for (FeedEvent event : form.events(table, change)) {
                 add(table, name, event);
             }
+        }
+        if (places != table.places) {
+            checks.inspectSoon();
+        }
+    }
+
+    private void count(StreamTable table, KeylessRows rows, Struct change) throws IOException {
+        Struct before = change.getStruct("before");
+        Struct after = change.getStruct("after");
+        if (fill != null) {
+            rows.see(form.byContent(table, change, after));
+            return;
+        }
+        if (before == null && !change.getString("op").equals("c")) {
+            checks.startOver(table, "it has no key, and a change lacks the old row");
+            return;
+        }
+        if (before != null) {
+            rows.change(form.byContent(table, change, before), -1);
+        }
+        if (after != null) {
+            rows.change(form.byContent(table, change, after), 1);
         }
     }
 
@@ -110,6 +136,11 @@ final class ChangeRouter implements AutoCloseable {
 
     /** To be called at each boundary of the log, before it is committed. */
     void endTransaction() throws InterruptedException {
+        for (StreamTable table : tables) {
+            if (table.keyless != null && !table.keyless.endTransaction(state)) {
+                checks.startOver(table, "it has no key, and a change removes a row that its copy lacks");
+            }
+        }
         for (StreamTable table : netChanges.keySet()) {
             addNetChanges(table);
         }
@@ -160,8 +191,8 @@ final class ChangeRouter implements AutoCloseable {
         if (copied == null) {
             return;
         }
-        for (String column : table.declaredColumns()) {
-            if (row.field(column) == null
+        for (String column : table.readColumns()) {
+            if (lacks(row, column)
                     && copied.lacking(List.of(column)).isEmpty()
                     && (isCopied || !table.lackedColumns.add(column))) {
                 refuse(
@@ -172,13 +203,17 @@ final class ChangeRouter implements AutoCloseable {
                                 "Its type is not supported, or a 'debezium.column.*' option excludes it. Remove it from the declaration."));
             }
         }
-        table.forget(column -> row.field(column) == null);
-        List<String> lacking = table.declaredColumns().stream()
-                .filter(column -> row.field(column) == null)
+        table.forget(column -> lacks(row, column));
+        List<String> lacking = table.readColumns().stream()
+                .filter(column -> lacks(row, column) || (table.keyless != null && !copied.equals(table.schema)))
                 .toList();
         if (!lacking.isEmpty()) {
             checks.startOver(table, "a change lacks the values of " + String.join(", ", lacking));
         }
+    }
+
+    private static boolean lacks(Schema row, String column) {
+        return row.field(column) == null && !column.equals(KeylessRows.COLUMN);
     }
 
     private static void refuse(StreamTable table, Predicate<TableReader> which, Finding reason) {
@@ -188,6 +223,10 @@ final class ChangeRouter implements AutoCloseable {
 
     /** Deletes the rows of one table; the topic may have those of others too. */
     private void truncate(StreamTable table, String name, long timeMillis) throws InterruptedException {
+        if (table.keyless != null) {
+            checks.startOver(table, "it has no key, and was truncated");
+            return;
+        }
         form.forgetRows();
         addNetChanges(table);
         state.write(true);

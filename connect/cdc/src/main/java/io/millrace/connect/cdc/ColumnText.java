@@ -47,7 +47,7 @@ record ColumnText(Column column, SqlDialect dialect, String name, String sql, Fu
 
     private static @Nullable Form postgres(Column column, String name) {
         String text = "concat(" + name + ")"; // a cast would drop the padding of a char(n)
-        if (CONVERTED.matcher(column.type()).matches()) {
+        if (column.kind() != Kind.PRINTED && CONVERTED.matcher(column.type()).matches()) {
             return null;
         } else if (column.type().equals("real")) {
             return new Form("encode(float4send(" + name + "), 'hex')", value -> HexFormat.of()
@@ -58,7 +58,7 @@ record ColumnText(Column column, SqlDialect dialect, String name, String sql, Fu
         }
         return switch (column.kind()) {
             case BOOLEAN -> new Form(name + "::text", JsonNode::asText);
-            case INTEGER, FRACTION, TEXT, DATE, TIME, OTHER -> new Form(text, JsonNode::asText);
+            case INTEGER, FRACTION, TEXT, DATE, TIME, PRINTED, OTHER -> new Form(text, JsonNode::asText);
             case BINARY -> new Form("encode(" + name + ", 'hex')", ColumnText::hex);
             case TIMESTAMP -> new Form(text, value -> timestamp(LocalDateTime.parse(value.asText())));
             case INSTANT -> new Form(text, value -> instant(value, ZoneOffset.UTC) + "+00");
@@ -85,7 +85,7 @@ record ColumnText(Column column, SqlDialect dialect, String name, String sql, Fu
             case TIME -> new Form(MYSQL_TIME.formatted("TIME_FORMAT(" + name + ", '%H:%i:%s.%f')"), JsonNode::asText);
             case TIMESTAMP -> new Form(timestamp, value -> timestamp(LocalDateTime.parse(value.asText())));
             case INSTANT -> new Form(timestamp, value -> instant(value, zone));
-            case BOOLEAN, ARRAY, OTHER -> null;
+            case BOOLEAN, ARRAY, PRINTED, OTHER -> null;
         };
     }
 
@@ -135,7 +135,7 @@ record ColumnText(Column column, SqlDialect dialect, String name, String sql, Fu
                 switch (column.kind()) {
                     case INTEGER, TEXT, DATE, TIME, TIMESTAMP, INSTANT -> true;
                     case FRACTION -> column.type().startsWith("numeric");
-                    case BOOLEAN, BINARY, ARRAY, OTHER -> false;
+                    case BOOLEAN, BINARY, ARRAY, PRINTED, OTHER -> false;
                 };
         return isExact ? dialect.of("TEXT", TextNode.valueOf(text)) : null;
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the rows in a topic are a copy of. DDL changes rows without any change in the log. Where the catalog no longer agrees with this,
- * only a new copy makes the topic right. For a column, that waits until a table declares it.
+ * only a new copy makes the topic right. For a column, that waits until a pipeline reads it.
  *
  * @param tables the {@link SourceTable#id} by name
  * @param partitions their ids
@@ -96,6 +96,8 @@ record CopiedSchema(
         }
         Map<String, String> kept = new TreeMap<>(columns);
         kept.keySet().removeIf(names);
+        kept.remove(KeylessRows.COLUMN); // it is a digest of all the others
+
         return new CopiedSchema(tables, partitions, kept, storage);
     }
 
@@ -119,6 +121,10 @@ record CopiedSchema(
                 .forEach(column -> signatures
                         .computeIfAbsent(column.name(), name -> new TreeSet<>())
                         .add(column.signature()));
+        if (signatures.containsKey(KeylessRows.COLUMN)) {
+            signatures.keySet().removeIf(name -> now.stream()
+                    .anyMatch(table -> table.column(name).isEmpty()));
+        }
         Map<String, String> digests = new HashMap<>();
         signatures.forEach((name, all) -> digests.put(name, digest(String.join("\n", all))));
         return digests;

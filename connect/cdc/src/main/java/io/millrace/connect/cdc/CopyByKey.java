@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -21,6 +22,7 @@ public final class CopyByKey implements SnapshotQuery {
     private static final String KEYS = "millrace.copy.keys";
     private static final String AFTER = "millrace.copy.after";
     private static final String EXPRESSIONS = "millrace.copy.expressions";
+    private static final String ONLY = "millrace.copy.only";
     private static final String CONDITION = "millrace.copy.condition";
     private static final ObjectMapper JSON = Json.mapper();
 
@@ -28,6 +30,7 @@ public final class CopyByKey implements SnapshotQuery {
     private Map<String, List<String>> after = Map.of();
     private Map<String, Map<String, String>> expressions = Map.of();
     private String condition = "";
+    private Set<String> only = Set.of();
 
     /**
      * Turns a table's settings into those of a copy and nothing else.
@@ -74,6 +77,11 @@ public final class CopyByKey implements SnapshotQuery {
         return Map.of(EXPRESSIONS, text(expressions));
     }
 
+    /** The setting that leaves out the rows that other tables add to these by inheritance. Those are copied by themselves. */
+    static Map<String, String> withoutChildren(List<String> tables) {
+        return Map.of(ONLY, text(tables));
+    }
+
     /** Whether a copy reads rows in the order of their key, and nothing else of its configuration decides how. */
     static boolean isResumable(Map<String, String> config) {
         return Boolean.parseBoolean(config.get(DatabaseOptions.ORDERED_COPY))
@@ -103,6 +111,7 @@ public final class CopyByKey implements SnapshotQuery {
             keys = JSON.readValue(properties.get(KEYS).toString(), new TypeReference<>() {});
             Object given = properties.get(EXPRESSIONS);
             expressions = given == null ? Map.of() : JSON.readValue(given.toString(), new TypeReference<>() {});
+            only = JSON.readValue(Objects.toString(properties.get(ONLY), "[]"), new TypeReference<>() {});
             Object places = properties.get(AFTER);
             after = places == null ? Map.of() : JSON.readValue(places.toString(), new TypeReference<>() {});
         } catch (JsonProcessingException e) {
@@ -128,7 +137,8 @@ public final class CopyByKey implements SnapshotQuery {
                 .map(column -> replaced.containsKey(column) ? replaced.get(column) + " AS " + column : column)
                 .collect(Collectors.joining(", "));
         String order = quoted.isEmpty() ? "" : " ORDER BY " + String.join(", ", quoted);
-        return Optional.of("SELECT " + selected + " FROM " + table + where + order);
+        return Optional.of(
+                "SELECT " + selected + (only.contains(name) ? " FROM ONLY " : " FROM ") + table + where + order);
     }
 
     /** What makes a row come after another one; databases find a range of an index in it, with the bound of the first column. */

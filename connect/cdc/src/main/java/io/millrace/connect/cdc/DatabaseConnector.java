@@ -4,20 +4,28 @@ import io.millrace.connect.Clause;
 import io.millrace.connect.Contract;
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.feed.FeedIdentity;
+import io.millrace.connect.feed.FeedStream;
 import io.millrace.connect.feed.FeedTable;
+import io.millrace.connect.feed.SchemaSource;
 import io.millrace.connect.kafka.FedConnector;
 import io.millrace.connect.kafka.StreamSharing;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
 import io.millrace.dataflow.TableDefinition;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
 
 /** What the databases have in common. */
-abstract class DatabaseConnector extends FedConnector {
+abstract class DatabaseConnector extends FedConnector implements SchemaSource {
     /** The row as the log has it; see {@link ChangeRecords}. */
     private static final Map<String, String> FORMAT = Map.of(
             "key.format", "json",
@@ -110,6 +118,49 @@ abstract class DatabaseConnector extends FedConnector {
         selection.put("scope", scope);
         return new StreamSharing(
                 new FeedIdentity(server(options, port), selection, null), OF_TABLE.asMatchPredicate(), mayShare);
+    }
+
+    @Override
+    protected final void requireCopied(String stored, String topic, TableDefinition asRead) {
+        StreamTable.Stored table = StreamState.tablesOf(new FeedStream.Stored(null, stored))
+                .tables()
+                .get(topic);
+        List<String> lacking = table == null || table.schema() == null
+                ? List.of()
+                : table.schema().lacking(asRead.physicalType().getFieldNames());
+        if (!lacking.isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.NOT_FOUND,
+                    "the copy of table " + asRead.name() + " lacks the current values of " + String.join(", ", lacking)
+                            + ", which no running pipeline reads",
+                    "Leave these columns out, or read them in a materialized view.",
+                    null);
+        }
+    }
+
+    @Override
+    public final Inspector connect(Map<String, String> server) {
+        Map<String, String> options = new HashMap<>(server);
+        options.putIfAbsent(DatabaseOptions.TABLE.key(), ".*");
+        Map<String, String> config = config(new TableOptions(
+                new TableDefinition("server", "server", new RowType(List.of()), List.of("key"), List.of(), options)));
+        return new DatabaseInspector(
+                connector,
+                config,
+                table -> config(new TableOptions(table)),
+                catalog -> catalog instanceof PostgresCatalog postgres
+                        ? new PostgresSchemaReader(postgres, config)
+                        : new MysqlSchemaReader(catalog, config));
+    }
+
+    @Override
+    public Optional<Map<String, String>> serverOptions(URI url) {
+        return Optional.empty();
+    }
+
+    @Override
+    public final String passwordVariable() {
+        return dialect == SqlDialect.POSTGRES ? "PGPASSWORD" : "MYSQL_PWD";
     }
 
     /** A table's options as Debezium's settings. */

@@ -75,6 +75,8 @@ final class DatabaseFeed implements Feed {
             throw e;
         } catch (Exception e) {
             throw explained(e);
+        } finally {
+            state.tables().forEach(StreamTable::release);
         }
     }
 

@@ -35,6 +35,12 @@ final class DatabaseOptions {
             .noDefaultValue()
             .withDescription("How many rows of the first copy the database sends at a time.");
 
+    static final ConfigOption<Boolean> IGNORE_CONVERSIONS = ConfigOptions.key("scan.conversions.ignore")
+            .booleanType()
+            .defaultValue(false)
+            .withDescription(
+                    "Whether declared types may round the database's values, or compare them differently, without a warning.");
+
     /** How Flink CDC divides the first copy among readers; here one connection reads it, and may stop behind any row. */
     private static final List<ConfigOption<?>> OF_PARALLEL_COPIES = List.of(
             text("scan.incremental.snapshot.chunk.size"),
@@ -75,9 +81,17 @@ final class DatabaseOptions {
         if (options.table().primaryKey().isEmpty()) {
             throw options.wrong(
                     "a CDC table needs a primary key that identifies its rows",
-                    "Add PRIMARY KEY (...) NOT ENFORCED to its columns; for a table without one in the database, name"
-                            + " columns that are unique together, and set REPLICA IDENTITY FULL there.");
+                    "Add PRIMARY KEY (...) NOT ENFORCED to its columns; for a table without one in the database, make"
+                            + " a text column " + KeylessRows.COLUMN
+                            + " the key, and set REPLICA IDENTITY FULL there.");
         }
+        if (options.table().primaryKey().contains(KeylessRows.COLUMN)
+                && (options.table().primaryKey().size() > 1 || !"initial".equals(ofDatabase.get("snapshot.mode")))) {
+            throw options.wrong(
+                    KeylessRows.COLUMN + " has to be the whole primary key, and needs a copy of the table",
+                    "Remove the other columns from the key, and leave out 'scan.startup.mode'.");
+        }
+        options.get(IGNORE_CONVERSIONS); // Conversions reads it, for each table of the feed
         OF_PARALLEL_COPIES.forEach(option -> options.withoutEffect(option, "the first copy is read by one connection"));
         Map<String, String> config = new HashMap<>();
         config.put("database.hostname", options.get(HOSTNAME));

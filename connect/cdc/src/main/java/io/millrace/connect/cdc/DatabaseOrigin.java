@@ -4,6 +4,7 @@ import io.millrace.base.Causes;
 import io.millrace.connect.feed.FeedEvent;
 import io.millrace.connect.feed.FeedOrigin;
 import io.millrace.data.MillraceException;
+import io.millrace.spill.SpillingMap;
 import io.millrace.verify.RangeMatcher.Checksum;
 import io.millrace.verify.RowPace;
 import java.time.Duration;
@@ -63,7 +64,21 @@ final class DatabaseOrigin implements FeedOrigin {
             return null;
         }
         Start start = requests.call(topic, DatabaseOrigin::begin);
-        readRows(start, start.config(), rows, pace);
+        if (start.table().selection.hasNoKey()) {
+            try (SpillingMap counts = KeylessRows.newMap(start.table().name())) {
+                readRows(
+                        start,
+                        start.config(),
+                        (digest, row) -> {
+                            FeedEvent copy = KeylessRows.numbered(
+                                    new FeedEvent(digest, row, 0, Map.of()), KeylessRows.add(counts, digest, 1));
+                            rows.accept(Objects.requireNonNull(copy.key()), Objects.requireNonNull(copy.value()));
+                        },
+                        pace);
+            }
+        } else {
+            readRows(start, start.config(), rows, pace);
+        }
         return window(start);
     }
 
@@ -144,6 +159,15 @@ final class DatabaseOrigin implements FeedOrigin {
             }
             return DatabaseOrigin.this.window(start);
         }
+    }
+
+    @Override
+    public List<String> copiedColumns(String topic, List<String> declared) throws InterruptedException {
+        CopiedSchema schema =
+                isFollowed(topic) ? requests.call(topic, DatabaseOrigin::begin).table().schema : null;
+        return schema == null
+                ? declared
+                : declared.stream().filter(schema.columns()::containsKey).toList();
     }
 
     private boolean isFollowed(String topic) throws InterruptedException {

@@ -27,6 +27,7 @@ final class DatabaseStream implements AutoCloseable {
     private static final long CLOCK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long PING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RESCAN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long LAG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** A connection that delivers no heartbeat for this long is dead. */
@@ -44,6 +45,7 @@ final class DatabaseStream implements AutoCloseable {
     private final StreamRequests requests;
     private final Fill.Context context;
     private final Fills fills;
+    private final CommitWaits waits;
 
     // Run state.
     private @Nullable Log log;
@@ -81,6 +83,8 @@ final class DatabaseStream implements AutoCloseable {
         this.requests = requests;
         this.context = new Fill.Context(database, catalog, state, checks, hasRecords::release);
         this.fills = new Fills(context);
+        this.waits = new CommitWaits(state.log);
+        state.log.onSyncRequest(hasRecords::release);
     }
 
     /** Runs until it fails, or no reader is left. */
@@ -106,6 +110,9 @@ final class DatabaseStream implements AutoCloseable {
                 requests.serve(context, log.cursor());
             }
             state.publish();
+            if (log != null && hasConnected) {
+                waits.serve(catalog, log.cursor());
+            }
             state.tables().forEach(this::report);
             if (!isBusy) {
                 var unused = hasRecords.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS);
@@ -242,6 +249,9 @@ final class DatabaseStream implements AutoCloseable {
                 table.mayBeSkipped = false;
                 table.isStreamed = false;
             } else if (table.phase() == Phase.WAITING && table.selection.copies()) {
+                beginCopy(table);
+            } else if (table.keyless != null && !table.keyless.endRound(state)) {
+                table.fillDueNanos = System.nanoTime() + RESCAN_PAUSE_NANOS;
                 beginCopy(table);
             } else {
                 table.enter(Phase.CURRENT);

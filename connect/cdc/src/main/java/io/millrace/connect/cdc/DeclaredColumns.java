@@ -58,8 +58,8 @@ final class DeclaredColumns {
 
     /** Whether values of a kind can fit a type at all. A single value that does not, such as too large a number, is a dead letter. */
     private static boolean fits(Kind kind, LogicalType type) {
-        if (kind == Kind.OTHER) {
-            return true;
+        if (kind == Kind.OTHER || kind == Kind.PRINTED) {
+            return kind == Kind.OTHER || PrintedValues.isAskedBy(type);
         }
         return switch (type.getTypeRoot()) {
             case BOOLEAN -> kind == Kind.BOOLEAN || kind == Kind.INTEGER || kind == Kind.TEXT;
@@ -87,6 +87,7 @@ final class DeclaredColumns {
             case TIMESTAMP -> "TIMESTAMP(6)";
             case INSTANT -> "TIMESTAMP_LTZ(6)";
             case ARRAY -> "ARRAY<...>";
+            case PRINTED -> "that type, as another table of its feed does";
             case TEXT, OTHER -> "STRING";
         };
     }

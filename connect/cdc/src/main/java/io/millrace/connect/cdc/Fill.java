@@ -90,7 +90,7 @@ final class Fill implements AutoCloseable {
         for (StreamTable table : tables) {
             for (SourceTable source : Objects.requireNonNull(table.inspection).tables()) {
                 copied.add(source);
-                keys.put(source.name(), table.selection.key());
+                keys.put(source.name(), table.selection.hasNoKey() ? List.of() : table.selection.key());
             }
         }
         config.putAll(
@@ -183,7 +183,7 @@ final class Fill implements AutoCloseable {
     /** Deletes the rows that neither the copy nor the log has written. */
     private void finish(StreamTable table) throws InterruptedException {
         StreamTable.Copy copy = table.copy;
-        if (copy != null) {
+        if (copy != null && table.keyless == null) {
             state.write(false);
             state.log.forEachKeyBefore(table.topic, copy.start(), key -> state.deleteUncopied(table, key));
         }

@@ -24,6 +24,10 @@ record Finding(ErrorCode code, String problem, String fix) {
         return new Finding(ErrorCode.SQL, problem, fix);
     }
 
+    String sentences() {
+        return problem + ". " + fix;
+    }
+
     /** One error for all findings, so that they can be fixed at once. */
     static MillraceException error(List<Finding> findings, String table) {
         List<Finding> shown = findings.stream().distinct().limit(MAX_SHOWN).toList();

@@ -100,7 +100,7 @@ final class Membership {
             throws InterruptedException, JsonProcessingException {
         Selection selection = Selection.of(ofTopic, null);
         StreamTable table = new StreamTable(
-                topic, new StreamTable.Stored(id, selection, Phase.WAITING, null, null, null, false, null));
+                topic, new StreamTable.Stored(id, selection, Phase.WAITING, null, null, null, false, null, null));
         FeedStream.Stored former = state.log.takeOverFormer(
                 topic,
                 stored -> stored.tables() == null
@@ -141,7 +141,8 @@ final class Membership {
         StreamState.Tables former = StreamState.tablesOf(stored);
         StreamTable.Stored before = former.tables().get(table.topic);
         if (before != null && former.names() != null && former.tables().size() == 1) {
-            Map<String, Object> offset = before.phase() == Phase.CURRENT ? StreamState.offsetOf(stored) : null;
+            Map<String, Object> offset =
+                    before.phase() == Phase.CURRENT && table.keyless == null ? StreamState.offsetOf(stored) : null;
             table.former = new StreamTable.Former(former.names(), offset);
             if (offset != null) {
                 table.schema = before.schema();

@@ -36,7 +36,7 @@ final class MysqlCatalog implements Catalog {
     private static final String VARIABLES = """
             SHOW GLOBAL VARIABLES WHERE Variable_name IN ('log_bin', 'binlog_format', 'binlog_row_image', 'binlog_row_value_options',
                 'log_bin_compress', 'innodb_native_foreign_keys', 'time_zone', 'log_slave_updates', 'log_replica_updates', 'wsrep_on')""";
-    private static final String TABLES = """
+    static final String TABLES = """
             SELECT table_name AS name, table_type AS type FROM information_schema.tables WHERE table_schema = ? ORDER BY 1""";
     private static final String COLUMNS = """
             SELECT column_name AS name, data_type AS base, column_type AS type, numeric_scale AS scale
@@ -221,7 +221,7 @@ final class MysqlCatalog implements Catalog {
                 quoted(database) + "." + quoted(name),
                 "",
                 Map.of(),
-                columns,
+                KeylessRows.withKey(columns, selection),
                 rowIdentity(database, name, selection));
         if (row.text("type").equals("SYSTEM VERSIONED")) {
             findings.add(Finding.inDatabase(

@@ -5,6 +5,7 @@ import io.millrace.connect.feed.FeedIdentity;
 import io.millrace.connect.kafka.DefaultBroker;
 import io.millrace.connect.kafka.FedOptions;
 import io.millrace.connect.kafka.StreamSharing;
+import java.net.URI;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.HashMap;
@@ -104,5 +105,13 @@ public final class MysqlConnector extends DatabaseConnector {
     @Override
     protected FeedIdentity identity(TableOptions options) {
         return identity(options, options.get(PORT), Map.of(START.key(), options.get(START)), null);
+    }
+
+    @Override
+    public Optional<Map<String, String>> serverOptions(URI url) {
+        return String.valueOf(url.getScheme()).matches("mysql|mariadb")
+                ? Optional.of(DatabaseUrl.options(
+                        url, identifier(), PORT.defaultValue(), Map.of("ssl-mode", "debezium.database.ssl.mode")))
+                : Optional.empty();
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.connect.cdc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.base.Json;
 import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.connect.cdc.PostgresTables.Table;
 import io.millrace.connect.feed.FeedStream;
@@ -19,6 +20,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
@@ -64,6 +69,9 @@ final class PostgresCatalog implements Catalog {
 
     /** By name, as of their last inspection. */
     private final Map<String, Table> tables = new HashMap<>();
+
+    /** See {@link PostgresTables#printedColumns}; by the pattern and key of each selection. */
+    private final Map<String, Map<String, Set<String>>> printed = new HashMap<>();
 
     PostgresCatalog(Map<String, String> config) throws SQLException {
         this.config = new HashMap<>(config);
@@ -137,6 +145,14 @@ final class PostgresCatalog implements Catalog {
 
     @Override
     public List<Finding> refresh() throws SQLException {
+        List<Finding> findings = new ArrayList<>(checkSettings());
+        findings.addAll(slot().inspect(server.number("max_slots")));
+        relations = connection.rows(PostgresTables.RELATIONS);
+        publication = new Publication(connection, config);
+        return findings;
+    }
+
+    List<Finding> checkSettings() throws SQLException {
         if (server.values().isEmpty()) {
             // The planner overestimates the recursive queries, and would compile them at each inspection.
             connection.execute("SET jit = off");
@@ -148,9 +164,6 @@ final class PostgresCatalog implements Catalog {
                     "wal_level is " + server.text("wal_level") + ", so the log does not have the rows",
                     "Run: ALTER SYSTEM SET wal_level = logical; and restart PostgreSQL."));
         }
-        findings.addAll(slot().inspect(server.number("max_slots")));
-        relations = connection.rows(PostgresTables.RELATIONS);
-        publication = new Publication(connection, config);
         return findings;
     }
 
@@ -159,6 +172,7 @@ final class PostgresCatalog implements Catalog {
         PostgresTables found = find(selection);
         found.tables().forEach(table -> tables.put(table.name(), table));
         List<Finding> findings = new ArrayList<>(found.findings());
+        printed.put(selection.pattern() + selection.key(), found.printedColumns());
         boolean hasGap = false;
         if (!found.tables().isEmpty() && needsPublication(publication())) {
             publication().withdraw(found.tables());
@@ -168,9 +182,7 @@ final class PostgresCatalog implements Catalog {
         String intervals = config.get(INTERVALS);
         boolean isNumeric = intervals == null ? found.declaresNumericInterval() : intervals.equals("numeric");
         return new Inspection(
-                found.tables().stream()
-                        .map(table -> describe(table, publication(), isNumeric))
-                        .toList(),
+                found.describe(publication(), printedColumns(), isNumeric),
                 findings,
                 hasGap ? "the publication did not carry all its changes" : null,
                 isNumeric);
@@ -194,26 +206,44 @@ final class PostgresCatalog implements Catalog {
         if (Publication.isManaged(config)) {
             settings.put("publication.autocreate.mode", "disabled");
         }
+        Map<String, Set<String>> asText = printedColumns();
+        settings.put(
+                DatabaseOptions.CONVERTER + "." + PrintedValues.SETTING,
+                Json.mapper().valueToTree(asText).toString());
+        // The driver would parse an hstore into a map, and lose its order.
+        Map<String, Map<String, String>> expressions = new HashMap<>();
+        for (SourceTable source : copied) {
+            Table table = Objects.requireNonNull(tables.get(source.name()));
+            expressions.put(
+                    Stream.of(source.name().split("\\.", 2))
+                            .map(Publication::quoted)
+                            .collect(Collectors.joining(".")),
+                    asText.getOrDefault(source.name(), Set.of()).stream()
+                            .filter(column -> typeName(table, column).equals("hstore"))
+                            .map(Publication::quoted)
+                            .collect(Collectors.toMap(column -> column, column -> column + "::text")));
+        }
+        settings.putAll(CopyByKey.selecting(expressions));
+        settings.putAll(CopyByKey.withoutChildren(copied.stream()
+                .map(SourceTable::name)
+                .filter(name -> !Objects.requireNonNull(tables.get(name)).isPartitioned())
+                .toList()));
         return settings;
     }
 
-    /** Other plugins have none, and in the mode {@code all_tables} Debezium creates it. */
-    private boolean needsPublication(Publication publication) {
-        return "pgoutput".equals(config.get("plugin.name"))
-                && (publication.exists() || !"all_tables".equals(config.get("publication.autocreate.mode")));
+    /** One Debezium reads all selections, so they get a column in the same form. */
+    private Map<String, Set<String>> printedColumns() {
+        Map<String, Set<String>> all = new TreeMap<>();
+        printed.values()
+                .forEach(byTable -> byTable.forEach((table, columns) ->
+                        all.computeIfAbsent(table, name -> new TreeSet<>()).addAll(columns)));
+        return all;
     }
 
-    private SourceTable describe(Table table, Publication publication, boolean hasNumericIntervals) {
-        List<String> published = publication.columns(table);
-        return new SourceTable(
-                table.name(),
-                table.sqlName(),
-                table.oid() + "/" + publication.entry(table),
-                table.partitions(),
-                table.columns().stream()
-                        .map(column -> PostgresTables.column(table, column, published, hasNumericIntervals))
-                        .toList(),
-                table.rowIdentity());
+    /** Other plugins have none, and in the mode {@code all_tables} Debezium creates it. */
+    boolean needsPublication(Publication publication) {
+        return "pgoutput".equals(config.get("plugin.name"))
+                && (publication.exists() || !"all_tables".equals(config.get("publication.autocreate.mode")));
     }
 
     @Override
@@ -223,6 +253,10 @@ final class PostgresCatalog implements Catalog {
 
     @Override
     public List<Finding> checkJoin(Selection selection, Inspection inspection) throws SQLException {
+        return checkReplication();
+    }
+
+    List<Finding> checkReplication() throws SQLException {
         // Hosted services grant replication through roles of their own, so only an attempt is conclusive.
         if (!server.is("can_replicate")) {
             try {
@@ -312,6 +346,7 @@ final class PostgresCatalog implements Catalog {
 
     @Override
     public void unpublish(Selection selection, List<Selection> others) throws SQLException {
+        printed.remove(selection.pattern() + selection.key());
         List<TablePattern> needed =
                 others.stream().map(other -> new TablePattern(other.pattern())).toList();
         for (Table table : find(selection).tables()) {
@@ -423,9 +458,12 @@ final class PostgresCatalog implements Catalog {
                                             .formatHex(Base64.getDecoder().decode(text))
                             : text);
         }
+        Set<String> asText = printedColumns().getOrDefault(table.name(), Set.of());
         List<String> selected = new ArrayList<>();
         for (String column : columns) {
-            String cast = typeName(table, column).equals("hstore") ? "::json::text" : "::text";
+            String cast = typeName(table, column).equals("hstore") && !asText.contains(column)
+                    ? "::json::text"
+                    : typeName(table, column).equals("bpchar") ? "" : "::text";
             selected.add(Publication.quoted(column) + cast + " AS c" + selected.size());
         }
         Row current = connection.first(
@@ -437,7 +475,8 @@ final class PostgresCatalog implements Catalog {
             row.set(
                     column,
                     PostgresValues.json(
-                            typeName(table, column), current.values().get("c" + i)));
+                            asText.contains(column) ? "text" : typeName(table, column),
+                            current.values().get("c" + i)));
         }
         if (current == null) {
             return Completion.ROW_IS_GONE;

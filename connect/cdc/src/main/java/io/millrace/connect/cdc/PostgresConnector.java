@@ -24,7 +24,7 @@ import org.apache.flink.configuration.ConfigOptions;
 public final class PostgresConnector extends DatabaseConnector implements ResourceOwner {
     private static final ConfigOption<Integer> PORT =
             ConfigOptions.key("port").intType().defaultValue(5432);
-    private static final ConfigOption<String> SCHEMA =
+    static final ConfigOption<String> SCHEMA =
             ConfigOptions.key("schema-name").stringType().defaultValue("public");
     private static final ConfigOption<String> SLOT = DatabaseOptions.text("slot.name");
     private static final ConfigOption<String> PLUGIN =
@@ -68,6 +68,15 @@ public final class PostgresConnector extends DatabaseConnector implements Resour
         config.put("include.unknown.datatypes", "true");
         config.put(DatabaseOptions.CONVERTER + ".type", PostgresValues.class.getName());
         return DatabaseOptions.read(options, PORT, config);
+    }
+
+    @Override
+    public Optional<Map<String, String>> serverOptions(URI url) {
+        Map<String, String> parameters = Stream.of("sslmode", "sslrootcert", "sslcert", "sslkey")
+                .collect(Collectors.toMap(name -> name, name -> "debezium.database." + name));
+        return String.valueOf(url.getScheme()).matches("postgres(ql)?")
+                ? Optional.of(DatabaseUrl.options(url, identifier(), PORT.defaultValue(), parameters))
+                : Optional.empty();
     }
 
     private static boolean isGiven(TableOptions options, String... keys) {

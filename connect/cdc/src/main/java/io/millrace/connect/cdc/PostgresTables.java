@@ -4,12 +4,14 @@ import io.millrace.connect.cdc.CatalogConnection.Row;
 import io.millrace.connect.cdc.SourceTable.Column;
 import io.millrace.connect.cdc.SourceTable.Kind;
 import io.millrace.connect.cdc.SourceTable.RowIdentity;
+import io.millrace.plan.postgres.TextType;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +56,8 @@ final class PostgresTables {
      */
     private static final String COLUMNS = """
             SELECT a.attname, a.attnum, format_type(a.atttypid, a.atttypmod) AS type, a.attgenerated <> '' AS is_generated,
-                   b.typname, b.typcategory, t.typtype = 'd' AS is_domain, c.relfilenode, a.xmin,
+                   e.typname AS element, e.typtype = 'e' AS is_enum,
+              b.typname, b.typcategory, t.typtype = 'd' AS is_domain, c.relfilenode, a.xmin,
                    CASE WHEN a.atttypid >= 16384 THEN (
                        WITH RECURSIVE used (oid) AS (
                            SELECT a.atttypid
@@ -70,6 +73,7 @@ final class PostgresTables {
                            WHERE f.attnum > 0 AND NOT f.attisdropped GROUP BY u.oid) labels (label)) END AS labels
             FROM pg_attribute a JOIN pg_class c ON c.oid = a.attrelid JOIN pg_type t ON t.oid = a.atttypid
                  JOIN pg_type b ON b.oid = CASE t.typtype WHEN 'd' THEN t.typbasetype ELSE t.oid END
+              JOIN pg_type e ON e.oid = CASE b.typcategory WHEN 'A' THEN coalesce(nullif(b.typelem, 0), b.oid) ELSE b.oid END
             WHERE a.attrelid = ?::oid AND a.attnum > 0 AND NOT a.attisdropped
             ORDER BY a.attnum""";
 
@@ -194,7 +198,7 @@ final class PostgresTables {
         return new RowIdentity(false, isPartitioned && !keys.isEmpty() ? keys.get(0) : names(root.text("identity")));
     }
 
-    private static List<String> names(String list) {
+    static List<String> names(String list) {
         return list.isEmpty() ? List.of() : List.of(list.split(SEPARATOR));
     }
 
@@ -216,6 +220,17 @@ final class PostgresTables {
 
     /** A partition inherits the primary key, but not REPLICA IDENTITY: updates of the next new one would fail. */
     private boolean checkPartitionKey(Row root) {
+        if (selection.hasNoKey()) {
+            boolean isFull = root.text("relreplident").equals("f");
+            if (!isFull) {
+                findings.add(Finding.inDatabase(
+                        "the partitioned table " + root.text("name")
+                                + " is read without a key, so each new partition needs REPLICA IDENTITY FULL, or the application's UPDATE and DELETE fail",
+                        "Add a primary key. Or set that wherever partitions are created, and then run: ALTER TABLE "
+                                + root.text("sql_name") + " REPLICA IDENTITY FULL;"));
+            }
+            return isFull;
+        }
         if (!root.is("has_key")) {
             findings.add(Finding.inDatabase(
                     "the partitioned table " + root.text("name")
@@ -267,6 +282,39 @@ final class PostgresTables {
         return true;
     }
 
+    /** @param printed see {@link #printedColumns} */
+    List<SourceTable> describe(Publication publication, Map<String, Set<String>> printed, boolean hasNumericIntervals) {
+        List<SourceTable> described = new ArrayList<>();
+        for (Table table : tables) {
+            List<String> published = publication.columns(table);
+            List<Column> columns = table.columns().stream()
+                    .map(row -> column(
+                            table, row, published, printed.getOrDefault(table.name(), Set.of()), hasNumericIntervals))
+                    .toList();
+            described.add(new SourceTable(
+                    table.name(),
+                    table.sqlName(),
+                    table.oid() + "/" + publication.entry(table),
+                    table.partitions(),
+                    KeylessRows.withKey(columns, selection),
+                    table.rowIdentity()));
+        }
+        return described;
+    }
+
+    /** By table, the columns for which the selection needs {@link PrintedValues}. A domain may hide any type. */
+    Map<String, Set<String>> printedColumns() {
+        Map<String, Set<String>> found = new HashMap<>();
+        for (Table table : tables) {
+            table.columns().stream()
+                    .filter(column -> selection.printed().contains(column.text("attname"))
+                            && (column.is("is_domain") || PrintedValues.hasOtherForm(column.text("typname"))))
+                    .forEach(column -> found.computeIfAbsent(table.name(), name -> new TreeSet<>())
+                            .add(column.text("attname")));
+        }
+        return found;
+    }
+
     /** Whether a table declares an interval as a number, which has always meant microseconds. */
     boolean declaresNumericInterval() {
         return tables.stream()
@@ -275,12 +323,18 @@ final class PostgresTables {
                         && selection.numbers().contains(column.text("attname")));
     }
 
-    /** @param published the columns that the publication has; null for all */
-    static Column column(Table table, Row row, @Nullable List<String> published, boolean hasNumericIntervals) {
+    /**
+     * @param published the columns that the publication has; null for all
+     * @param printed see {@link PrintedValues}
+     */
+    static Column column(
+            Table table, Row row, @Nullable List<String> published, Set<String> printed, boolean hasNumericIntervals) {
         String name = row.text("attname");
         String base = row.text("typname");
         boolean isInterval = base.equals("interval");
-        Kind kind = isInterval ? hasNumericIntervals ? Kind.INTEGER : Kind.TEXT : kind(row);
+        Kind kind = printed.contains(name)
+                ? Kind.PRINTED
+                : isInterval ? hasNumericIntervals ? Kind.INTEGER : Kind.TEXT : kind(row);
         Finding unreadable = null;
         if (row.is("is_generated")) {
             unreadable = Finding.inDeclaration(
@@ -300,7 +354,23 @@ final class PostgresTables {
                 row.text("relfilenode"),
                 row.text("xmin"),
                 names(row.text("labels")).stream().map(CopiedSchema::digest).collect(Collectors.toSet()));
-        return new Column(name, row.text("type"), kind, signature, storage, isAsBefore, unreadable);
+        return new Column(
+                name,
+                row.text("type"),
+                kind,
+                signature,
+                storage,
+                isAsBefore && kind != Kind.PRINTED,
+                unreadable,
+                comparison(row));
+    }
+
+    private static TextType.@Nullable Family comparison(Row column) {
+        return switch (column.text("element")) {
+            case "citext" -> TextType.Family.CITEXT;
+            case "bpchar" -> TextType.Family.BPCHAR;
+            default -> column.is("is_enum") ? TextType.Family.ENUM : null;
+        };
     }
 
     private static Kind kind(Row column) {

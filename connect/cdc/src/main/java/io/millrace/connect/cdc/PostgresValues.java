@@ -15,6 +15,7 @@ import java.time.ZoneOffset;
 import java.util.Calendar;
 import java.util.GregorianCalendar;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -71,15 +72,21 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
 
     private static final Set<String> VECTORS = Set.of("vector", "halfvec");
 
+    private Map<String, Set<String>> printed = Map.of();
+
     @Override
-    public void configure(Properties properties) {}
+    public void configure(Properties properties) {
+        printed = PrintedValues.parse(properties.getProperty(PrintedValues.SETTING, "{}"));
+    }
 
     @Override
     public void converterFor(RelationalColumn column, ConverterRegistration<SchemaBuilder> registration) {
         String type =
                 column.typeName().replaceAll("^.*\\.|\"", ""); // it has its schema if that is not on the search path
         int jdbcType = column.jdbcType();
-        if (jdbcType == Types.DATE) {
+        if (printed.getOrDefault(column.dataCollection(), Set.of()).contains(column.name())) {
+            registration.register(SchemaBuilder.string().optional(), PrintedValues::text);
+        } else if (jdbcType == Types.DATE) {
             registration.register(SchemaBuilder.string().optional(), PostgresValues::date);
         } else if (jdbcType == Types.NUMERIC && !hasPrecision(column)) {
             registration.register(SchemaBuilder.string().optional(), PostgresValues::numeric);
@@ -113,7 +120,7 @@ public final class PostgresValues implements CustomConverter<SchemaBuilder, Rela
                         .contains(type);
     }
 
-    private static @Nullable String text(@Nullable Object value) {
+    static @Nullable String text(@Nullable Object value) {
         if (UnchangedToastedReplicationMessageColumn.isUnchangedToastedValue(value)) {
             return ChangeRecords.UNAVAILABLE;
         }

@@ -1,5 +1,6 @@
 package io.millrace.connect.cdc;
 
+import io.millrace.plan.postgres.TextType;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,8 @@ record SourceTable(
         TIMESTAMP,
         INSTANT,
         ARRAY,
+        /** See {@link PrintedValues}. */
+        PRINTED,
         /** Any declaration is accepted, and a value that does not fit is a dead letter. */
         OTHER
     }
@@ -54,7 +57,8 @@ record SourceTable(
      * @param signature changes when rows that were read before no longer have the column's values
      * @param storage null if the log tells of the statements that rewrite its values
      * @param isAsInEarlierReleases whether releases that stored no signatures wrote its values in the same form
-     * @param unreadable why a table must not declare it; null if it may
+     * @param unreadable why a pipeline must not read it; null if it may
+     * @param comparison the family of its values or elements if they look like text, and compare differently
      */
     record Column(
             String name,
@@ -63,7 +67,19 @@ record SourceTable(
             String signature,
             @Nullable ColumnStorage storage,
             boolean isAsInEarlierReleases,
-            @Nullable Finding unreadable) {}
+            @Nullable Finding unreadable,
+            TextType.@Nullable Family comparison) {
+        Column(
+                String name,
+                String type,
+                Kind kind,
+                String signature,
+                @Nullable ColumnStorage storage,
+                boolean isAsInEarlierReleases,
+                @Nullable Finding unreadable) {
+            this(name, type, kind, signature, storage, isAsInEarlierReleases, unreadable, null);
+        }
+    }
 
     Optional<Column> column(String columnName) {
         return columns.stream()

@@ -133,6 +133,7 @@ final class StreamState {
         tables.remove(table.topic);
         table.isStreamed = false;
         table.setFill(null);
+        table.release();
     }
 
     /** Tells a listener each offset that has been stored. */

@@ -1,6 +1,7 @@
 package io.millrace.connect.cdc;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.connect.cdc.Catalog.Inspection;
 import io.millrace.connect.cdc.SourceTable.RowIdentity;
 import io.millrace.connect.feed.FeedEvent;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -65,7 +67,10 @@ final class StreamTable {
      */
     record Copy(String start, Map<String, List<String>> after, boolean wasEmpty) {}
 
-    /** @param id see {@link FeedStream#open} */
+    /**
+     * @param id see {@link FeedStream#open}
+     * @param places null in what earlier releases stored
+     */
     @JsonIgnoreProperties(ignoreUnknown = true)
     record Stored(
             String id,
@@ -75,7 +80,8 @@ final class StreamTable {
             @Nullable Copy copy,
             @Nullable Former former,
             boolean hasOutdatedKeys,
-            @Nullable String gap) {}
+            @Nullable String gap,
+            @Nullable Map<String, Integer> places) {}
 
     final String topic;
     final String id;
@@ -101,8 +107,17 @@ final class StreamTable {
     @Nullable
     String gap;
 
+    /** For the {@link #freeScales}, the most decimal places that a value has had since the last copy began. */
+    Map<String, Integer> places;
+
+    /** Null if the table has a key. */
+    final @Nullable KeylessRows keyless;
+
     // Run state.
     List<TableReader> readers = List.of();
+
+    /** See {@link Conversions#withFreeScale}. */
+    List<String> freeScales = List.of();
 
     /** The last one that found nothing wrong. */
     @Nullable
@@ -175,12 +190,14 @@ final class StreamTable {
         this.former = stored.former();
         this.hasOutdatedKeys = stored.hasOutdatedKeys();
         this.gap = stored.gap();
+        this.places = Objects.requireNonNullElse(stored.places(), Map.of());
+        this.keyless = selection.hasNoKey() ? new KeylessRows(this) : null;
         this.mayBeSkipped = phase != Phase.CURRENT;
     }
 
     Stored stored() {
         Phase resumed = isPartial && phase == Phase.CURRENT ? Phase.CATCHING_UP : phase;
-        return new Stored(id, selection, resumed, schema, copy, former, hasOutdatedKeys, gap);
+        return new Stored(id, selection, resumed, schema, copy, former, hasOutdatedKeys, gap, places);
     }
 
     /** For messages. */
@@ -220,11 +237,35 @@ final class StreamTable {
         return pattern.matches(table);
     }
 
-    /** The columns that its present readers declare. */
-    Set<String> declaredColumns() {
+    /** The columns that its present readers read. */
+    Set<String> readColumns() {
         return readers.stream()
                 .flatMap(reader -> reader.columns().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Whether the database had a column at the last inspection. */
+    boolean hasColumn(String name) {
+        return inspection == null
+                || inspection.tables().stream()
+                        .anyMatch(source -> source.column(name).isPresent());
+    }
+
+    void countPlaces(ObjectNode row) {
+        for (String column : freeScales) {
+            int count = Conversions.places(row.path(column));
+            if (count > places.getOrDefault(column, 0)) {
+                places = new TreeMap<>(places);
+                places.put(column, count);
+            }
+        }
+    }
+
+    /** Frees what it keeps for a running stream. */
+    void release() {
+        if (keyless != null) {
+            keyless.close();
+        }
     }
 
     /** Records that some row in the topic does not have the right values of these columns. */
@@ -250,6 +291,8 @@ final class StreamTable {
         setFill(null);
         if (next == Phase.WAITING) {
             restarts++;
+            places = Map.of();
+            release();
             committed.clear();
             clearOpen();
             rowSchemas.clear();
@@ -298,6 +341,9 @@ final class StreamTable {
 
     void setFill(@Nullable Fill next) {
         fill = next;
+        if (keyless != null && next != null) {
+            keyless.beginScan();
+        }
         changedKeys = new HashSet<>();
         truncatedTables.clear();
         changedBytes = 0;
@@ -357,6 +403,9 @@ final class StreamTable {
 
     /** The log's open transaction will be read again, after boundaries that lie before it. */
     void rollBack() {
+        if (keyless != null) {
+            keyless.rollBack();
+        }
         clearOpen();
         if (isPartial && phase == Phase.CURRENT) {
             enter(Phase.CATCHING_UP);

@@ -3,6 +3,7 @@ package io.millrace.connect.cdc;
 import io.millrace.connect.cdc.Catalog.Inspection;
 import io.millrace.connect.cdc.StreamTable.Phase;
 import io.millrace.connect.feed.FeedStream;
+import io.millrace.dataflow.TableDefinition;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,7 @@ final class TableChecks {
     // Run state.
     private long dueNanos = System.nanoTime();
     private final Set<String> copiedAtStart = new HashSet<>();
+    private final Set<Finding> logged = new HashSet<>();
     private final List<StreamTable> departed = new ArrayList<>();
 
     /** Whether the stream has no log yet, and must not resume one that it finds. */
@@ -147,20 +150,13 @@ final class TableChecks {
         }
         List<TableReader> served = new ArrayList<>();
         for (TableReader reader : table.readers) {
-            List<Finding> own = findings.isEmpty() ? DeclaredColumns.check(reader.table(), now.tables()) : findings;
+            List<Finding> own =
+                    findings.isEmpty() ? DeclaredColumns.check(reader.reader().tableAsRead(), now.tables()) : findings;
             if (own.isEmpty() && table.gap != null) {
                 own = List.of(missedChanges(table, table.gap));
             }
             if (own.isEmpty()) {
-                List<Finding> warnings = new ArrayList<>(catalog.warnings(reader.table(), now));
-                Optional.ofNullable(table.fillFailure).ifPresent(warnings::add);
-                Optional.ofNullable(table.earlyValues()).ifPresent(warnings::add);
-                Optional.ofNullable(state.lag.warning()).ifPresent(warnings::add);
-                reader.reader()
-                        .warn(
-                                warnings.isEmpty()
-                                        ? null
-                                        : Finding.error(warnings, reader.table().name()));
+                warn(table, reader, now);
                 served.add(reader);
             } else {
                 reader.refuse(own);
@@ -170,6 +166,7 @@ final class TableChecks {
         table.gap = hasToldGap ? null : table.gap;
         table.hasJoined |= hasToldGap; // or it would be told again
         table.readers = served;
+        table.freeScales = Conversions.withFreeScale(now.tables());
         boolean isUnread = served.isEmpty() && !hasToldGap;
         if (!now.findings().isEmpty() || (isUnread && (!table.hasJoined || now.gap() != null || isUnneeded(table)))) {
             leave(table);
@@ -178,6 +175,24 @@ final class TableChecks {
         table.neededNanos = isUnread ? table.neededNanos : System.nanoTime();
         table.inspection = findings.isEmpty() ? now : table.inspection;
         return findings.isEmpty();
+    }
+
+    private void warn(StreamTable table, TableReader reader, Inspection now) throws SQLException {
+        TableDefinition read = reader.reader().tableAsRead();
+        Conversions conversions = new Conversions(read, now.tables(), table.places);
+        List<Finding> warnings = new ArrayList<>(catalog.warnings(read, now));
+        warnings.addAll(conversions.rounded);
+        Optional.ofNullable(table.fillFailure).ifPresent(warnings::add);
+        Optional.ofNullable(table.earlyValues()).ifPresent(warnings::add);
+        Optional.ofNullable(state.lag.warning()).ifPresent(warnings::add);
+        reader.reader().warn(warnings.isEmpty() ? null : Finding.error(warnings, read.name()));
+        reader.reader()
+                .setCaveats(Stream.concat(conversions.rounded.stream(), conversions.reinterpreted.stream())
+                        .map(Finding::sentences)
+                        .toList());
+        Stream.concat(conversions.reinterpreted.stream(), conversions.coarsened.stream())
+                .filter(logged::add)
+                .forEach(finding -> LOG.warn("Table {}: {}", read.name(), finding.sentences()));
     }
 
     /** The catalog is read by several queries, so a table that is being swapped can seem to be missing, or to have no columns. */
@@ -279,7 +294,7 @@ final class TableChecks {
         }
         CopiedSchema.Update update = copied.update(now.tables(), asked);
         table.schema = update.schema();
-        List<String> lacking = update.schema().lacking(table.declaredColumns());
+        List<String> lacking = update.schema().lacking(table.readColumns());
         if (update.reason() != null || now.gap() != null) {
             return update.reason() != null ? update.reason() : now.gap();
         }

@@ -15,8 +15,9 @@ record TableReader(FeedReader reader, Map<String, String> config) {
         return reader.table();
     }
 
+    /** Those that its pipeline reads. */
     List<String> columns() {
-        return table().physicalType().getFieldNames();
+        return reader.tableAsRead().physicalType().getFieldNames();
     }
 
     void refuse(List<Finding> findings) {

@@ -38,6 +38,7 @@ class StreamStateTest {
                                         List.of("id"),
                                         Set.of("id", "note"),
                                         Set.of("id"),
+                                        Set.of(),
                                         true,
                                         true),
                                 StreamTable.Phase.COPYING,
@@ -49,6 +50,7 @@ class StreamStateTest {
                                 new StreamTable.Copy("0:0", Map.of("public.orders", List.of("'4711'")), true),
                                 new StreamTable.Former(Map.of("slot.name", "millrace_orders"), Map.of("lsn", 7L)),
                                 false,
+                                null,
                                 null)));
     }
 

@@ -128,6 +128,13 @@ public abstract class FedConnector implements KafkaBackedConnector {
         return null;
     }
 
+    /**
+     * Fails if a topic whose stream runs in another process lacks values that a query reads.
+     *
+     * @param stored see {@link FeedStream.Stored#tables}
+     */
+    protected void requireCopied(String stored, String topic, TableDefinition asRead) {}
+
     /** Whether its feed writes through a {@link io.millrace.connect.feed.PartitionMerger}. */
     protected boolean mergesPartitions() {
         return false;
@@ -278,7 +285,7 @@ public abstract class FedConnector implements KafkaBackedConnector {
                             ? null
                             : new StreamAssignment(identifier(), sharing, bootstrapServers, isNative);
                     List<FedSource.Part> parts = feeds(table, properties, registers, streams).stream()
-                            .map(feed -> part(feed, fed, sharing, properties))
+                            .map(feed -> part(feed, request.tableAsRead(), fed, sharing, properties))
                             .toList();
                     List<NewTopic> topics = parts.stream()
                             .map(part -> part.subscription().topic())
@@ -296,7 +303,11 @@ public abstract class FedConnector implements KafkaBackedConnector {
     }
 
     private FedSource.Part part(
-            TableFeed found, FeedTable fed, @Nullable StreamSharing sharing, ClientProperties properties) {
+            TableFeed found,
+            TableDefinition asRead,
+            FeedTable fed,
+            @Nullable StreamSharing sharing,
+            ClientProperties properties) {
         FeedDirectory.Entry feed = found.entry();
         TableDefinition table = found.directory().ownPart(feed);
         TableOptions options = new TableOptions(table);
@@ -313,8 +324,10 @@ public abstract class FedConnector implements KafkaBackedConnector {
                 () -> new FeedLog(topic, feed, table.name(), properties));
         return new FedSource.Part(
                 feed.writer(),
-                new FeedSubscription(table, tableOfFeed, topic, setup),
-                new FeedPresence(properties, feed.writer()));
+                new FeedSubscription(table, asRead, tableOfFeed, topic, setup),
+                new FeedPresence(properties, feed.writer()),
+                () -> StreamLog.storedTables(properties, feed.writer())
+                        .ifPresent(stored -> requireCopied(stored, feed.topic(), asRead)));
     }
 
     private static List<ConfigOption<?>> optionsOfTopic(FeedTable fed) {

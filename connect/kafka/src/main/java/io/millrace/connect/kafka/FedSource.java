@@ -66,8 +66,11 @@ final class FedSource implements DecodingSource {
         }
     }
 
-    /** @param writer see {@link FeedDirectory.Entry#writer} */
-    record Part(String writer, FeedSubscription subscription, FeedPresence presence) {}
+    /**
+     * @param writer see {@link FeedDirectory.Entry#writer}
+     * @param requireCopied see {@link FedConnector#requireCopied}
+     */
+    record Part(String writer, FeedSubscription subscription, FeedPresence presence, Runnable requireCopied) {}
 
     interface Lookup {
         /**
@@ -111,6 +114,9 @@ final class FedSource implements DecodingSource {
     @Override
     public List<SourceReader> createReaders(Map<String, Long> positions) throws Exception {
         if (leavesFeedToAnother()) {
+            if (isStreamed && restriction == null) {
+                find(false).parts().forEach(part -> part.requireCopied().run());
+            }
             return find(false).topic().createReaders(positions);
         }
         Found own = find(true);
@@ -225,6 +231,13 @@ final class FedSource implements DecodingSource {
     @Override
     public boolean holdsVersions() {
         return holdsVersions;
+    }
+
+    @Override
+    public synchronized List<String> caveats() {
+        return running.keySet().stream()
+                .flatMap(part -> part.subscription().caveats().stream())
+                .toList();
     }
 
     @Override

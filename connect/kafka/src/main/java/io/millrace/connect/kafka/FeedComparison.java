@@ -9,12 +9,16 @@ import io.millrace.verify.Differences;
 import io.millrace.verify.RangeMatcher;
 import io.millrace.verify.RowMatcher;
 import io.millrace.verify.RowPace;
+import java.time.Duration;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -43,9 +47,10 @@ public final class FeedComparison {
      */
     public @Nullable Differences compare(RowPace pace) throws InterruptedException {
         FeedOrigin origin = origin();
-        FeedOrigin.Ranges ranges = origin.checksums(topic, columns(), pace);
+        List<String> columns = origin.copiedColumns(topic, table.physicalType().getFieldNames());
+        FeedOrigin.Ranges ranges = origin.checksums(topic, columns, pace);
         if (ranges == null) {
-            return compareRows(rows -> origin.read(topic, rows, pace), key -> true);
+            return compareRows(columns, rows -> origin.read(topic, rows, pace), key -> true);
         }
         BitSet differing;
         long equalRows;
@@ -56,7 +61,8 @@ public final class FeedComparison {
         }
         Differences ofOthers = differing.isEmpty()
                 ? new Differences(0, 0, 0, 0, 0, List.of())
-                : compareRows(rows -> ranges.read(differing, rows, pace), key -> differing.get(ranges.rangeOf(key)));
+                : compareRows(
+                        columns, rows -> ranges.read(differing, rows, pace), key -> differing.get(ranges.rangeOf(key)));
         return ofOthers == null ? null : ofOthers.plusEqual(equalRows);
     }
 
@@ -65,9 +71,9 @@ public final class FeedComparison {
     }
 
     /** @param isCompared tells the keys of the topic that belong to the source's rows */
-    private @Nullable Differences compareRows(RowSource source, Predicate<byte[]> isCompared)
+    private @Nullable Differences compareRows(List<String> columns, RowSource source, Predicate<byte[]> isCompared)
             throws InterruptedException {
-        try (RowMatcher rows = new RowMatcher(table.name(), columns(), Set.of())) {
+        try (RowMatcher rows = new RowMatcher(table.name(), columns, Set.of())) {
             FeedOrigin.Window window = source.read(rows::expect);
             if (window == null) {
                 return null;
@@ -77,8 +83,17 @@ public final class FeedComparison {
         }
     }
 
-    private List<String> columns() {
-        return table.physicalType().getFieldNames();
+    /** Waits until the topic has all that the database has committed; false if that takes longer. */
+    public boolean awaitCommits(Duration timeout) throws InterruptedException {
+        CompletableFuture<Long> sync = RunningFeed.sync(properties.bootstrapServers(), topic);
+        try {
+            var unused = sync.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        } finally {
+            sync.cancel(false);
+        }
     }
 
     /** Has the table copied again, which corrects its rows by ordinary changes. */

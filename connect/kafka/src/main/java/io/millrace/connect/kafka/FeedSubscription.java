@@ -5,6 +5,7 @@ import io.millrace.connect.feed.FeedReader;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.SourceProblem;
 import io.millrace.dataflow.TableDefinition;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -20,6 +21,7 @@ final class FeedSubscription implements FeedReader {
     private static final Logger LOG = LoggerFactory.getLogger(FeedSubscription.class);
 
     private final TableDefinition table;
+    private final TableDefinition tableAsRead;
     private final TableDefinition tableOfFeed;
     private final NewTopic topic;
     private final Setup setup;
@@ -29,6 +31,7 @@ final class FeedSubscription implements FeedReader {
     private volatile @Nullable SourceProblem warning;
     private volatile @Nullable SourceProblem progress;
     private volatile @Nullable CopyDelivery copies;
+    private volatile List<String> caveats = List.of();
 
     /**
      * How to run the feed.
@@ -38,8 +41,14 @@ final class FeedSubscription implements FeedReader {
      */
     record Setup(Map<String, String> options, ClassLoader classes, Supplier<Feed> feeds, Supplier<FeedLog> logs) {}
 
-    FeedSubscription(TableDefinition table, TableDefinition tableOfFeed, NewTopic topic, Setup setup) {
+    FeedSubscription(
+            TableDefinition table,
+            TableDefinition tableAsRead,
+            TableDefinition tableOfFeed,
+            NewTopic topic,
+            Setup setup) {
         this.table = table;
+        this.tableAsRead = tableAsRead;
         this.tableOfFeed = tableOfFeed;
         this.topic = topic;
         this.setup = setup;
@@ -57,6 +66,20 @@ final class FeedSubscription implements FeedReader {
     @Override
     public TableDefinition tableOfFeed() {
         return tableOfFeed;
+    }
+
+    @Override
+    public TableDefinition tableAsRead() {
+        return tableAsRead;
+    }
+
+    @Override
+    public void setCaveats(List<String> sentences) {
+        caveats = sentences;
+    }
+
+    List<String> caveats() {
+        return caveats;
     }
 
     NewTopic topic() {

@@ -15,6 +15,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -66,18 +68,29 @@ final class RunningFeed {
 
     /** What the feed of a topic reads; null unless it is connected, and has one. */
     static @Nullable FeedOrigin originOf(String bootstrapServers, String topic) {
+        return writing(bootstrapServers, topic)
+                .map(running -> running.runner)
+                .map(current -> current.attempt)
+                .map(attempt -> attempt.feed().origin())
+                .orElse(null);
+    }
+
+    /** See {@link StreamBoundaries#sync}. It fails if no stream of this process writes the topic. */
+    static CompletableFuture<Long> sync(String bootstrapServers, String topic) {
+        return writing(bootstrapServers, topic)
+                .map(running -> running.boundaries.sync())
+                .orElseGet(
+                        () -> CompletableFuture.failedFuture(new IllegalStateException("No stream writes " + topic)));
+    }
+
+    private static Optional<RunningFeed> writing(String bootstrapServers, String topic) {
         synchronized (RUNNING) {
-            for (Map.Entry<String, RunningFeed> running : RUNNING.entrySet()) {
-                Runner current = running.getValue().runner;
-                Attempt attempt = current == null ? null : current.attempt;
-                if (attempt != null
-                        && running.getKey().startsWith(place(bootstrapServers, ""))
-                        && running.getValue().activeReaders().stream()
-                                .anyMatch(reader -> reader.topic().name().equals(topic))) {
-                    return attempt.feed().origin();
-                }
-            }
-            return null;
+            return RUNNING.entrySet().stream()
+                    .filter(running -> running.getKey().startsWith(place(bootstrapServers, "")))
+                    .map(Map.Entry::getValue)
+                    .filter(running -> running.activeReaders().stream()
+                            .anyMatch(reader -> reader.topic().name().equals(topic)))
+                    .findFirst();
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,7 +31,11 @@ final class StreamBoundaries implements TransactionLog {
     private final NavigableMap<Long, Boundary> boundaries = new ConcurrentSkipListMap<>();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
+    private final NavigableMap<Long, CompletableFuture<Long>> syncs = new ConcurrentSkipListMap<>();
+    private volatile Runnable onSyncRequest = () -> {};
+
     // Guarded by this.
+    private long lastSyncRequest;
     private final ArrayDeque<Long> addedNanos = new ArrayDeque<>();
     private Map<String, Map<TopicPartition, Long>> lastEnds = Map.of();
     private long lastTimeMillis = Long.MIN_VALUE;
@@ -96,5 +101,27 @@ final class StreamBoundaries implements TransactionLog {
         Listener listener = new Listener(onBoundary, needsTime);
         listeners.add(listener);
         return () -> listeners.remove(listener);
+    }
+
+    @Override
+    public synchronized CompletableFuture<Long> sync() {
+        CompletableFuture<Long> result = new CompletableFuture<>();
+        syncs.values().removeIf(CompletableFuture::isDone);
+        syncs.put(++lastSyncRequest, result);
+        onSyncRequest.run();
+        return result;
+    }
+
+    void onSyncRequest(Runnable listener) {
+        onSyncRequest = listener;
+    }
+
+    synchronized long lastSyncRequest() {
+        return lastSyncRequest;
+    }
+
+    synchronized void completeSync(long request) {
+        long boundary = boundaries.isEmpty() ? 0 : boundaries.lastKey();
+        syncs.headMap(request, true).values().forEach(result -> result.complete(boundary));
     }
 }

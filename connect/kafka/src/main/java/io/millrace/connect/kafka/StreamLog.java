@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -184,6 +185,25 @@ final class StreamLog implements FeedStream {
     @Override
     public boolean needsTime() {
         return boundaries.needsTime();
+    }
+
+    @Override
+    public void onSyncRequest(Runnable listener) {
+        boundaries.onSyncRequest(listener);
+    }
+
+    @Override
+    public long lastSyncRequest() {
+        return boundaries.lastSyncRequest();
+    }
+
+    @Override
+    public void completeSync(long request) {
+        boundaries.completeSync(request);
+    }
+
+    static Optional<String> storedTables(ClientProperties properties, String stream) {
+        return FeedWriter.read(properties, stream + TABLES);
     }
 
     @Override

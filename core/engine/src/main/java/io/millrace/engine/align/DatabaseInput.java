@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ public final class DatabaseInput {
     private final TransactionLog log;
     private final Set<Integer> sources;
     private final Set<Integer> timedSources;
+    private final Supplier<List<String>> caveats;
 
     // Run state.
     private List<SplitState> splits = List.of();
@@ -29,10 +31,21 @@ public final class DatabaseInput {
     private long proposed = NONE;
 
     /** @param timedSources those that get the time of each boundary as their watermark */
-    public DatabaseInput(TransactionLog log, Set<Integer> sources, Set<Integer> timedSources) {
+    public DatabaseInput(
+            TransactionLog log, Set<Integer> sources, Set<Integer> timedSources, Supplier<List<String>> caveats) {
+        this.caveats = caveats;
         this.log = log;
         this.sources = Set.copyOf(sources);
         this.timedSources = Set.copyOf(timedSources);
+    }
+
+    TransactionLog log() {
+        return log;
+    }
+
+    /** See {@link io.millrace.dataflow.Source#caveats}. Called without the lock of the timeline. */
+    List<String> caveats() {
+        return caveats.get();
     }
 
     String key() {

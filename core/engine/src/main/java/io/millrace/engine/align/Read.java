@@ -8,11 +8,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,13 +65,13 @@ public final class Read {
     }
 
     /**
-     * Waits until the tables include all events that their source topics have now.
+     * Waits until the tables include all events that their source topics have now, and all that their databases have committed.
      *
      * @return false if that takes too long, or one of their pipelines does not run
      */
     public boolean awaitAcknowledged(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        BooleanSupplier isIncluded = acknowledged(deadline);
+        BooleanSupplier isIncluded = awaitRunning(deadline) && awaitDatabases(deadline) ? acknowledged(deadline) : null;
         if (isIncluded == null) {
             return false;
         }
@@ -80,7 +85,49 @@ public final class Read {
         }
     }
 
-    /** The condition that {@link #awaitAcknowledged} would wait for; null if one of the pipelines does not run. */
+    private boolean awaitRunning(long deadline) throws InterruptedException {
+        synchronized (timeline) {
+            return await(
+                    () -> pipelines().stream()
+                            .allMatch(name -> timeline.history(name).isCurrent()),
+                    deadline);
+        }
+    }
+
+    /** Waits until the pipelines can read all that their databases have committed. A table that is being copied holds that up. */
+    private boolean awaitDatabases(long deadline) throws InterruptedException {
+        Map<String, CompletableFuture<Long>> syncs = new HashMap<>();
+        List<DatabaseInput> inputs = databases();
+        inputs.forEach(
+                input -> syncs.computeIfAbsent(input.key(), key -> input.log().sync()));
+        try {
+            for (DatabaseInput input : inputs) {
+                long boundary = Objects.requireNonNull(syncs.get(input.key()))
+                        .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+                synchronized (timeline) {
+                    if (!await(() -> input.latest() >= boundary, deadline)) {
+                        return false;
+                    }
+                }
+            }
+            return true;
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        } finally {
+            syncs.values().forEach(sync -> sync.cancel(false));
+        }
+    }
+
+    private List<DatabaseInput> databases() {
+        synchronized (timeline) {
+            return pipelines().stream()
+                    .flatMap(name -> Stream.ofNullable(timeline.history(name).publisher()))
+                    .flatMap(member -> member.databases().stream())
+                    .toList();
+        }
+    }
+
+    /** The condition that {@link #awaitAcknowledged} would wait for without asking the databases; null if one of the pipelines does not run. */
     public @Nullable BooleanSupplier acknowledged() throws InterruptedException {
         return acknowledged(System.nanoTime());
     }
@@ -89,10 +136,7 @@ public final class Read {
         List<Member> running = new ArrayList<>();
         Map<String, Long> writes = new HashMap<>();
         synchronized (timeline) {
-            if (!await(
-                    () -> pipelines().stream()
-                            .allMatch(name -> timeline.history(name).isCurrent()),
-                    deadline)) {
+            if (!awaitRunning(deadline)) {
                 return null;
             }
             for (String name : pipelines()) {

@@ -141,6 +141,21 @@ public final class Timeline {
         return stopped;
     }
 
+    /** See {@link io.millrace.dataflow.Source#caveats}. */
+    public List<String> caveatsOf(String pipeline) {
+        List<DatabaseInput> inputs;
+        synchronized (this) {
+            Member member = isTracked(pipeline) ? history(pipeline).publisher() : null;
+            inputs = member == null ? List.of() : member.databases();
+        }
+        return inputs.isEmpty()
+                ? List.of()
+                : inputs.stream()
+                        .flatMap(input -> input.caveats().stream())
+                        .distinct()
+                        .toList();
+    }
+
     /** The writer of a table, if it has never published a point; else null. */
     public synchronized @Nullable String writerWithoutPoint(String topic) {
         String writer = writerOf(topic);

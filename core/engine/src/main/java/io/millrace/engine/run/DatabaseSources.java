@@ -48,7 +48,9 @@ public final class DatabaseSources implements AutoCloseable {
             Set<Integer> timed =
                     all.stream().filter(index -> source(index).holdsVersions()).collect(Collectors.toSet());
             subscriptions.add(log.subscribe(onBoundary, !timed.isEmpty()));
-            inputs.add(new DatabaseInput(log, all, timed));
+            inputs.add(new DatabaseInput(log, all, timed, () -> all.stream()
+                    .flatMap(index -> source(index).caveats().stream())
+                    .toList()));
         }
         return inputs;
     }

@@ -6,6 +6,7 @@ import io.millrace.dataflow.LogEnds;
 import io.millrace.engine.align.Read;
 import io.millrace.engine.align.Timeline;
 import io.millrace.planner.result.PlannedScript;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ReadPoints;
 import io.millrace.serve.table.ServedTable;
@@ -174,6 +175,11 @@ final class ProjectReads implements ReadPoints {
             } else {
                 warnings.addAll(
                         LeftOutWarnings.of(table, pipeline, supervisor.leftOutRows(), supervisor::script, timeline));
+                for (String caveat : timeline.caveatsOf(pipeline)) {
+                    if (promisesPostgres(supervisor.script())) {
+                        warnings.add("Table " + table.name() + " may differ from PostgreSQL's answer: " + caveat);
+                    }
+                }
                 if (supervisor.hasFaultyPlan()) {
                     warnings.add("Table " + table.name() + " may have wrong rows: pipeline " + pipeline
                             + " runs a faulty plan of an earlier release. See 'millrace status'.");
@@ -186,6 +192,10 @@ final class ProjectReads implements ReadPoints {
     @Override
     public Optional<String> pendingWriter(TableDescriptor table) {
         return Optional.ofNullable(timeline.writerWithoutPoint(table.topic()));
+    }
+
+    private static boolean promisesPostgres(@Nullable PlannedScript script) {
+        return script != null && script.sql().contains(SqlDialect.MARK);
     }
 
     private String whyStopped(String pipeline) {

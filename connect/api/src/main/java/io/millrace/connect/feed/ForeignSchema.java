@@ -1,0 +1,43 @@
+package io.millrace.connect.feed;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tables of a database. Types and expressions are in PostgreSQL's dialect.
+ *
+ * @param types those that have to be defined, each after those that it needs
+ */
+public record ForeignSchema(List<Type> types, List<Table> tables) {
+    /** @param schema its name in the project */
+    public record Type(String schema, String statement) {}
+
+    /**
+     * A table.
+     *
+     * @param schema its name in the database
+     * @param key empty if it has none
+     * @param options what selects it on its server
+     */
+    public record Table(
+            String schema, String name, List<Column> columns, List<String> key, Map<String, String> options) {}
+
+    /** @param generated the expression of a column that the database's log lacks */
+    public record Column(String name, String type, @Nullable String generated) {}
+
+    /** @param zone the time zone in which the database evaluates them */
+    public record Views(List<View> views, List<Routine> functions, String zone) {}
+
+    /** @param calls the ids of the {@link Routine}s in its query */
+    public record View(String schema, String name, String query, List<String> calls) {}
+
+    /**
+     * A function that is not built into the database.
+     *
+     * @param statement its definition; null unless it is written in SQL
+     * @param language what it is otherwise, for people
+     */
+    public record Routine(
+            String id, String schema, String name, @Nullable String statement, String language, List<String> calls) {}
+}

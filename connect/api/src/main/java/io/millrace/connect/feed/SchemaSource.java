@@ -1,0 +1,47 @@
+package io.millrace.connect.feed;
+
+import io.millrace.dataflow.TableDefinition;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A connector that can describe the database behind it, for {@code IMPORT FOREIGN SCHEMA}. */
+public interface SchemaSource {
+    /** The options of a server for a URL, with its password if it has one; empty if the URL is not for this connector. */
+    Optional<Map<String, String>> serverOptions(URI url);
+
+    /** The environment variable in which the database's own clients look for a password. */
+    String passwordVariable();
+
+    /** @param options those of a server, with secrets resolved */
+    Inspector connect(Map<String, String> options);
+
+    /** A connection that changes nothing in the database. Its methods throw {@link io.millrace.data.MillraceException}. */
+    interface Inspector extends AutoCloseable {
+        /** The schemas that hold the application's tables and views, each with the name that it gets in a project. */
+        Map<String, String> schemas();
+
+        /** @param schemas those to describe, each with its name in the project */
+        ForeignSchema describe(Map<String, String> schemas);
+
+        /** Of all schemas. */
+        ForeignSchema.Views views();
+
+        /** What keeps any table from being read. */
+        List<Problem> checkServer();
+
+        /** What keeps these tables from being read as they are declared. */
+        List<Problem> check(List<TableDefinition> tables);
+
+        @Override
+        void close();
+    }
+
+    /**
+     * Something to change in the database or in a declaration.
+     *
+     * @param isError whether a pipeline would stop or be unhealthy
+     */
+    record Problem(boolean isError, String message, String fix) {}
+}

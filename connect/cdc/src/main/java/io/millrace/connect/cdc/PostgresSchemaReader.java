@@ -1,0 +1,257 @@
+package io.millrace.connect.cdc;
+
+import io.millrace.connect.cdc.CatalogConnection.Row;
+import io.millrace.connect.feed.ForeignSchema;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads the definitions in a PostgreSQL database. */
+final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
+    /** The relations {@code c} of the application, in their schemas {@code n}. */
+    private static final String RELATIONS = """
+            pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace AND n.nspname !~ '^pg_|^information_schema$' AND NOT c.relispartition
+              AND c.oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')""";
+
+    /** Definitions are printed with the schema of everything that is neither in {@code public} nor in a schema of extensions. */
+    private static final String BEGIN = """
+            BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL jit = off; SET LOCAL IntervalStyle = postgres;
+            SELECT set_config('search_path', concat_ws(', ', 'public', string_agg(extnamespace::regnamespace::text, ', ')), true)
+            FROM pg_extension WHERE extnamespace <> 'pg_catalog'::regnamespace AND extnamespace NOT IN (SELECT n.oid FROM %s)""".formatted(RELATIONS);
+
+    /** The key is the replica identity, the primary key, or else the oldest unique index that could be either. */
+    private static final String TABLES = """
+            SELECT c.oid, n.nspname AS schema, c.relname AS name,
+              (SELECT string_agg(a.attname, chr(1) ORDER BY k.place)
+               FROM pg_index i CROSS JOIN unnest(i.indkey::int2[]) WITH ORDINALITY k (attnum, place)
+                 JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = k.attnum
+               WHERE i.indrelid = c.oid AND k.place <= i.indnkeyatts AND i.indisunique AND i.indisvalid AND i.indpred IS NULL AND i.indexprs IS NULL
+                 AND (c.relkind = 'r' OR (i.indisprimary AND i.indimmediate))
+               GROUP BY i.indexrelid, i.indisreplident, i.indisprimary HAVING bool_and(a.attnotnull AND a.attgenerated = '')
+               ORDER BY i.indisreplident DESC, i.indisprimary DESC, i.indexrelid LIMIT 1) AS key,
+              CASE WHEN c.relkind = 'r' AND c.relhassubclass THEN (
+                WITH RECURSIVE tree (oid) AS (SELECT c.oid UNION SELECT i.inhrelid FROM pg_inherits i JOIN tree ON i.inhparent = tree.oid)
+                SELECT string_agg(h.relname, chr(1) ORDER BY h.relname) FROM tree JOIN pg_class h USING (oid) WHERE h.oid <> c.oid) END AS children
+            FROM %s WHERE c.relkind IN ('r', 'p') ORDER BY 2, 3""".formatted(RELATIONS);
+
+    private static final String COLUMNS = """
+            SELECT c.oid, a.attname AS name, a.atttypid AS type, format_type(a.atttypid, a.atttypmod) AS text,
+              (SELECT pg_get_expr(d.adbin, d.adrelid, true) FROM pg_attrdef d
+               WHERE a.attgenerated <> '' AND d.adrelid = c.oid AND d.adnum = a.attnum) AS generated
+            FROM %s JOIN pg_attribute a ON a.attrelid = c.oid
+            WHERE c.relkind IN ('r', 'p') AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum""".formatted(RELATIONS);
+
+    private static final String VIEWS = """
+            SELECT n.nspname AS schema, c.relname AS name, pg_get_viewdef(c.oid, true) AS query,
+              (SELECT string_agg(DISTINCT d.refobjid::text, chr(1)) FROM pg_rewrite r JOIN pg_depend d ON d.objid = r.oid
+               WHERE r.ev_class = c.oid AND r.ev_type = '1' AND d.classid = 'pg_rewrite'::regclass AND d.refclassid = 'pg_proc'::regclass) AS calls
+            FROM %s WHERE c.relkind IN ('v', 'm') ORDER BY 1, 2""".formatted(RELATIONS);
+
+    private static final String FUNCTIONS = """
+            SELECT p.oid, n.nspname AS schema, p.proname AS name, p.prokind = 'a' AS is_aggregate, l.lanname AS language, p.proisstrict,
+              p.oid::regproc AS sql_name, pg_get_function_arguments(p.oid) AS arguments, pg_get_function_result(p.oid) AS result,
+              p.prosrc AS body, p.proconfig IS NOT NULL AS has_settings,
+              CASE WHEN l.lanname = 'sql' AND p.prokind = 'f' THEN pg_get_functiondef(p.oid) END AS statement
+            FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace JOIN pg_language l ON l.oid = p.prolang
+            WHERE n.nspname !~ '^pg_|^information_schema$'
+              AND p.oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_proc'::regclass AND deptype = 'e')
+            ORDER BY 2, 3, 1""";
+
+    /** The driver overrides the session's zone. Unless the database has one of its own, the log's is that of the configuration. */
+    private static final String ZONE = """
+            SELECT coalesce((SELECT substr(setting, 10) FROM pg_db_role_setting s JOIN pg_database d ON d.oid = s.setdatabase, unnest(s.setconfig) setting
+              WHERE s.setrole = 0 AND d.datname = current_database() AND setting LIKE 'TimeZone=%'), current_setting('log_timezone')) AS zone""";
+
+    private static final String SERVER = """
+            SELECT current_setting('server_version_num') AS version, has_database_privilege(current_database(), 'CREATE') AS can_create,
+              'a' < 'B' AS is_linguistic, EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = ?) AS has_slot,
+              current_setting('max_replication_slots')::int - (SELECT count(*) FROM pg_replication_slots) AS max_replication_slots,
+              current_setting('max_wal_senders')::int - (SELECT count(*) FROM pg_stat_replication) AS max_wal_senders""";
+
+    private static final long OLDEST_VERSION = 130_000;
+    private static final Pattern CALL = Pattern.compile("\"?([\\w$]+)\"?\\s*\\(");
+    private static final Pattern ONE_SELECT = Pattern.compile("(?is)\\s*select\\s+([^;]*?)[\\s;]*");
+
+    private final PostgresCatalog catalog;
+    private final CatalogConnection connection;
+    private final Map<String, String> config;
+
+    PostgresSchemaReader(PostgresCatalog catalog, Map<String, String> given) {
+        this.catalog = catalog;
+        this.connection = catalog.connection();
+        this.config = new HashMap<>(given);
+        if (!Boolean.parseBoolean(given.get(SlotNames.IS_SLOT_GIVEN))) {
+            config.put("slot.name", given.getOrDefault(SlotNames.SHARED, ""));
+        }
+        if (!Boolean.parseBoolean(given.get(SlotNames.IS_PUBLICATION_GIVEN))) {
+            config.put("publication.name", config.getOrDefault("slot.name", ""));
+        }
+    }
+
+    @Override
+    public Map<String, String> schemas() throws SQLException {
+        Map<String, String> schemas = new TreeMap<>();
+        connection
+                .rows("SELECT DISTINCT n.nspname AS name FROM " + RELATIONS
+                        + " WHERE c.relkind IN ('r', 'p', 'v', 'm')")
+                .forEach(row -> schemas.put(row.text("name"), row.text("name")));
+        return schemas;
+    }
+
+    @Override
+    public ForeignSchema describe(Map<String, String> schemas) throws SQLException {
+        connection.execute(BEGIN);
+        PostgresTypes types = new PostgresTypes(connection, schemas);
+        Map<String, List<Row>> columns =
+                connection.rows(COLUMNS).stream().collect(Collectors.groupingBy(row -> row.text("oid")));
+        List<Row> all = connection.rows(TABLES);
+        connection.execute("COMMIT");
+        UnaryOperator<String> schemaPattern = TablePattern.literals(all.stream().map(table -> table.text("schema")));
+        UnaryOperator<String> pattern = TablePattern.literals(all.stream().map(table -> table.text("name")));
+        List<ForeignSchema.Table> tables = new ArrayList<>();
+        for (Row table : all.stream()
+                .filter(table -> schemas.containsKey(table.text("schema")))
+                .toList()) {
+            // A query of a table includes those that inherit from it, and its key is not unique among them.
+            String names = Stream.concat(
+                            Stream.of(table.text("name")), PostgresTables.names(table.text("children")).stream())
+                    .map(pattern)
+                    .collect(Collectors.joining("|"));
+            tables.add(new ForeignSchema.Table(
+                    table.text("schema"),
+                    table.text("name"),
+                    columns.getOrDefault(table.text("oid"), List.of()).stream()
+                            .map(column -> new ForeignSchema.Column(
+                                    column.text("name"),
+                                    types.declared(column.text("type"), column.text("text")),
+                                    column.values().get("generated")))
+                            .toList(),
+                    table.has("children") ? List.of() : PostgresTables.names(table.text("key")),
+                    Map.of(
+                            PostgresConnector.SCHEMA.key(),
+                            schemaPattern.apply(table.text("schema")),
+                            DatabaseOptions.TABLE.key(),
+                            names)));
+        }
+        return new ForeignSchema(types.definitions(), tables);
+    }
+
+    @Override
+    public ForeignSchema.Views views() throws SQLException {
+        connection.execute(BEGIN);
+        List<Row> views = connection.rows(VIEWS);
+        List<Row> functions = connection.rows(FUNCTIONS);
+        connection.execute("COMMIT");
+        return new ForeignSchema.Views(
+                views.stream()
+                        .map(view -> new ForeignSchema.View(
+                                view.text("schema"),
+                                view.text("name"),
+                                view.text("query"),
+                                PostgresTables.names(view.text("calls"))))
+                        .toList(),
+                functions.stream().map(function -> routine(function, functions)).toList(),
+                connection.only(ZONE).text("zone"));
+    }
+
+    /** PostgreSQL does not record what a quoted body calls, so that goes by name. */
+    private static ForeignSchema.Routine routine(Row function, List<Row> all) {
+        Set<String> called = CALL.matcher(function.text("statement"))
+                .results()
+                .skip(1)
+                .map(call -> call.group(1).toLowerCase(Locale.ROOT))
+                .collect(Collectors.toSet());
+        List<String> calls = all.stream()
+                .filter(other -> called.contains(other.text("name").toLowerCase(Locale.ROOT)))
+                .map(other -> other.text("oid"))
+                .toList();
+        Matcher select = ONE_SELECT.matcher(function.text("body"));
+        String statement = function.values().get("statement");
+        if (statement != null && select.matches() && !function.is("has_settings")) {
+            // A project finds the functions that a body calls only outside of quotes.
+            statement = "CREATE FUNCTION %s(%s) RETURNS %s%s\nRETURN %s\n"
+                    .formatted(
+                            function.text("sql_name"),
+                            function.text("arguments"),
+                            function.text("result"),
+                            function.is("proisstrict") ? " STRICT" : "",
+                            select.group(1));
+        }
+        return new ForeignSchema.Routine(
+                function.text("oid"),
+                function.text("schema"),
+                function.text("name"),
+                statement,
+                function.is("is_aggregate") ? "a user-defined aggregate" : "a function in " + function.text("language"),
+                calls);
+    }
+
+    private Row server() throws SQLException {
+        return connection.only(SERVER, config.getOrDefault("slot.name", ""));
+    }
+
+    @Override
+    public List<Finding> checkServer() throws SQLException {
+        Row server = server();
+        if (server.number("version") < OLDEST_VERSION) {
+            return List.of(Finding.inDatabase("the server is older than PostgreSQL 13", "Upgrade it."));
+        }
+        List<Finding> findings = new ArrayList<>(catalog.checkSettings());
+        for (String setting : List.of("max_replication_slots", "max_wal_senders")) {
+            if (!server.is("has_slot") && server.number(setting) < 1) {
+                findings.add(Finding.inDatabase(
+                        setting + " leaves no room for another reader of the log",
+                        "Raise it with ALTER SYSTEM, and restart PostgreSQL."));
+            }
+        }
+        findings.addAll(server.number("max_wal_senders") < 1 ? List.of() : catalog.checkReplication());
+        return findings;
+    }
+
+    @Override
+    public List<Finding> differences() throws SQLException {
+        return server().is("is_linguistic")
+                ? List.of(Finding.inDatabase(
+                        "the database sorts text by its locale, and Millrace by code point",
+                        "ORDER BY, min, max and < over text give the answers of COLLATE \"C\"."))
+                : List.of();
+    }
+
+    @Override
+    public List<Catalog.Inspection> inspect(List<Selection> selections) throws SQLException {
+        connection.execute("SET jit = off");
+        Row server = server();
+        List<Row> relations = connection.rows(PostgresTables.RELATIONS);
+        List<PostgresTables> all = new ArrayList<>();
+        Map<String, PostgresTables.Table> publishable = new TreeMap<>();
+        for (Selection selection : selections) {
+            PostgresTables found = new PostgresTables(connection, relations, selection, server.number("version"));
+            all.add(found);
+            found.tables().stream()
+                    .filter(table -> !table.breaksWrites())
+                    .forEach(table -> publishable.put(table.name(), table));
+        }
+        Publication publication = new Publication(connection, config);
+        List<Finding> shared = publishable.isEmpty() || !catalog.needsPublication(publication)
+                ? List.of()
+                : publication.findings(List.copyOf(publishable.values()), server.is("can_create"));
+        return all.stream()
+                .map(found -> new Catalog.Inspection(
+                        found.describe(publication, found.printedColumns(), found.declaresNumericInterval()),
+                        Stream.concat(shared.stream(), found.findings().stream())
+                                .toList(),
+                        null,
+                        false))
+                .toList();
+    }
+}
