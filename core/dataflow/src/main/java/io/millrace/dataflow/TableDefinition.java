@@ -23,8 +23,6 @@ public record TableDefinition(
         List<String> primaryKey,
         List<String> partitionKeys,
         Map<String, String> options) {
-    /** The primary key by which a table of a database is declared that has none. The connector makes up its values. */
-    public static final String ROW_ID = "$rowid";
 
     public TableDefinition {
         primaryKey = List.copyOf(primaryKey);

@@ -1,7 +1,10 @@
 package io.millrace.planner;
 
 import static io.millrace.optimizer.logical.Lists.map;
+import static io.millrace.optimizer.logical.Lists.matching;
+import static io.millrace.optimizer.logical.Lists.range;
 
+import io.millrace.base.RowId;
 import io.millrace.optimizer.build.LookupTable;
 import io.millrace.optimizer.build.NamedQueries;
 import io.millrace.optimizer.build.Relation;
@@ -126,6 +129,25 @@ record FlinkCatalog(Session session, Resolved resolved, PlanBuilder plan) implem
                                                     ? view.rows(resolved, plan)
                                                     : plan.query(resolved.reads.computeIfAbsent(
                                                             table.getIdentifier(), name -> read(table)))));
+                })
+                .map(FlinkCatalog::withoutRowId);
+    }
+
+    /** The key that CDC makes up for a table without one is not among its columns. */
+    private static Table withoutRowId(Table table) {
+        if (!table.key().equals(List.of(RowId.COLUMN))) {
+            return table;
+        }
+        List<Integer> shown = matching(
+                range(table.type().getFieldCount()), i -> i != table.type().getFieldIndex(RowId.COLUMN));
+        return new Table(
+                new RowType(map(shown, table.type().getFields()::get)),
+                List.of(),
+                table.written(),
+                table.order(),
+                () -> {
+                    Relation all = table.rows().get();
+                    return new Relation(all.node(), map(shown, all.columns()::get));
                 });
     }
 

@@ -8,11 +8,13 @@ import io.millrace.app.check.OfflineProject;
 import io.millrace.app.control.BrokerCheck;
 import io.millrace.app.control.BrokerLoginOption;
 import io.millrace.app.deploy.ClusterCheck;
+import io.millrace.app.foreign.DatabaseComparison;
 import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.TableTraits;
 import io.millrace.app.sqltest.TestProject;
 import io.millrace.app.sqltest.TestSuite;
+import io.millrace.connect.feed.SchemaSource;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.KafkaClients;
@@ -64,6 +66,15 @@ final class CheckCommand implements Callable<Integer> {
                     "Also list the topics and rights that the project needs on this Kafka cluster. Missing ones are errors.")
     private @Nullable String broker;
 
+    @Option(
+            names = "--database",
+            paramLabel = "URL",
+            arity = "0..1",
+            fallbackValue = "",
+            description =
+                    "Check against the project's databases as they are now, or against the one at this URL, such as a migrated copy.")
+    private @Nullable String database;
+
     @Mixin
     private BrokerLoginOption login = new BrokerLoginOption();
 
@@ -75,7 +86,9 @@ final class CheckCommand implements Callable<Integer> {
         }
         try (PipelineRuntime runtime = ProjectOptions.runtime()) {
             ProjectOptions.Opened opened = options.open(runtime);
-            OfflineProject project = opened.project();
+            DatabaseComparison comparison =
+                    database == null ? null : new DatabaseComparison(runtime, database.isEmpty() ? null : database);
+            OfflineProject project = comparison == null ? opened.project() : comparison.migrated(opened.project());
             List<Diagnostic> found = new ArrayList<>(project.check());
             if (target != null && found.stream().noneMatch(Diagnostic::isError)) {
                 ClusterCheck check = new ClusterCheck(runtime);
@@ -93,6 +106,12 @@ final class CheckCommand implements Callable<Integer> {
             found.forEach(diagnostic -> System.out.println(diagnostic.render()));
             long errors = found.stream().filter(Diagnostic::isError).count();
             long warnings = found.size() - errors;
+            if (comparison != null) {
+                List<SchemaSource.Problem> problems = compare(comparison, project);
+                errors +=
+                        problems.stream().filter(SchemaSource.Problem::isError).count();
+                warnings = found.size() + problems.size() + comparison.changes().size() - errors;
+            }
             if (errors == 0) {
                 project.offline(() ->
                                 ContractNotes.of(project.plans().values(), new TableTraits(runtime.userClasses())))
@@ -106,8 +125,18 @@ final class CheckCommand implements Callable<Integer> {
             if (errors > 0) {
                 return ExitCode.USAGE;
             }
-            return isStrict && !found.isEmpty() ? ExitCode.SOFTWARE : ExitCode.OK;
+            return isStrict && warnings > 0 ? ExitCode.SOFTWARE : ExitCode.OK;
         }
+    }
+
+    /** Prints and returns what would keep the pipelines from reading the database. */
+    private static List<SchemaSource.Problem> compare(DatabaseComparison comparison, OfflineProject project) {
+        comparison.changes().forEach(System.out::println);
+        List<SchemaSource.Problem> problems =
+                comparison.problems(project.plans().values());
+        problems.forEach(problem -> System.out.println("database: " + (problem.isError() ? "error: " : "warning: ")
+                + problem.message() + ". " + problem.fix()));
+        return problems;
     }
 
     /** Returns how many resources lack something. */

@@ -1,5 +1,9 @@
 package io.millrace.app.command;
 
+import io.millrace.app.foreign.ForeignServer;
+import io.millrace.app.foreign.NewServer;
+import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.connect.feed.SchemaSource;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.text.SqlDialect;
@@ -8,24 +12,28 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code millrace init}: a small project to start from. */
 @Command(
         name = "init",
-        description = "Create a small project: a source, two layers and a test. No file is overwritten.",
+        description = "Create a project: a small example, or one that reads your database. No file is overwritten.",
         mixinStandardHelpOptions = true)
 final class InitCommand implements Callable<Integer> {
     private static final List<String> FILES =
             List.of("sources.sql", "paid_orders.sql", "revenue.sql", "tests/revenue.sql");
 
     private static final String SETTINGS = "millrace.yaml";
+    private static final String DATABASE = "database.sql";
 
     /** The other files are valid in both dialects. */
     private static final List<String> OF_POSTGRES = List.of(SETTINGS, "sources.sql");
@@ -36,14 +44,85 @@ final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--dialect",
             paramLabel = "flink|postgres",
-            description = "The project's SQL dialect. Default: flink.")
-    private SqlDialect dialect = SqlDialect.FLINK;
+            description = "The project's SQL dialect. Default: flink, and postgres with --from.")
+    private @Nullable SqlDialect dialect;
+
+    @Option(
+            names = "--from",
+            paramLabel = "URL",
+            description =
+                    "Import a database: postgresql://USER@HOST:PORT/DATABASE, or the same with mysql or mariadb. The password is in PGPASSWORD or MYSQL_PWD.")
+    private @Nullable String from;
+
+    @Option(
+            names = "--schema",
+            paramLabel = "NAME",
+            split = ",",
+            description = "With --from: only these schemas. Default: all.")
+    private List<String> schemas = new ArrayList<>();
+
+    @Option(
+            names = "--table",
+            paramLabel = "NAME",
+            split = ",",
+            description = "With --from: only these tables. Default: all.")
+    private List<String> tables = new ArrayList<>();
+
+    @Option(names = "--views", description = "With --from: also bring PostgreSQL's views, as materialized views.")
+    private boolean withViews;
 
     @Override
     public Integer call() {
-        List<String> files = dialect == SqlDialect.FLINK
-                ? FILES
-                : Stream.concat(Stream.of(SETTINGS), FILES.stream()).toList();
+        if (from != null && dialect == SqlDialect.FLINK) {
+            throw new MillraceException(
+                    ErrorCode.USAGE, "--from makes a project in PostgreSQL's dialect", "Leave out --dialect.", null);
+        } else if (from != null) {
+            return fromDatabase(from);
+        } else if (withViews || !schemas.isEmpty() || !tables.isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.USAGE, "--schema, --table and --views need a database", "Name it with --from.", null);
+        }
+        List<String> files = dialect == SqlDialect.POSTGRES
+                ? Stream.concat(Stream.of(SETTINGS), FILES.stream()).toList()
+                : FILES;
+        requireNew(files);
+        copyTemplates(files);
+        System.err.println("""
+
+                Next, in that folder:
+                  millrace test
+                  millrace up
+                  millrace send orders '{"id": 1, "country": "no", "amount": 19.90, "status": "paid"}'
+                  millrace sql "SELECT * FROM revenue"\
+                """);
+        return ExitCode.OK;
+    }
+
+    private int fromDatabase(String url) {
+        try (PipelineRuntime runtime = ProjectOptions.runtime()) {
+            NewServer address = new NewServer(url, runtime);
+            ForeignServer server;
+            SchemaImport found;
+            try (SchemaSource.Inspector database = address.connect()) {
+                server = address.importing(database, schemas, tables);
+                requireNew(List.of(SETTINGS, DATABASE, server.file()));
+                found = new SchemaImport(server, database, withViews);
+            }
+            copyTemplates(List.of(SETTINGS));
+            SchemaImport.write(folder, DATABASE, address.declaration(server));
+            System.out.println(folder.resolve(DATABASE).normalize());
+            boolean isReady = found.write(ProjectOptions.of(folder), runtime);
+            System.err.println(
+                    "\nNext, " + (withViews ? "" : "write a CREATE MATERIALIZED VIEW into a file of that folder, and ")
+                            + "run 'millrace up' there"
+                            + address.passwordVariable()
+                                    .map(name -> ", with the password in " + name)
+                                    .orElse("") + ".");
+            return isReady ? ExitCode.OK : ExitCode.SOFTWARE;
+        }
+    }
+
+    private void requireNew(List<String> files) {
         List<String> existing = files.stream()
                 .filter(name -> Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS))
                 .toList();
@@ -54,10 +133,13 @@ final class InitCommand implements Callable<Integer> {
                     "Name a new folder: millrace init my-project",
                     null);
         }
+    }
+
+    private void copyTemplates(List<String> files) {
         try {
-            Files.createDirectories(folder.resolve("tests"));
             for (String name : files) {
-                boolean isOwn = dialect == SqlDialect.POSTGRES && OF_POSTGRES.contains(name);
+                Files.createDirectories(folder.resolve(name).toAbsolutePath().resolveSibling(""));
+                boolean isOwn = files.contains(SETTINGS) && OF_POSTGRES.contains(name);
                 try (InputStream template =
                         InitCommand.class.getResourceAsStream((isOwn ? "init/postgres/" : "init/") + name)) {
                     Files.copy(Objects.requireNonNull(template, name), folder.resolve(name));
@@ -71,14 +153,5 @@ final class InitCommand implements Callable<Integer> {
             throw new MillraceException(
                     ErrorCode.IO, "The project cannot be created in '" + folder + "': " + e, null, e);
         }
-        System.err.println("""
-
-                Next, in that folder:
-                  millrace test
-                  millrace up
-                  millrace send orders '{"id": 1, "country": "no", "amount": 19.90, "status": "paid"}'
-                  millrace sql "SELECT * FROM revenue"\
-                """);
-        return 0;
     }
 }

@@ -29,6 +29,12 @@ final class ProjectOptions {
     /** A project with the values of its variables. */
     record Opened(OfflineProject project, Map<String, String> variables) {}
 
+    static ProjectOptions of(Path folder) {
+        ProjectOptions options = new ProjectOptions();
+        options.folder = folder;
+        return options;
+    }
+
     Path folder() {
         return folder;
     }

@@ -34,6 +34,7 @@ public final class RootCommand implements Callable<Integer> {
     private static final List<Class<?>> COMMANDS = List.of(
             DemoCommand.class,
             InitCommand.class,
+            ImportCommand.class,
             CheckCommand.class,
             TestCommand.class,
             UpCommand.class,

@@ -29,8 +29,11 @@ public record ForeignSchema(List<Type> types, List<Table> tables) {
     /** @param zone the time zone in which the database evaluates them */
     public record Views(List<View> views, List<Routine> functions, String zone) {}
 
-    /** @param calls the ids of the {@link Routine}s in its query */
-    public record View(String schema, String name, String query, List<String> calls) {}
+    /**
+     * @param calls the ids of the {@link Routine}s in its query
+     * @param reads the relations in it, each as schema, dot and name
+     */
+    public record View(String schema, String name, String query, List<String> calls, List<String> reads) {}
 
     /**
      * A function that is not built into the database.

@@ -3,8 +3,8 @@ package io.millrace.connect.cdc;
 import static java.util.Objects.requireNonNull;
 
 import io.millrace.base.Json;
+import io.millrace.base.RowId;
 import io.millrace.connect.feed.FeedEvent;
-import io.millrace.dataflow.TableDefinition;
 import io.millrace.spill.MemoryBudget;
 import io.millrace.spill.SpillingMap;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * that counts equal rows from 1. The events that it takes have the bare digest as their key. Used by the stream's thread.
  */
 final class KeylessRows implements AutoCloseable {
-    static final String COLUMN = TableDefinition.ROW_ID;
+    static final String COLUMN = RowId.COLUMN;
 
     private static final String KEY_PREFIX = "{\"" + COLUMN + "\":\"";
 

@@ -54,7 +54,10 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
     private static final String VIEWS = """
             SELECT n.nspname AS schema, c.relname AS name, pg_get_viewdef(c.oid, true) AS query,
               (SELECT string_agg(DISTINCT d.refobjid::text, chr(1)) FROM pg_rewrite r JOIN pg_depend d ON d.objid = r.oid
-               WHERE r.ev_class = c.oid AND r.ev_type = '1' AND d.classid = 'pg_rewrite'::regclass AND d.refclassid = 'pg_proc'::regclass) AS calls
+               WHERE r.ev_class = c.oid AND r.ev_type = '1' AND d.classid = 'pg_rewrite'::regclass AND d.refclassid = 'pg_proc'::regclass) AS calls,
+              (SELECT string_agg(DISTINCT s.nspname || '.' || u.relname, chr(1))
+               FROM pg_rewrite r JOIN pg_depend d ON d.objid = r.oid JOIN pg_class u ON u.oid = d.refobjid JOIN pg_namespace s ON s.oid = u.relnamespace
+               WHERE r.ev_class = c.oid AND d.classid = 'pg_rewrite'::regclass AND d.refclassid = 'pg_class'::regclass AND u.oid <> c.oid) AS reads
             FROM %s WHERE c.relkind IN ('v', 'm') ORDER BY 1, 2""".formatted(RELATIONS);
 
     private static final String FUNCTIONS = """
@@ -158,7 +161,8 @@ final class PostgresSchemaReader implements DatabaseInspector.SchemaReader {
                                 view.text("schema"),
                                 view.text("name"),
                                 view.text("query"),
-                                PostgresTables.names(view.text("calls"))))
+                                PostgresTables.names(view.text("calls")),
+                                PostgresTables.names(view.text("reads"))))
                         .toList(),
                 functions.stream().map(function -> routine(function, functions)).toList(),
                 connection.only(ZONE).text("zone"));

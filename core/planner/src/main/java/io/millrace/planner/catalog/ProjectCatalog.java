@@ -3,6 +3,7 @@ package io.millrace.planner.catalog;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.ReadDefinitions;
+import io.millrace.planner.names.Directive;
 import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Definitions.Definition;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -159,6 +161,34 @@ public final class ProjectCatalog {
                             .collect(Collectors.toSet()));
         }
         return forReads;
+    }
+
+    /** The {@code IMPORT FOREIGN SCHEMA} statements of the files that have no error. */
+    public Map<SqlStatement, Directive.ImportSchema> imports() {
+        Map<SqlStatement, Directive.ImportSchema> found = new LinkedHashMap<>();
+        files.stream()
+                .filter(file -> file.error() == null)
+                .flatMap(file -> file.directives().stream())
+                .forEach(statement -> {
+                    if (Directive.of(statement).orElseThrow() instanceof Directive.ImportSchema schema) {
+                        found.put(statement, schema);
+                    }
+                });
+        return found;
+    }
+
+    /** The names that other files than this one define. In subfolders that do not run, what may be a database's migration does not count. */
+    public Set<StatementNames.Name> definedOutside(String path) {
+        return files.stream()
+                .filter(file -> !file.path().equals(path) && isInUse(file))
+                .flatMap(file -> file.statements().stream()
+                        .filter(statement -> options.runs(file)
+                                || !(EditableSyntax.isPlainTable(statement)
+                                        || statement.kind() == StatementKind.CREATE_TYPE)))
+                .filter(statement -> statement.tokens().get(0).isWord("CREATE"))
+                .flatMap(statement -> StatementNames.subject(statement).stream())
+                .map(Mention::name)
+                .collect(Collectors.toSet());
     }
 
     public Definitions definitions() {

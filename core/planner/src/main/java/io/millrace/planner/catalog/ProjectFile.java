@@ -143,7 +143,7 @@ public final class ProjectFile {
         return script == null ? List.of() : script.statements();
     }
 
-    boolean isInSubfolder() {
+    public boolean isInSubfolder() {
         return path.contains("/");
     }
 

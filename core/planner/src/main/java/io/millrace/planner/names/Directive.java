@@ -27,6 +27,11 @@ public sealed interface Directive {
      */
     record ImportSchema(String remote, boolean isLimited, List<String> listed, String server, String into)
             implements Directive {
+        /** The path in the project where the tables of its server are stored. */
+        public String file() {
+            return server + ".schema.sql";
+        }
+
         public boolean includes(String table) {
             return listed.contains(table) == isLimited;
         }

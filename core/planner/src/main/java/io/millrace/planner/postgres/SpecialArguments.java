@@ -50,7 +50,9 @@ final class SpecialArguments {
 
     /** An array of pairs as one of a single dimension. */
     private static Expr namespaces(Expr given) {
-        if (isArray(given)
+        if (given instanceof Expr.Cast cast && cast.type().name().equals("array")) { // as pg_get_viewdef prints it
+            return new Expr.Cast(cast.at(), namespaces(cast.children().get(0)), cast.type());
+        } else if (isArray(given)
                 && given.children().stream()
                         .allMatch(pair -> isArray(pair) && pair.children().size() == 2)) {
             return new Expr.Operator(

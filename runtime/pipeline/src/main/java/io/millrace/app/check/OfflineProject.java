@@ -17,6 +17,7 @@ import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.catalog.ProjectPlanner;
 import io.millrace.planner.catalog.StandaloneScript;
+import io.millrace.planner.names.Directive;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions;
@@ -44,6 +45,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -51,6 +53,8 @@ import org.apache.flink.table.api.config.TableConfigOptions;
 
 /** A project that is planned without anything outside it. Its session time zone is UTC unless its SQL sets another. */
 public final class OfflineProject {
+    private final Path folder;
+    private final Map<String, String> given;
     private final PipelineRuntime runtime;
     private final PlannerOptions options;
     private final ProjectCatalog.Options layout;
@@ -66,6 +70,17 @@ public final class OfflineProject {
      * @param runFolders see {@link ProjectCatalog.Options}
      */
     public OfflineProject(Path folder, Map<String, String> given, List<String> runFolders, PipelineRuntime runtime) {
+        this(folder, given, runFolders, runtime, Map.of());
+    }
+
+    private OfflineProject(
+            Path folder,
+            Map<String, String> given,
+            List<String> runFolders,
+            PipelineRuntime runtime,
+            Map<String, String> unsaved) {
+        this.folder = folder;
+        this.given = given;
         this.runtime = runtime;
         this.options =
                 runtime.plannerOptions().withConfiguration(Map.of(TableConfigOptions.LOCAL_TIME_ZONE.key(), "UTC"));
@@ -74,6 +89,8 @@ public final class OfflineProject {
         for (Path file : list(folder)) {
             readers.put(ProjectFiles.relative(folder, file), () -> SqlFile.read(file.normalize()));
         }
+        unsaved.forEach((path, text) -> readers.put(
+                path, () -> new SqlFile(folder.resolve(path).normalize().toString(), text)));
         List<SqlFile> texts = new ArrayList<>();
         readers.forEach((path, reader) ->
                 texts.add(ProjectFile.read(path, reader, given).source()));
@@ -99,6 +116,57 @@ public final class OfflineProject {
                     null);
         }
         return files;
+    }
+
+    public Path folder() {
+        return folder;
+    }
+
+    /** The folder's project as if it had these texts, by path. */
+    public OfflineProject with(Map<String, String> texts) {
+        return new OfflineProject(folder, given, layout.runFolders(), runtime, texts);
+    }
+
+    public ProjectCatalog catalog() {
+        return new ProjectCatalog(files, variables, layout);
+    }
+
+    /** For a command that connects to what the project names, where a placeholder will not do. */
+    public void requireVariables() {
+        if (!placeholders.variables().isEmpty()) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "These variables have no value: "
+                            + String.join(", ", placeholders.variables().keySet()),
+                    "Set each with -D NAME=VALUE.",
+                    null);
+        }
+    }
+
+    /** Plans the pipelines of some files. Returns the first error of each file that has one, by its path. */
+    public Map<String, Diagnostic> planFiles(Set<String> paths, Consumer<PlannedScript> planned) {
+        ProjectCatalog catalog = catalog();
+        ProjectPlanner planner = new ProjectPlanner(catalog, script -> offline(() -> Planner.plan(script, options)));
+        Map<String, Diagnostic> errors = new HashMap<>();
+        for (ProjectFile file : catalog.files().stream()
+                .filter(file -> paths.contains(file.path()))
+                .toList()) {
+            MillraceException error = file.error();
+            try {
+                catalog.pipelines().stream()
+                        .filter(pipeline -> pipeline.file().equals(file))
+                        .map(planner::plan)
+                        .forEach(planned);
+            } catch (MillraceException e) {
+                error = e;
+            }
+            if (error != null) {
+                errors.put(
+                        file.path(),
+                        Diagnostic.error(error, Diagnostic.startOf(file.source().name())));
+            }
+        }
+        return errors;
     }
 
     /** Runs an action in which the project's secrets are placeholders. */
@@ -127,7 +195,7 @@ public final class OfflineProject {
             BiFunction<PlannedScript, SqlPosition, List<Diagnostic>> inspect) {
         Map<ProjectFile, SqlPosition> jobs = new LinkedHashMap<>();
         Map<ProjectFile, List<PlannedScript>> hosted = new HashMap<>();
-        for (Pipeline pipeline : new ProjectCatalog(files, variables, layout).pipelines()) {
+        for (Pipeline pipeline : catalog().pipelines()) {
             if (!pipeline.statements().isEmpty()) {
                 jobs.putIfAbsent(pipeline.file(), pipeline.statements().get(0).position());
                 hosted.computeIfAbsent(pipeline.file(), first -> new ArrayList<>())
@@ -155,8 +223,9 @@ public final class OfflineProject {
     }
 
     private List<Diagnostic> planAll(boolean isThorough) {
-        FailedStatements failed = new FailedStatements(files);
-        ProjectCatalog catalog = new ProjectCatalog(files, variables, layout);
+        ProjectCatalog catalog = catalog();
+        FailedStatements failed = new FailedStatements(catalog.files());
+        catalog.imports().forEach(this::requireImported);
         if (isThorough) {
             catalog.notRun().forEach(this::warnNotRun);
         }
@@ -293,6 +362,16 @@ public final class OfflineProject {
 
     private void addWarning(SqlWarning warning) {
         diagnostics.add(new Diagnostic(warning.position(), false, warning.message(), warning.hint()));
+    }
+
+    private void requireImported(SqlStatement statement, Directive.ImportSchema schema) {
+        if (files.stream().noneMatch(file -> file.path().equals(schema.file()))) {
+            diagnostics.add(new Diagnostic(
+                    statement.position(),
+                    true,
+                    "The tables of server '" + schema.server() + "' are not stored yet",
+                    "Run 'millrace import', and commit " + schema.file() + "."));
+        }
     }
 
     private void warnNotRun(ProjectFile file) {

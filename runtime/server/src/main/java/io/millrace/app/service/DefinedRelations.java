@@ -25,6 +25,7 @@ import io.millrace.sql.table.Scannable;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.Reader;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class DefinedRelations implements ProjectRelations {
 
     private static final int MAX_SCANS = 16;
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
     private static final String QUERY_FILE = "$query.sql";
 
     private final Supplier<@Nullable ProjectPipelineFactory> started;
@@ -248,6 +250,7 @@ final class DefinedRelations implements ProjectRelations {
         Scannable.Scan scan = null;
         try {
             requireFeeds(factory, query);
+            awaitCommits(factory, query, reader);
             scan = new QueryScan(factory.plans().runtime(), query, columns, reader, scans::release);
             return scan;
         } catch (MillraceException e) {
@@ -272,6 +275,24 @@ final class DefinedRelations implements ProjectRelations {
                         "table \"" + source.name() + "\" gets its rows only while a pipeline reads it, and none does",
                         "Create a materialized view over it, or query it with 'millrace sql'.");
             }
+        }
+    }
+
+    /** A scan starts a pipeline, beside which this wait is short. */
+    private static void awaitCommits(ProjectPipelineFactory factory, PlannedScript query, Reader reader) {
+        TableTraits traits = factory.plans().runtime().traits();
+        try {
+            for (PlannedTable source : query.sources()) {
+                if (traits.copiesDatabase(source)
+                        && !traits.comparison(source, factory.project().bootstrapServers())
+                                .awaitCommits(COMMIT_TIMEOUT)) {
+                    reader.warn()
+                            .accept("Table " + source.name() + " may lack the newest transactions of its database.");
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new SqlFailure(SqlState.CANCELED, "the read was interrupted");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.app.service;
 
 import io.millrace.access.Audit;
 import io.millrace.access.AuditEntry;
+import io.millrace.app.foreign.SchemaFollower;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PipelineStates;
@@ -81,6 +82,7 @@ public final class Service implements PipelineControl, AutoCloseable {
     private volatile boolean isClosed;
     private volatile @Nullable Started started;
     private volatile @Nullable ProjectChecks checks;
+    private volatile @Nullable SchemaFollower schemas;
 
     /** The newest catalog whose changes have been handed to the pipelines. */
     private volatile @Nullable ProjectCatalog lastCatalog;
@@ -250,7 +252,9 @@ public final class Service implements PipelineControl, AutoCloseable {
         all.forEach(change -> save(change.pipeline(), factory, ""));
         startup.waitsFor(supervisors.keySet(), name -> isStarting(name) && !factory.servesTablesOf(name));
         checks = new ProjectChecks(factory, this::statuses, elsewhere);
-        sayWhatDoesNotRun(factory.plans().catalog());
+        schemas = new SchemaFollower(
+                factory.project().folder(), factory.plans().runtime(), text -> notices.say(null, text));
+        takeUp(factory.plans().catalog());
         Threads.startDaemon("sql-files", liveness.vital(() -> follow(files, factory, rebuilds, jobs)));
     }
 
@@ -321,7 +325,7 @@ public final class Service implements PipelineControl, AutoCloseable {
                             System.nanoTime()));
         }
         steps.attempt("update the editable tables", factory.editable()::update);
-        sayWhatDoesNotRun(factory.plans().catalog());
+        takeUp(factory.plans().catalog());
         Map<String, String> notes = files.notes();
         notes.forEach((pipeline, note) -> {
             if (!note.equals(layoutNotes.get(pipeline))) {
@@ -364,11 +368,12 @@ public final class Service implements PipelineControl, AutoCloseable {
         return ProjectFiles.pipelineName(path).equals(pipeline.name()) ? path : pipeline.name() + " in " + path;
     }
 
-    private void sayWhatDoesNotRun(ProjectCatalog catalog) {
+    private void takeUp(ProjectCatalog catalog) {
         if (catalog.equals(lastCatalog)) {
             return;
         }
         lastCatalog = catalog;
+        Objects.requireNonNull(schemas).follow(catalog);
         List<String> paths = catalog.notRun().stream().map(ProjectFile::path).toList();
         List<String> added =
                 paths.stream().filter(path -> !notRun.contains(path)).toList();
@@ -589,6 +594,7 @@ public final class Service implements PipelineControl, AutoCloseable {
     @Override
     public void close() {
         liveness.close();
+        Optional.ofNullable(schemas).ifPresent(SchemaFollower::close);
         List<Supervisor> ending;
         synchronized (this) {
             isClosed = true;

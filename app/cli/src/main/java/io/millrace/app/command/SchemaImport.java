@@ -1,0 +1,87 @@
+package io.millrace.app.command;
+
+import static io.millrace.app.command.ProjectOptions.count;
+
+import io.millrace.app.foreign.DatabaseComparison;
+import io.millrace.app.foreign.ForeignServer;
+import io.millrace.app.foreign.SchemaFile;
+import io.millrace.app.foreign.ViewImport;
+import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.base.AtomicFile;
+import io.millrace.connect.feed.ForeignSchema;
+import io.millrace.connect.feed.SchemaSource;
+import io.millrace.connect.feed.SchemaSource.Problem;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the tables and views of one server, writes them into a project, and says what to change in the database. */
+final class SchemaImport {
+    private final ForeignServer server;
+    private final ForeignSchema schema;
+    private final ForeignSchema.@Nullable Views views;
+    private final List<Problem> ofServer;
+    private final List<Problem> ofTables;
+
+    /** Everything is read first, so that a failure leaves no files. */
+    SchemaImport(ForeignServer server, SchemaSource.Inspector database, boolean withViews) {
+        this.server = server;
+        this.ofServer = database.checkServer();
+        this.schema = server.describe(database);
+        this.views = withViews ? database.views() : null;
+        this.ofTables = DatabaseComparison.problems(server, schema, database);
+    }
+
+    /** Returns whether the server's settings let its log be read. */
+    boolean write(ProjectOptions project, PipelineRuntime runtime) {
+        String before = SchemaFile.stored(project.folder(), server);
+        String text = SchemaFile.text(server, schema, runtime.plannerOptions());
+        write(project.folder(), server.file(), text);
+        System.out.println(project.folder().resolve(server.file()).normalize() + ": "
+                + count(schema.tables().size(), "table"));
+        if (!before.isEmpty()) {
+            SchemaFile.changes(before, text).forEach(change -> System.out.println("  " + change));
+        }
+        if (views != null) {
+            writeViews(
+                    project.folder(),
+                    ViewImport.of(server, views, project.open(runtime).project()));
+        }
+        list("Note", ofServer.stream().filter(problem -> !problem.isError()));
+        list("Change this before a view reads these tables", ofTables.stream());
+        list("Change this before any table can be read", ofServer.stream().filter(Problem::isError));
+        return ofServer.stream().noneMatch(Problem::isError);
+    }
+
+    private static void writeViews(Path folder, ViewImport.Result result) {
+        result.files().forEach((path, text) -> write(folder, path, text));
+        System.out.println(folder.resolve("views").normalize() + ": " + result.views() + " of "
+                + count((long) result.views() + result.skipped().size(), "view"));
+        result.skipped().forEach((view, reason) -> System.out.println("  " + view + " cannot run: " + reason));
+        result.warnings().forEach(warning -> System.out.println(warning.render()));
+    }
+
+    private static void list(String title, Stream<Problem> problems) {
+        String lines = problems.map(problem -> "\n  " + problem.message() + ".\n    " + problem.fix())
+                .collect(Collectors.joining());
+        if (!lines.isEmpty()) {
+            System.out.println("\n" + title + ":" + lines);
+        }
+    }
+
+    static void write(Path folder, String path, String text) {
+        Path file = folder.resolve(path).toAbsolutePath();
+        try {
+            Files.createDirectories(file.resolveSibling(""));
+            AtomicFile.write(file, text);
+        } catch (IOException e) {
+            throw new MillraceException(ErrorCode.IO, "'" + file + "' cannot be written: " + e, null, e);
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package io.millrace.app.foreign;
+
+import io.millrace.app.pipeline.PipelineRuntime;
+import io.millrace.base.AtomicFile;
+import io.millrace.base.Threads;
+import io.millrace.connect.feed.ForeignSchema;
+import io.millrace.connect.feed.SchemaSource;
+import io.millrace.data.MillraceException;
+import io.millrace.data.Secrets;
+import io.millrace.planner.catalog.ProjectCatalog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the stored schemas of a running project equal to its databases. It only writes their files, so a migration is an edit like any other. */
+public final class SchemaFollower implements AutoCloseable {
+    private static final long POLL_MILLIS = 250;
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long LONGEST_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** A large catalog is read less often, so that this takes a small share of the database's time. */
+    private static final int PAUSE_PER_READ = 20;
+
+    private static final int MAX_SHOWN_CHANGES = 20;
+
+    private final Path folder;
+    private final PipelineRuntime runtime;
+    private final Consumer<String> notices;
+    private final Map<String, Watch> watches = new ConcurrentHashMap<>();
+    private volatile boolean isClosed;
+
+    public SchemaFollower(Path folder, PipelineRuntime runtime, Consumer<String> notices) {
+        this.folder = folder;
+        this.runtime = runtime;
+        this.notices = notices;
+    }
+
+    /** Follows the servers of this catalog from now on. While a file cannot be read, its imports and names are not known, so none are taken up. */
+    public void follow(ProjectCatalog catalog) {
+        boolean isIncomplete = catalog.files().stream().anyMatch(file -> file.error() != null && !file.isInSubfolder());
+        List<ForeignServer> servers = ForeignServer.of(catalog);
+        if (!isIncomplete) {
+            watches.keySet().retainAll(servers.stream().map(ForeignServer::name).toList());
+        }
+        for (ForeignServer server : servers) {
+            Watch watch = new Watch(server);
+            Watch running = watches.putIfAbsent(server.name(), watch);
+            if (running == null) {
+                Threads.startDaemon("schema of " + server.name(), watch::run);
+            } else if (!isIncomplete) {
+                running.wanted = server;
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+
+    /** Each server has a thread, since one may not answer. */
+    private final class Watch {
+        private volatile ForeignServer wanted;
+        private ForeignServer server;
+        private SchemaSource.@Nullable Inspector database;
+        private @Nullable ForeignSchema schema;
+        private String text = "";
+        private boolean hasFailed;
+        private long dueNanos = System.nanoTime();
+
+        Watch(ForeignServer server) {
+            this.wanted = server;
+            this.server = server;
+        }
+
+        private boolean isWanted() {
+            return !isClosed && equals(watches.get(server.name()));
+        }
+
+        void run() {
+            try {
+                while (isWanted()) {
+                    if (!wanted.equals(server)) {
+                        server = wanted;
+                        schema = null;
+                        disconnect();
+                        attempt();
+                    } else if (System.nanoTime() - dueNanos >= 0) {
+                        attempt();
+                    }
+                    TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } finally {
+                disconnect();
+            }
+        }
+
+        private void attempt() {
+            try {
+                update();
+                hasFailed = false;
+            } catch (IOException | RuntimeException e) {
+                disconnect();
+                dueNanos = System.nanoTime() + INTERVAL_NANOS;
+                if (!hasFailed) {
+                    notices.accept("warning: " + server.file() + " cannot be kept up to date for now: "
+                            + Secrets.hide(
+                                    e instanceof MillraceException ? String.valueOf(e.getMessage()) : e.toString()));
+                }
+                hasFailed = true;
+            }
+        }
+
+        private void update() throws IOException {
+            database = database == null ? server.connect(runtime) : database;
+            long startNanos = System.nanoTime();
+            ForeignSchema now = server.describe(database);
+            dueNanos = startNanos
+                    + Math.max(
+                            INTERVAL_NANOS,
+                            Math.min(LONGEST_INTERVAL_NANOS, PAUSE_PER_READ * (System.nanoTime() - startNanos)));
+            if (!now.equals(schema)) {
+                text = SchemaFile.text(server, now, runtime.plannerOptions());
+                schema = now;
+            }
+            String stored = SchemaFile.stored(folder, server);
+            if (!stored.replace("\r\n", "\n").equals(text.replace("\r\n", "\n")) && isWanted()) {
+                AtomicFile.write(folder.resolve(server.file()), text);
+                List<String> changes = SchemaFile.changes(stored, text);
+                notices.accept(server.file() + " was updated from the database."
+                        + changes.stream()
+                                .limit(MAX_SHOWN_CHANGES)
+                                .map(change -> "\n  " + change)
+                                .collect(Collectors.joining())
+                        + (changes.size() > MAX_SHOWN_CHANGES
+                                ? "\n  and " + (changes.size() - MAX_SHOWN_CHANGES) + " more"
+                                : ""));
+            }
+        }
+
+        private void disconnect() {
+            Optional.ofNullable(database).ifPresent(SchemaSource.Inspector::close);
+            database = null;
+        }
+    }
+}
