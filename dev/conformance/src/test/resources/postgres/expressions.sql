@@ -661,3 +661,31 @@ json_build_array(k, t, p, NULL, js)
 jsonb_build_array(n, d)
 json_build_object('k', k, 'list', a)
 jsonb_build_object(u, t, 'a', js, k, NULL)
+
+-- Changes of jsonb, and JSON paths
+array_to_json(a)
+jsonb_exists(js, 'a')
+jsonb_pretty(js)
+js - k
+js - ta
+js #- '{a,b,0}'
+js #- ARRAY[k::text]
+jsonb_set(js, '{a}', js2)
+jsonb_set(js, ARRAY[k::text], js2, p)
+jsonb_set(js, ARRAY['a', 'b', k::text], '7', p)
+jsonb_insert(js, ARRAY[k::text], js2, p)
+jsonb_insert(js, '{a,b,-1}', js2)
+jsonb_path_query_first(js, '$.a')
+jsonb_path_query_first(js, 'strict $."a".b[0]'::jsonpath, '{}', p)
+jsonb_path_query_array(js, '$.*')
+jsonb_path_query_array(js, '$[0, 1 to last]')
+jsonb_path_query_array(js, 'strict $.**.b')
+jsonb_path_query_array(js, '$.**.type()')
+jsonb_path_query_array(js, '$.** ? (@ >= $n || @ starts with "a")', jsonb_build_object('n', k))
+jsonb_path_query_array(js, '$[*] ? (!(@ == null) && (@ > 1) is unknown)')
+jsonb_path_query_array(js, '$.** ? (@ like_regex "^A" flag "i" || exists(@.b)).size()')
+jsonb_path_query_array(js, '-$[0].double().abs().ceiling() * 2 + 7 % 4', '{}', true)
+jsonb_path_exists(js, 'strict $.a')
+jsonb_path_match(js, '$[*] < 2')
+js @? 'strict $[1]'
+js @@ '$.a'

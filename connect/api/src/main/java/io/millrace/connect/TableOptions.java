@@ -7,6 +7,7 @@ import io.millrace.data.NearestName;
 import io.millrace.data.NotNativeException;
 import io.millrace.data.SecretOptions;
 import io.millrace.dataflow.TableDefinition;
+import io.millrace.plan.postgres.ClientTypes;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,6 +52,9 @@ public final class TableOptions {
     public TableOptions(TableDefinition table) {
         this(table, "", new TreeSet<>());
         allow(OF_THE_PLAN);
+        if (table.options().containsKey(ClientTypes.KEY)) {
+            known.add(ClientTypes.KEY); // the planner adds it, and no message offers it
+        }
     }
 
     private TableOptions(TableDefinition table, String prefix, SortedSet<String> known) {

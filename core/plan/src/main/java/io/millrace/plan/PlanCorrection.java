@@ -19,7 +19,8 @@ public enum PlanCorrection {
     SESSION_FILTER(3, "a filter on the rows of session windows is applied before the sessions are formed"),
     BACKTRACKING(3, "a greedy quantifier in a pattern can miss a match, or give another one than the standard"),
     PREVIOUS_ROW(3, "PREV in a pattern is read as LAST"),
-    OUTER_KEY(4, "a column of an outer query keeps its value in the grouping sets that lack it");
+    OUTER_KEY(4, "a column of an outer query keeps its value in the grouping sets that lack it"),
+    UUID_SPELLING(5, "a uuid that an event writes in capitals or without hyphens counts as another value");
 
     private final int revision;
     private final String fault;

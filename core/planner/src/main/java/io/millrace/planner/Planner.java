@@ -1,6 +1,7 @@
 package io.millrace.planner;
 
 import io.millrace.data.MillraceException;
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.tables.ColumnlessTable;
@@ -31,7 +32,7 @@ public final class Planner {
      * @throws SqlError where the script is wrong, at its place
      */
     public static PlannedScript plan(Script written, PlannerOptions given) {
-        Script script = ProjectNames.alone(written);
+        Script script = withClientTypes(ProjectNames.alone(written));
         given.files().configure(settings(script.statements()));
         PlannerOptions options = given.withFiles(given.files().once());
         List<String> files = declarations(script.statements(), options.files());
@@ -109,11 +110,25 @@ public final class Planner {
 
     /** The {@link PlannedScript#sql} that the plan of a script has, without planning it. */
     public static String sqlOf(Script script, PlannerOptions options) {
-        return sql(script, declarations(script.statements(), options.files()));
+        return sql(withClientTypes(script), declarations(script.statements(), options.files()));
     }
 
     private static String sql(Script script, List<String> files) {
         return Stream.concat(files.stream(), script.statements().stream().map(SqlStatement::words))
                 .collect(Collectors.joining(";\n"));
+    }
+
+    /** As a statement, the project's setting is a part of the pipeline's SQL, so changing it is an edit. */
+    private static Script withClientTypes(Script script) {
+        if (ClientTypes.of(script.variables()) == ClientTypes.TEXT
+                || script.statements().isEmpty()) {
+            return script;
+        }
+        Script setting = Script.of("millrace.yaml", "SET '" + ClientTypes.KEY + "' = '" + ClientTypes.POSTGRES + "'");
+        return new Script(
+                script.files(),
+                script.variables(),
+                Stream.concat(setting.statements().stream(), script.statements().stream())
+                        .toList());
     }
 }

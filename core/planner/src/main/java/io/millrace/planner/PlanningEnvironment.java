@@ -7,6 +7,7 @@ import io.millrace.optimizer.logical.LogicalPlan;
 import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.analysis.PlanAnalysis;
 import io.millrace.planner.analysis.PlanWarnings;
 import io.millrace.planner.analysis.PlannedTables;
@@ -547,7 +548,8 @@ final class PlanningEnvironment {
 
     PlannedScript planned(String compiled, List<PlannedScript.Insert> places, List<SqlFile> files) {
         String json = SecretNames.inPlan(compiled);
-        List<PlannedTable> tables = new PlannedTables(served, json).list(declarations.keySet());
+        List<PlannedTable> tables =
+                new PlannedTables(served, json, ClientTypes.of(settings.effective())).list(declarations.keySet());
         Map<String, String> options = new TreeMap<>(settings.effective());
         boolean showsRows = places.isEmpty() || tables.stream().anyMatch(table -> table.isSink() && table.isServed());
         if (!RepeatedEvents.isDecided(options) && RepeatedEvents.matterIn(compiled, showsRows, analysis)) {

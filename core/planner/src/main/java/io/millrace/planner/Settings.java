@@ -12,6 +12,7 @@ import io.millrace.plan.OnOverflow;
 import io.millrace.plan.Recursion;
 import io.millrace.plan.RewindOptions;
 import io.millrace.plan.changelog.KeyedChangelogs;
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.errors.ErrorTranslation;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
@@ -165,6 +166,7 @@ final class Settings {
     private static Map<String, ConfigOption<?>> tableOptions() {
         Map<String, ConfigOption<?>> options = new TreeMap<>();
         options.put(OptimizerChoice.OPTION.key(), OptimizerChoice.OPTION);
+        options.put(ClientTypes.KEY, ClientTypes.OPTION);
         options.put(OnError.OPTION.key(), OnError.OPTION);
         options.put(OnOverflow.OPTION.key(), OnOverflow.OPTION);
         options.put(KeyedChangelogs.OPTION.key(), KeyedChangelogs.OPTION);

@@ -17,6 +17,8 @@ import io.millrace.optimizer.logical.ScanNode;
 import io.millrace.optimizer.logical.SharedNode;
 import io.millrace.optimizer.logical.UpsertNode;
 import io.millrace.plan.expression.Expression;
+import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.EventValues;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.TableColumn;
 import io.millrace.plan.spec.WatermarkDeclaration;
@@ -74,7 +76,7 @@ public final class Tables {
     public Relation read(ScanNode.Source source, Supplier<Relation> stored, List<String> names) {
         Shared known = byTable.get(source.table());
         if (known == null || !context.settings().get(OptimizerConfigOptions.TABLE_OPTIMIZER_REUSE_SOURCE_ENABLED)) {
-            Relation rows = stored.get();
+            Relation rows = canonical(source, stored.get(), names);
             LogicalNode current = needsKey(source.changes(), context.settings())
                     ? new UpsertNode(
                             rows.node(),
@@ -86,6 +88,17 @@ public final class Tables {
             byDefinition.put(known.definition, known);
         }
         return Relation.reading(context, known.definition, known.columns);
+    }
+
+    /** An event can spell a value in many ways, and the engine compares its text. */
+    private Relation canonical(ScanNode.Source source, Relation rows, List<String> names) {
+        List<Assignment> values = zip(rows.columns(), names, (column, name) -> EventValues.canonical(
+                        source.definition(), name, column.reference())
+                .map(value -> context.assign(column.name(), value))
+                .orElse(new Assignment(column, column.reference())));
+        return values.stream().allMatch(Assignment::isIdentity)
+                ? rows
+                : new Relation(new ProjectNode(rows.node(), values));
     }
 
     private static boolean isUpsert(ChangelogMode changes) {
@@ -179,7 +192,9 @@ public final class Tables {
                                         each.getBucketCount().orElse(null),
                                         each.getBucketKeys()))
                                 .orElse(null),
-                        new TreeMap<>(table.getOptions()),
+                        context.settings()
+                                .get(ClientTypes.OPTION)
+                                .addTo(new TreeMap<>(table.getOptions()), rowType(schema)),
                         Objects.toString(table.getComment(), "")));
     }
 

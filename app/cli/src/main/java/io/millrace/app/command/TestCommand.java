@@ -74,7 +74,8 @@ final class TestCommand implements Callable<Integer> {
                 throw noTests();
             }
             project.plan().forEach(this::report);
-            if (errors == 0) {
+            // A recording could miss the rows of a pipeline that has an error.
+            if (errors == 0 || (!records && !project.plans().isEmpty())) {
                 project.offline(() ->
                         run(suite, new TestProject(project.plans(), runtime.connectors(), runtime.userClasses())));
             }

@@ -9,6 +9,8 @@ import io.millrace.app.pipeline.RunningPipeline;
 import io.millrace.app.pipeline.Terminal;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.planner.PlannerOptions;
 import io.millrace.planner.QueryCache;
 import io.millrace.planner.SqlSession;
 import io.millrace.planner.collect.CollectedRows;
@@ -98,7 +100,7 @@ public final class StatementRunner implements AutoCloseable {
         this.terminal = terminal;
         this.project = project;
         this.running = new RunningTables(Optional::empty, Optional::empty, project, options.format(), out, note -> {});
-        this.queries = new QueryCache(runtime.plannerOptions());
+        this.queries = new QueryCache(withClientTypes(runtime.plannerOptions(), ClientTypes.of(options.variables())));
         this.planner = new PlannerThread(() -> {
             SqlSession session = new SqlSession(queries.sessionOptions());
             project.introduce(session, runtime);
@@ -348,5 +350,11 @@ public final class StatementRunner implements AutoCloseable {
         }
         running.close();
         planner.close();
+    }
+
+    private static PlannerOptions withClientTypes(PlannerOptions planner, ClientTypes types) {
+        Map<String, String> all = new HashMap<>(planner.configuration());
+        all.putAll(types.asVariables());
+        return planner.withConfiguration(all);
     }
 }

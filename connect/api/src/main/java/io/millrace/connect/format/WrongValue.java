@@ -5,6 +5,7 @@ import java.util.regex.Pattern;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
+import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
 
 /** Says of a text that it is no value of a type, and why if that is easily seen: {@code is no INT: '1,5' (…)}. */
 public final class WrongValue {
@@ -32,7 +33,8 @@ public final class WrongValue {
     private WrongValue(LogicalType type, boolean isCsv) {
         this.type = type;
         this.isCsv = isCsv;
-        this.kind = "is not a valid " + type.copy(true).asSummaryString() + ": ";
+        this.kind = "is not a valid "
+                + LogicalTypeUtils.removeTimeAttributes(type).copy(true).asSummaryString() + ": ";
     }
 
     /** What to throw when a value cannot be read. */
@@ -69,7 +71,7 @@ public final class WrongValue {
 
     private String timeCause(String text) {
         if (type.is(LogicalTypeFamily.TIMESTAMP) && EPOCH_TIME.matcher(text).matches()) {
-            return " (declare a column of such numbers as BIGINT, and use TO_TIMESTAMP_LTZ)";
+            return " (declare a column of such numbers as BIGINT, and use TO_TIMESTAMP_LTZ, or to_timestamp in PostgreSQL's dialect)";
         } else if (isCsv
                 && !type.is(LogicalTypeRoot.TIME_WITHOUT_TIME_ZONE)
                 && TWO_ORDERS.matcher(text).matches()) {

@@ -34,6 +34,7 @@ import io.millrace.plan.WindowRank;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.InputReference;
+import io.millrace.plan.postgres.EventValues;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.plan.spec.JoinSpec;
 import io.millrace.plan.spec.JoinType;
@@ -239,7 +240,9 @@ public final class UniqueKeys {
 
     /** Whether different values of a column give different values of an expression. */
     public static boolean isCopyOf(Expression expression, int column) {
-        if (expression instanceof Call call && call.calls("CAST")) {
+        if (EventValues.isConversion(expression)) {
+            return isCopyOf(((Call) expression).operands().get(0), column);
+        } else if (expression instanceof Call call && call.calls("CAST")) {
             LogicalType from = call.operands().get(0).type();
             LogicalType to = call.type();
             boolean isSameTime = from.is(LogicalTypeFamily.TIMESTAMP)

@@ -51,6 +51,10 @@ record JsonValue(String source, int start, int end, List<String> keys, List<Json
         return type().equals(type);
     }
 
+    boolean isContainer() {
+        return is("array") || is("object");
+    }
+
     String written() {
         return source.substring(start, end);
     }

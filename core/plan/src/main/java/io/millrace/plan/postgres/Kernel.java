@@ -51,6 +51,7 @@ public record Kernel(Method method, LogicalType resultType) {
             IntervalKernels.class,
             ConversionKernels.class,
             JsonKernels.class,
+            JsonEditKernels.class,
             XmlKernels.class,
             TypeKernels.class,
             ArrayKernels.class);

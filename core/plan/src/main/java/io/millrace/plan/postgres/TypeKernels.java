@@ -64,6 +64,17 @@ public final class TypeKernels {
         return values;
     }
 
+    /** See {@link EventValues}. */
+    public static String eventValue(String text, int tag) {
+        return new TextType(tag).canonical(text);
+    }
+
+    public static List<@Nullable String> eventValues(List<@Nullable String> texts, int tag) {
+        List<@Nullable String> values = new ArrayList<>();
+        texts.forEach(text -> values.add(text == null ? null : eventValue(text, tag)));
+        return values;
+    }
+
     /** True, unless it fails. */
     public static boolean domainCheck(boolean isViolated, String domain) {
         if (isViolated) {

@@ -3,6 +3,7 @@ package io.millrace.planner.analysis;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.plan.SinkMarker;
 import io.millrace.plan.json.CompiledPlanJson;
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.tables.ServedCatalog;
@@ -28,13 +29,15 @@ import org.jspecify.annotations.Nullable;
 public final class PlannedTables {
 
     private final ServedCatalog catalog;
+    private final ClientTypes clients;
     /** The position of the event time among the written columns, by table; -1 unless all inserts agree on one. */
     private final Map<String, Integer> eventTimes = new HashMap<>();
 
     private final Set<String> sources = new LinkedHashSet<>();
     private final Set<String> sinks = new LinkedHashSet<>();
 
-    public PlannedTables(ServedCatalog catalog, String planJson) {
+    public PlannedTables(ServedCatalog catalog, String planJson, ClientTypes clients) {
+        this.clients = clients;
         this.catalog = catalog;
         readUses(planJson);
     }
@@ -112,7 +115,10 @@ public final class PlannedTables {
                 isView,
                 schema.getColumns().stream().map(PlannedTables::describe).toList(),
                 schema.getPrimaryKey().map(key -> key.getColumns()).orElse(List.of()),
-                isView ? Map.of() : SecretNames.in(table.getOptions()),
+                isView
+                        ? Map.of()
+                        : SecretNames.in(clients.addTo(
+                                table.getOptions(), schema.toSourceRowDataType().getLogicalType())),
                 sources.contains(identifier),
                 sinks.contains(identifier),
                 eventTime(identifier, schema));

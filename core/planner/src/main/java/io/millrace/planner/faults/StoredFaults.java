@@ -34,6 +34,7 @@ import io.millrace.plan.expression.InputReference;
 import io.millrace.plan.expression.Literal;
 import io.millrace.plan.legacy.LegacyPlans;
 import io.millrace.plan.legacy.RisingRows;
+import io.millrace.plan.postgres.EventValues;
 import io.millrace.plan.spec.AggregateCall;
 import io.millrace.plan.spec.JoinType;
 import io.millrace.plan.spec.WindowSpec;
@@ -66,6 +67,11 @@ public final class StoredFaults {
         return switch (fault) {
             case OFFSET -> isNoted && rankings(plan) < rankings(fresh);
             case SUBQUERY, ELEMENT_ORDER, RETRACTION, OUTER_KEY -> isNoted;
+            case UUID_SPELLING ->
+                fresh.nodes().stream()
+                        .anyMatch(node -> node instanceof Calc calc
+                                && Stream.concat(calc.projection().stream(), Stream.ofNullable(calc.condition()))
+                                        .anyMatch(value -> Scalars.hasCall(value, EventValues::isConversion)));
             case NULL_PARAMETER -> isNoted && !LegacyPlans.wouldMatchNulls(plan);
             case NULL_JOIN -> isNoted && LegacyPlans.wouldMatchNulls(plan);
             case REMOVED_JOIN -> isNoted && leftJoins(plan) < leftJoins(fresh);

@@ -371,7 +371,7 @@ final class ExpressionBinder {
             }
             return Value.of(binding.javaCall(name, arguments));
         } else if (SetFunctions.has(name)) {
-            if (selectList == null || name.contains("_each")) {
+            if (selectList == null || name.contains("_each") || JsonRecords.FUNCTIONS.contains(name)) {
                 throw new Invalid(
                         name + " returns rows, and is not allowed in " + clause, "Call it in the FROM clause.");
             }

@@ -302,9 +302,11 @@ final class FromBinder {
             (isOrdered ? laterOrders : elementOrder)
                     .add(Block.Order.ascending((isNumbered ? rows.ordinality() : rows.element()).padded()));
         }
-        List<Field> columns = array.type().element().kind() == Kind.STRUCT
-                ? rows.fields()
-                : SetFunctions.columns(call.name(), name, rows.element());
+        List<Field> columns = JsonRecords.FUNCTIONS.contains(call.name())
+                ? JsonRecords.columns(binding.casts, source.alias(), rows.element())
+                : array.type().element().kind() == Kind.STRUCT
+                        ? rows.fields()
+                        : SetFunctions.columns(call.name(), name, rows.element());
         return new Block(
                 rows.relation().node(),
                 source.hasOrdinality() ? append(columns, new Field("ordinality", rows.ordinality())) : columns);

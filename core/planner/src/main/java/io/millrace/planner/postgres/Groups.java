@@ -20,10 +20,12 @@ import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.expression.Call;
 import io.millrace.plan.expression.Expression;
 import io.millrace.plan.expression.Literal;
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Span;
 import io.millrace.planner.postgres.value.BuiltIns;
 import io.millrace.planner.postgres.value.Invalid;
+import io.millrace.planner.postgres.value.Kind;
 import io.millrace.planner.postgres.value.Literals;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.planner.postgres.value.Value;
@@ -177,6 +179,14 @@ final class Groups implements Aggregates.Placement {
                 .noneMatch(table -> isGroupedByKey(table)
                         && map(table.columns(), Field::value).contains(column.value()))) {
             throw error.get();
+        }
+        Value value = column.value();
+        if (context.settings().get(ClientTypes.OPTION) == ClientTypes.POSTGRES
+                && value.kind().isScalar()
+                && value.kind() != Kind.BYTEA
+                && !value.isTime()) {
+            // As an aggregate it stays out of the view's key. Older projects have clients that know the longer key.
+            return place(Aggregates.unplaced("MAX", value.type(), value));
         }
         Key dependent = addKey(column, column.value(), List.of());
         sets.forEach(set -> set.add(dependent));

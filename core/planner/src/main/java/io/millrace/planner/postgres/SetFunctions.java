@@ -55,6 +55,11 @@ final class SetFunctions {
                     Math.max(a.get(0).type().scale(), a.get(2).type().scale()));
             return kernel("numericSeries", element.array(), a.get(0), a.get(1), a.get(2));
         }));
+        all.addAll(Functions.withJsonPath(
+                "jsonb_path_query", "jsonPathQuery", Type.of(Kind.JSONB).array()));
+        JsonRecords.FUNCTIONS.forEach(name -> all.add(Overload.of(
+                name + (name.startsWith("jsonb") ? "(jsonb)" : "(json)"),
+                (casts, a) -> JsonRecords.objects(casts, name, a.get(0)))));
         return all;
     }
 

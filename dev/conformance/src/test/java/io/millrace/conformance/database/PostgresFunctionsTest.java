@@ -9,6 +9,7 @@ import io.millrace.planner.postgres.Binder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -192,7 +193,8 @@ class PostgresFunctionsTest {
     @Test
     void everyFunctionIsCompared() {
         String all = String.join("\n", PostgresTables.lines("expressions.sql"))
-                + String.join("\n", PostgresTables.lines("queries.sql"));
+                + String.join("\n", PostgresTables.lines("queries.sql"))
+                + String.join("\n", PostgresTables.lines("types.sql"));
         assertThat(Binder.functionNames())
                 .filteredOn(name ->
                         !Pattern.compile("(?i)\\b" + name + "\\(").matcher(all).find())
@@ -239,6 +241,43 @@ class PostgresFunctionsTest {
                         .filter(expression -> expression.contains("tz"))
                         .toList(),
                 zone);
+    }
+
+    /** An error fails a whole read, so each expression is asked for the rows that PostgreSQL has a value for. */
+    @Tag("extended")
+    @Test
+    void allAgreeOnThePort() throws Exception {
+        try (PostgresPort port = new PostgresPort()) {
+            port.load(data(1));
+            port.setZone("Europe/Berlin");
+            for (String expression : expressions()) {
+                String bare = expression.replaceFirst("^\\? ", "");
+                JsonNode answer =
+                        postgres.answersByRow(List.of(bare), "Europe/Berlin").get(0);
+                String ids = IntStream.range(0, ROWS)
+                        .filter(id -> answer.get("rows").get(id).isArray())
+                        .mapToObj(id -> "," + id)
+                        .collect(Collectors.joining());
+                try {
+                    PostgresResult result =
+                            port.result("SELECT id, " + bare + " FROM v WHERE id = ANY ('{-1" + ids + "}')");
+                    for (Row row : result.rows()) {
+                        int id = row.getFieldAs(0);
+                        JsonNode expected = answer.get("rows").get(id).get(0);
+                        if (!PostgresValues.agree(
+                                row.getField(1), result.columns().get(1).flinkType(), expected, TOLERANCE)) {
+                            differences.add(bare + ": " + arguments(bare, id) + " gives " + row + ", not " + expected);
+                            break;
+                        }
+                    }
+                } catch (SQLException e) {
+                    if (!expression.startsWith("?") || !e.getSQLState().startsWith("22")) {
+                        differences.add(bare + " fails: " + e.getMessage());
+                    }
+                }
+            }
+        }
+        assertThat(String.join("\n", differences)).isEmpty();
     }
 
     /** The translation computes these itself, and writes literals for the results. */

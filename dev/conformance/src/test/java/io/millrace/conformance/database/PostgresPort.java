@@ -1,6 +1,14 @@
 package io.millrace.conformance.database;
 
 import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.planner.ReadDefinitions;
+import io.millrace.planner.postgres.syntax.Lexer;
+import io.millrace.planner.postgres.syntax.TypeDefinition;
+import io.millrace.planner.postgres.syntax.TypeParser;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
+import io.millrace.planner.text.SqlFile;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.ColumnTypes;
@@ -28,6 +36,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,6 +45,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.flink.types.Row;
 import org.jspecify.annotations.Nullable;
@@ -43,17 +53,7 @@ import org.postgresql.jdbc.PgResultSet;
 
 /** The SQL port of a project in PostgreSQL's dialect, over served tables in memory, and a JDBC client of it. */
 final class PostgresPort implements AutoCloseable {
-    private static final Map<String, String> STORED_TYPES = Map.of(
-            "int", "INT",
-            "bigint", "BIGINT",
-            "numeric(10, 2)", "DECIMAL(10, 2)",
-            "float8", "DOUBLE",
-            "text", "STRING",
-            "boolean", "BOOLEAN",
-            "date", "DATE",
-            "timestamp", "TIMESTAMP(6)",
-            "jsonb", "VARCHAR(2147483646)",
-            "text[]", "ARRAY<STRING>");
+    private static final ReadDefinitions DEFINITIONS = definitions();
 
     private final ServedTables tables = new ServedTables(new NoTopics());
     private final SqlEndpoint endpoint = SqlEndpoint.open(HttpAddress.onThisMachine(0), tables, new Project());
@@ -67,14 +67,42 @@ final class PostgresPort implements AutoCloseable {
         }
     }
 
+    private static ReadDefinitions definitions() {
+        Definitions all = new Definitions();
+        all.add(
+                Script.read(
+                        List.of(new SqlFile("types", String.join(";", PostgresTables.TYPES))),
+                        SqlDialect.POSTGRES.asVariables()),
+                true);
+        return new ReadDefinitions(all, Set.of());
+    }
+
+    private static String storedType(String name) {
+        return DEFINITIONS
+                .types()
+                .resolve(((TypeDefinition.Domain) TypeParser.parse(Lexer.statement("CREATE DOMAIN d " + name, 0)))
+                        .base())
+                .sql();
+    }
+
     /** Replaces a table by one with the final rows. */
     void load(TableData data) {
         String name = data.table().name();
         List<TableColumn> columns = data.table().fields().stream()
-                .map(field -> new TableColumn(field.name(), STORED_TYPES.get(field.type())))
+                .map(field -> new TableColumn(field.name(), storedType(field.type())))
                 .toList();
         tables.remove(name);
-        ServedTable table = tables.register(TableDescriptor.keyed(name, columns, List.of("id"), name));
+        ServedTable table = tables.register(
+                data.table().keySize() == 0
+                        ? TableDescriptor.appendOnly(name, columns, name)
+                        : TableDescriptor.keyed(
+                                name,
+                                columns,
+                                columns.stream()
+                                        .limit(data.table().keySize())
+                                        .map(TableColumn::name)
+                                        .toList(),
+                                name));
         for (List<@Nullable Object> values : data.finalRows()) {
             Map<String, @Nullable Object> row = new LinkedHashMap<>();
             for (int i = 0; i < columns.size(); i++) {
@@ -84,6 +112,12 @@ final class PostgresPort implements AutoCloseable {
             }
             byte[] json = JsonValues.write(row).toString().getBytes(StandardCharsets.UTF_8);
             table.apply(new TableRecord(json, json, 0, 0, 0));
+        }
+    }
+
+    void setZone(String zone) throws SQLException {
+        try (Statement statement = client.createStatement()) {
+            statement.execute("SET TIME ZONE '" + zone + "'");
         }
     }
 
@@ -112,12 +146,23 @@ final class PostgresPort implements AutoCloseable {
         }
     }
 
+    private static Object[] elements(Array array, String type) throws SQLException {
+        List<@Nullable Object> all = new ArrayList<>();
+        try (ResultSet rows = array.getResultSet()) {
+            while (rows.next()) {
+                all.add(value(rows, 2, type));
+            }
+        }
+        return all.toArray();
+    }
+
     private static @Nullable Object value(ResultSet result, int column, String type) throws SQLException {
         Object value = result.getObject(column);
         if (value == null || value instanceof Array) {
-            return value instanceof Array array ? array.getArray() : null;
+            return value instanceof Array array ? elements(array, type.replace("[]", "")) : null;
         }
         return switch (type) {
+            case "time without time zone" -> result.getObject(column, LocalTime.class);
             case "date" -> result.getObject(column, LocalDate.class);
             case "timestamp without time zone" -> result.getObject(column, LocalDateTime.class);
             case "timestamp with time zone" ->
@@ -164,6 +209,11 @@ final class PostgresPort implements AutoCloseable {
         @Override
         public ProjectRelations relations() {
             return this;
+        }
+
+        @Override
+        public ReadDefinitions definitions() {
+            return DEFINITIONS;
         }
 
         @Override

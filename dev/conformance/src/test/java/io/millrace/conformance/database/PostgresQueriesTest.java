@@ -40,7 +40,7 @@ class PostgresQueriesTest {
     private static PostgresReference postgres;
     private static PostgresPort port;
 
-    private final SqlSession session = PostgresView.session(PostgresTables.TABLES, "UTC");
+    private final SqlSession session = PostgresView.session(PostgresTables.WITH_TYPED, "UTC");
     private final List<String> differences = new ArrayList<>();
 
     @BeforeAll
@@ -62,11 +62,20 @@ class PostgresQueriesTest {
     @Tag("extended")
     @Test
     void everydayQueriesAgree() throws Exception {
+        compareListed("queries.sql", 1);
+    }
+
+    @Test
+    void typesAgree() throws Exception {
+        compareListed("types.sql", Long.getLong("oracle.from", 1));
+    }
+
+    private void compareListed(String file, long seed) throws Exception {
         Pattern only = Pattern.compile(System.getProperty("postgres.only", ""));
         Map<Long, String> queries = new TreeMap<>();
-        PostgresTables.lines("queries.sql").forEach(query -> queries.put((long) queries.size(), query));
+        PostgresTables.lines(file).forEach(query -> queries.put((long) queries.size(), query));
         queries.values().removeIf(only.asPredicate().negate());
-        compare(queries, 1);
+        compare(queries, seed);
         assertThat(String.join("\n", differences)).isEmpty();
     }
 
@@ -103,7 +112,7 @@ class PostgresQueriesTest {
 
     /** @param queries by a number that chooses how their input is cut into epochs */
     private void compare(Map<Long, String> queries, long seed) throws Exception {
-        List<TableData> data = PostgresTables.data(seed);
+        List<TableData> data = PostgresTables.dataWithTyped(seed);
         postgres.load(data);
         data.forEach(port::load);
         Iterator<JsonNode> answers =
@@ -116,7 +125,7 @@ class PostgresQueriesTest {
                 return;
             }
             if (WAYS.contains("view")) {
-                check(query, "view, " + cut, answer, () -> new PostgresView(session, query, PostgresTables.TABLES)
+                check(query, "view, " + cut, answer, () -> new PostgresView(session, query, PostgresTables.WITH_TYPED)
                         .result(data, cut, seed));
             }
             if (WAYS.contains("port") && !query.endsWith(VIEW_ONLY)) {

@@ -45,7 +45,7 @@ final class PostgresReference implements AutoCloseable {
 
     PostgresReference() throws Exception {
         server = PostgresServer.start("jit=off", "client_min_messages=error");
-        server.execute(FUNCTIONS);
+        server.execute(FUNCTIONS + "; CREATE EXTENSION citext; " + String.join("; ", PostgresTables.TYPES));
     }
 
     /** It has the function {@code answer}, which gives one of the {@link #answers}. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.apache.flink.types.RowKind;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +58,30 @@ final class PostgresTables {
             table("u", COLUMNS, InputTable.Stream.UPSERT),
             table("e", COLUMNS, InputTable.Stream.APPEND));
 
+    static final List<String> TYPES = List.of(
+            "CREATE TYPE stage AS ENUM ('placed', 'cooking', 'on the way', 'delivered')",
+            "CREATE DOMAIN amount AS numeric(6, 2) CHECK (VALUE >= 0)");
+
+    /** Of the types that are stored as text. */
+    static final List<Column> TYPED_COLUMNS = List.of(
+            new Column("k", "int", "1|2|3"),
+            new Column("name", "text", "a|A|ab |placed|ann@x.org"),
+            new Column("status", "stage", "placed|cooking|on the way|delivered"),
+            new Column("steps", "stage[]", "|placed|delivered,cooking|cooking,NULL,placed"),
+            new Column("email", "citext", "Ann@x.org|ann@X.org|bo@x.org|Cy@y.org|a"),
+            new Column("code", "char(3)", "a  |ab |abc|B  |   "),
+            new Column(
+                    "address",
+                    "inet",
+                    "9.1.1.1|10.0.0.2|10.0.0.10/8|10.0.0.0/24|::1|2001:db8::8:0:1/64|::ffff:1.2.3.4"),
+            new Column("took", "interval", "1 day|24:00:00|09:00:00|100:00:00|1 mon|-00:00:01.5"),
+            new Column("token", "uuid", "0a1b2c3d-0000-4000-8000-00000000000a|f0000000-0000-4000-8000-00000000000b"),
+            new Column("spot", "point", "(1,2)|(0.5,-3)"));
+
+    static final List<InputTable> WITH_TYPED = Stream.concat(
+                    TABLES.stream(), Stream.of(table("typed", TYPED_COLUMNS, InputTable.Stream.CHANGELOG)))
+            .toList();
+
     private PostgresTables() {}
 
     /** Its first column is the key {@code id}. */
@@ -69,11 +94,20 @@ final class PostgresTables {
     static List<TableData> data(long seed) {
         Random random = new Random(seed);
         return TABLES.stream()
-                .map(table -> new TableData(table, changes(table.stream(), random)))
+                .map(table -> new TableData(table, changes(table.stream(), COLUMNS, random)))
                 .toList();
     }
 
-    private static List<Change> changes(InputTable.Stream stream, Random random) {
+    static List<TableData> dataWithTyped(long seed) {
+        return Stream.concat(
+                        data(seed).stream(),
+                        Stream.of(new TableData(
+                                WITH_TYPED.get(TABLES.size()),
+                                changes(InputTable.Stream.CHANGELOG, TYPED_COLUMNS, new Random(seed)))))
+                .toList();
+    }
+
+    private static List<Change> changes(InputTable.Stream stream, List<Column> columns, Random random) {
         List<Change> changes = new ArrayList<>();
         Map<Integer, List<@Nullable Object>> present = new HashMap<>();
         boolean isLog = stream == InputTable.Stream.CHANGELOG;
@@ -87,7 +121,7 @@ final class PostgresTables {
                 changes.add(new Change(id, RowKind.UPDATE_BEFORE, old));
             }
             List<@Nullable Object> row = new ArrayList<>(List.of(id));
-            COLUMNS.forEach(column -> row.add(column.any(random)));
+            columns.forEach(column -> row.add(column.any(random)));
             present.put(id, row);
             changes.add(new Change(
                     id,

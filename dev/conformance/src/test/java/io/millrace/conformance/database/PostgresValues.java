@@ -1,6 +1,7 @@
 package io.millrace.conformance.database;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.plan.postgres.TextType;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Instant;
@@ -86,30 +87,34 @@ final class PostgresValues {
         if (type.startsWith("ARRAY<")) {
             return typeName(type.substring("ARRAY<".length(), type.length() - 1)) + "[]";
         }
-        return switch (type) {
-            case "VARCHAR(2147483646)" -> "jsonb";
-            case "VARCHAR(2147483645)" -> "json";
-            case "VARCHAR(2147483644)" -> "uuid";
-            case "VARCHAR(2147483642)" -> "xml";
-            default ->
-                switch (type.replaceAll("\\(.*?\\)", "")) {
-                    case "INT" -> "integer";
-                    case "DECIMAL" -> "numeric";
-                    case "FLOAT" -> "real";
-                    case "DOUBLE" -> "double precision";
-                    case "STRING", "VARCHAR" -> "text";
-                    case "BYTES", "VARBINARY" -> "bytea";
-                    case "TIME" -> "time without time zone";
-                    case "TIMESTAMP" -> "timestamp without time zone";
-                    case "TIMESTAMP_LTZ", "TIMESTAMP WITH LOCAL TIME ZONE" -> "timestamp with time zone";
-                    default -> type.toLowerCase(Locale.ROOT);
-                };
+        TextType own = TextType.parse(type).orElse(null);
+        if (own != null) {
+            return switch (own.family()) {
+                case CITEXT, ENUM, OPAQUE, XML -> "text";
+                case BPCHAR -> "character";
+                default -> own.code();
+            };
+        }
+        return switch (type.replaceAll("\\(.*?\\)", "")) {
+            case "INT" -> "integer";
+            case "DECIMAL" -> "numeric";
+            case "FLOAT" -> "real";
+            case "DOUBLE" -> "double precision";
+            case "STRING", "VARCHAR" -> "text";
+            case "BYTES", "VARBINARY" -> "bytea";
+            case "TIME" -> "time without time zone";
+            case "TIMESTAMP" -> "timestamp without time zone";
+            case "TIMESTAMP_LTZ", "TIMESTAMP WITH LOCAL TIME ZONE" -> "timestamp with time zone";
+            default -> type.toLowerCase(Locale.ROOT);
         };
     }
 
-    /** The SQL port reports all text as {@code text}. */
+    /** The SQL port reports these as {@code text}, and a domain as its base type. */
     static String typeName(JsonNode postgresType) {
-        return postgresType.asText().replace("character varying", "text");
+        return postgresType
+                .asText()
+                .replaceFirst("character varying|citext|stage|point|xml", "text")
+                .replace("amount", "numeric");
     }
 
     /** @param tolerance the relative difference that floating-point numbers and a {@code numeric} without a scale may have */

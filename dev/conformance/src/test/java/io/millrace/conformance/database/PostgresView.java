@@ -37,6 +37,7 @@ final class PostgresView {
     static SqlSession session(List<InputTable> tables, String zone) {
         SqlSession session = new SqlSession(PlannerOptions.defaults());
         session.execute(statement("SET 'table.local-time-zone' = '" + zone + "'"));
+        PostgresTables.TYPES.forEach(type -> session.execute(statement(type)));
         tables.forEach(table -> session.execute(statement(table.planned())));
         return session;
     }

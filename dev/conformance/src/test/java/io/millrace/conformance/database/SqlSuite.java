@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs the queries of another project's test scripts as materialized views, and compares their rows with PostgreSQL's. All other statements run
  * only in PostgreSQL. What a query reads there, views included, becomes a table whose rows are inserted, partly deleted and inserted again.
+ * {@code -Dpostgres.ways=port} runs them as reads on the SQL port instead.
  */
 final class SqlSuite implements AutoCloseable {
     private static final int MAX_ROWS = 200;
@@ -71,6 +72,8 @@ final class SqlSuite implements AutoCloseable {
     private final Predicate<String> only =
             Pattern.compile(System.getProperty("postgres.only", "")).asPredicate();
     private final Map<Outcome, List<String>> results = new EnumMap<>(Outcome.class);
+    private final @Nullable PostgresPort port =
+            "port".equals(System.getProperty("postgres.ways")) ? new PostgresPort() : null;
     private int turn;
 
     SqlSuite() throws Exception {
@@ -153,10 +156,15 @@ final class SqlSuite implements AutoCloseable {
         List<InputTable> inputs = tables.stream().map(TableData::table).toList();
         Optional<String> difference;
         try {
-            difference = new PostgresView(PostgresView.session(inputs, "UTC"), query, inputs)
-                    .result(tables, NativeQuery.Cut.inTurn(++turn), turn)
+            if (port != null) {
+                tables.forEach(port::load);
+            }
+            difference = (port != null
+                            ? port.result(query)
+                            : new PostgresView(PostgresView.session(inputs, "UTC"), query, inputs)
+                                    .result(tables, NativeQuery.Cut.inTurn(++turn), turn))
                     .rowDifference(expected);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | SQLException e) {
             report(Outcome.REFUSED, label, e + " (" + Causes.root(e) + ")");
             return;
         }
@@ -305,7 +313,8 @@ final class SqlSuite implements AutoCloseable {
 
     @Override
     public void close() throws IOException, SQLException {
-        try (postgres) {
+        try (postgres;
+                port) {
             connection.close();
         }
     }

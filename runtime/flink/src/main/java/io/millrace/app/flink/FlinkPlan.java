@@ -20,6 +20,7 @@ import io.millrace.plan.engines.FlinkLimits;
 import io.millrace.plan.engines.FlinkOperators;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.json.PlanReader;
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.plan.spec.CatalogTable;
 import io.millrace.planner.result.PlannedScript;
 import java.util.HashMap;
@@ -180,6 +181,12 @@ public final class FlinkPlan {
 
     /** A plan that cannot be {@linkplain #read read} here is adapted when it starts. */
     private static PlannedScript adapted(PlannedScript script) {
+        refuse(script.tables().stream()
+                .filter(table ->
+                        (table.isSource() || table.isSink()) && table.options().containsKey(ClientTypes.KEY))
+                .map(table -> "its format has the JSON columns of '" + table.name() + "' as strings; SET '"
+                        + ClientTypes.KEY + "' = 'text' accepts that")
+                .toList());
         return read(script).isEmpty()
                 ? script
                 : script.withPlan(FlinkOperators.adapt(script.planJson(), script.configuration(), classLoader(script)));

@@ -1,5 +1,6 @@
 package io.millrace.app.sqltest;
 
+import io.millrace.plan.postgres.TextType;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.LocalDate;
@@ -63,6 +64,10 @@ record LiteralText(ZoneId zone, boolean rounds) {
             case MAP, MULTISET -> map((MapData) value, type);
             case ROW, STRUCTURED_TYPE -> row((RowData) value, type);
             case VARIANT -> quote(((Variant) value).toJson());
+            case VARCHAR ->
+                quote(TextType.of(type)
+                        .map(own -> own.canonicalIfValid(value.toString()))
+                        .orElse(value.toString()));
             default -> quote(value.toString());
         };
     }

@@ -2,6 +2,11 @@ package io.millrace.app.sqltest;
 
 import io.millrace.app.sqltest.syntax.Literal;
 import io.millrace.app.sqltest.syntax.Literal.Kind;
+import io.millrace.plan.postgres.ConversionKernels;
+import io.millrace.plan.postgres.KernelValues;
+import io.millrace.plan.postgres.TextType;
+import io.millrace.planner.postgres.value.Type;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -28,6 +33,7 @@ import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.data.TimestampData;
 import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 import org.apache.flink.table.types.logical.utils.LogicalTypeUtils;
 import org.apache.flink.types.variant.BinaryVariantInternalBuilder;
@@ -35,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts literals to Flink's internal data structures. A literal that its type cannot hold exactly is an error. */
 final class LiteralValues {
-    private static final Pattern WITH_OFFSET = Pattern.compile(".*T.*(Z|[+-]\\d\\d:\\d\\d)");
+    private static final Pattern WITH_OFFSET = Pattern.compile(".*T.*(Z|[+-]\\d\\d(:\\d\\d)?)");
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
     private static final int NANOS_PER_MILLI = 1_000_000;
     private static final int MILLIS_PRECISION = 3;
@@ -49,10 +55,37 @@ final class LiteralValues {
      */
     static @Nullable Object convert(Literal literal, LogicalType type, ZoneId zone) {
         try {
+            if (literal.kind() == Kind.STRING && isReadAsPostgres(literal, type)) {
+                return asPostgres(literal, type, zone);
+            }
             return literal.kind() == Kind.NULL ? null : value(literal, type, zone);
-        } catch (ArithmeticException | DateTimeException | IOException e) {
+        } catch (ArithmeticException | DateTimeException | IllegalArgumentException | IOException e) {
             throw invalid(literal, type);
         }
+    }
+
+    private static boolean isPostgres(Literal literal) {
+        return literal.place().statement().dialect() == SqlDialect.POSTGRES;
+    }
+
+    private static boolean isReadAsPostgres(Literal literal, LogicalType type) {
+        return isPostgres(literal)
+                && (type.is(LogicalTypeRoot.BOOLEAN)
+                        || (type.is(LogicalTypeRoot.ARRAY)
+                                && Type.of(type).element().kind().isScalar())
+                        || (type.is(LogicalTypeRoot.VARBINARY) && literal.text().startsWith("\\x")));
+    }
+
+    private static @Nullable Object asPostgres(Literal literal, LogicalType type, ZoneId zone) {
+        return KernelValues.toInternal(
+                ConversionKernels.parseValue(literal.text(), Type.of(type).code(), zone.getId()), type);
+    }
+
+    /** Older tests can have any text for the types that were plain text then. */
+    private static String stored(String text, LogicalType type) {
+        return TextType.of(type)
+                .map(own -> own.wasText() ? own.canonicalIfValid(text) : own.canonical(text))
+                .orElse(text);
     }
 
     private static Object value(Literal literal, LogicalType type, ZoneId zone) throws IOException {
@@ -65,7 +98,7 @@ final class LiteralValues {
             case FLOAT -> Float.parseFloat(floating(literal, type));
             case DOUBLE -> Double.parseDouble(floating(literal, type));
             case DECIMAL -> decimal(literal, (DecimalType) type);
-            case CHAR, VARCHAR -> StringData.fromString(text(literal, Kind.STRING, type));
+            case CHAR, VARCHAR -> StringData.fromString(stored(text(literal, Kind.STRING, type), type));
             case BINARY, VARBINARY -> bytes(literal, type);
             case DATE ->
                 Math.toIntExact(
@@ -95,7 +128,10 @@ final class LiteralValues {
     }
 
     private static BigDecimal number(Literal literal, LogicalType type) {
-        return new BigDecimal(text(literal, Kind.NUMBER, type));
+        return new BigDecimal(
+                isPostgres(literal) && literal.kind() == Kind.STRING
+                        ? literal.text()
+                        : text(literal, Kind.NUMBER, type));
     }
 
     private static String floating(Literal literal, LogicalType type) {
@@ -208,7 +244,9 @@ final class LiteralValues {
                     case NUMBER, BOOLEAN -> literal.text();
                     default -> "This value";
                 };
-        String name = LogicalTypeUtils.removeTimeAttributes(type).copy(true).asSummaryString();
+        String name = isPostgres(literal)
+                ? Type.of(type).withModifiers()
+                : LogicalTypeUtils.removeTimeAttributes(type).copy(true).asSummaryString();
         return literal.place().error(value + " is not a valid " + name, null);
     }
 }

@@ -13,10 +13,16 @@ import io.millrace.plan.spec.Exclusion;
 import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.plan.spec.WindowBound;
 import java.util.List;
+import java.util.function.BinaryOperator;
+import org.apache.flink.table.types.logical.DecimalType;
+import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 
 /** Prints the calls of aggregate and window functions. */
 final class AggregatePrinter {
+    /** Leaves room for the fraction of a distance. */
+    private static final int RANGE_SCALE = 10;
+
     private final ScalarPrinter scalars;
 
     AggregatePrinter(ScalarPrinter scalars) {
@@ -111,9 +117,8 @@ final class AggregatePrinter {
                                 || bound instanceof WindowBound.Calendar
                                 || bound instanceof WindowBound.Infinite);
         String order = hasDistance
-                ? orderBy(map(
-                        window.order(),
-                        key -> sortKey(rangeKey(key.column(), bounds), key.isAscending(), key.nullIsLast())))
+                ? orderBy(
+                        map(window.order(), key -> sortKey(rangeKey(key, bounds), key.isAscending(), key.nullIsLast())))
                 : order(window.order());
         return over(
                 window.partition(),
@@ -123,19 +128,29 @@ final class AggregatePrinter {
                                 : " EXCLUDE " + frame.exclusion().name().replace('_', ' ')));
     }
 
-    /** The sort key in a type to which DuckDB adds the distances as PostgreSQL does. */
-    private static String rangeKey(Column key, List<WindowBound> bounds) {
-        String name = NodePrinter.name(key);
-        if (key.type().is(LogicalTypeFamily.TIMESTAMP)) {
+    /**
+     * The sort key in a type to which DuckDB adds the distances as PostgreSQL does. If the other end is unbounded, DuckDB also searches the rows whose key is
+     * NULL, and reads arbitrary values there. So NULL is replaced by a value beyond all others.
+     */
+    private static String rangeKey(SortKey key, List<WindowBound> bounds) {
+        String name = NodePrinter.name(key.column());
+        LogicalType type = key.column().type();
+        String sign = key.isAscending() == key.nullIsLast() ? "" : "-";
+        boolean reachesNull = bounds.contains(
+                key.nullIsLast() ? new WindowBound.UnboundedFollowing() : new WindowBound.UnboundedPreceding());
+        BinaryOperator<String> widened =
+                (wide, far) -> reachesNull ? "coalesce(" + name + "::" + wide + ", '" + far + "')" : name + "::" + wide;
+        if (type.is(LogicalTypeFamily.TIMESTAMP)) {
             boolean isZoned = bounds.stream()
                     .anyMatch(bound -> bound instanceof WindowBound.Calendar calendar
                             && !calendar.zone().isEmpty());
-            return (isZoned ? "make_timestamptz(" : "make_timestamp(") + name + ")";
-        } else if (key.type().is(LogicalTypeFamily.APPROXIMATE_NUMERIC)
+            return (isZoned ? "make_timestamptz(" : "make_timestamp(") + widened.apply("BIGINT", sign + "4e18") + ")";
+        } else if (type.is(LogicalTypeFamily.APPROXIMATE_NUMERIC)
                 || bounds.stream().anyMatch(WindowBound.Infinite.class::isInstance)) {
-            return name + "::DOUBLE";
+            return widened.apply("DOUBLE", sign + "Infinity");
         }
-        return key.type().is(LogicalTypeFamily.INTEGER_NUMERIC) ? name + "::HUGEINT" : name;
+        int scale = Math.max(RANGE_SCALE, type instanceof DecimalType decimal ? decimal.getScale() : 0);
+        return widened.apply("DECIMAL(38," + scale + ")", sign + "9e" + (37 - scale));
     }
 
     private String bound(WindowBound bound) {

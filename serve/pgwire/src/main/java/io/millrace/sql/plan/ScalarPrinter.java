@@ -161,6 +161,9 @@ final class ScalarPrinter {
                                     sql,
                                     new DecimalType(result.getPrecision(), LogicalTypeChecks.getScale(value.type())))));
         }
-        return infix(name.equals("MOD") ? "%" : name, operands);
+        // In DuckDB, the least integer modulo -1 overflows.
+        return name.equals("MOD")
+                ? operands.get(0) + " % CAST(" + operands.get(1) + " AS HUGEINT)"
+                : infix(name, operands);
     }
 }

@@ -1,29 +1,20 @@
 package io.millrace.sql.text;
 
+import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.sql.text.Token.Kind;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Splits a text into statements and tokens as PostgreSQL does. Names may also be in backticks, as in the SQL of pipelines. */
+/** Splits a client's message into statements. It decodes the tokens of the views' lexer, and checks their brackets and parameters. */
 public final class Lexer {
     private static final int MAX_DEPTH = 100;
     private static final int MAX_PARAMETERS = 65_535;
-    private static final String OPERATOR_CHARACTERS = "+-*/<>=~!@#%^&|?";
-    private static final Pattern NUMBER =
-            Pattern.compile("0[xX]\\p{XDigit}+|(\\d[\\d_]*\\.?\\d*|\\.\\d+)([eE][+-]?\\d+)?");
-    private static final Pattern DOLLAR = Pattern.compile("\\$(?:(\\d{1,9})|(?:[\\p{L}_][\\p{L}\\w]*)?\\$)");
-    private static final Pattern NAMED = Pattern.compile("\\$([A-Za-z_]\\w*+)(?![\\p{L}$])");
-    private static final Pattern CODE =
-            Pattern.compile("[0-7]{1,3}|x\\p{XDigit}{1,2}|u\\p{XDigit}{4}|U00(0\\p{XDigit}|10)\\p{XDigit}{4}");
 
     private final String text;
     private final @Nullable ParameterNames names;
     private final List<List<Token>> statements = new ArrayList<>();
     private List<Token> tokens = new ArrayList<>();
-    private int at;
     private int depth;
 
     /** Where the present token begins, as clients count: in code points. */
@@ -51,168 +42,71 @@ public final class Lexer {
 
     /** @param names null if parameters are numbered, as in {@code $1} */
     public static List<List<Token>> statements(String text, @Nullable ParameterNames names) {
-        Lexer lexer = new Lexer(text, names);
-        while (lexer.at < text.length()) {
-            int start = lexer.at;
-            lexer.read();
-            lexer.offset += text.codePointCount(start, lexer.at);
+
+        Lexer splitter = new Lexer(text, names);
+        try {
+            splitter.read();
+        } catch (Refusal e) {
+            throw new SqlFailure(
+                    SqlState.SYNTAX, String.valueOf(e.getMessage()), e.hint(), text.codePointCount(0, e.at().start()));
         }
-        lexer.endStatement();
-        return lexer.statements;
+        return splitter.statements;
     }
 
     private void read() {
-        char c = text.charAt(at);
-        if (Character.isWhitespace(c)) {
-            at++;
-        } else if (text.startsWith("--", at)) {
-            while (at < text.length() && peek(0) != '\n' && peek(0) != '\r') {
-                at++;
-            }
-        } else if (text.startsWith("/*", at)) {
-            skipComment();
-        } else if (c == '\'' || c == '"' || c == '`') {
-            add(c == '\'' ? Kind.STRING : Kind.QUOTED_NAME, quoted(false));
-        } else if ((c == 'e' || c == 'E') && peek(1) == '\'') {
-            at++;
-            add(Kind.STRING, quoted(true));
-        } else if (isDigit(c) || (c == '.' && isDigit(peek(1)))) {
-            add(Kind.NUMBER, take(NUMBER).group());
-        } else if (c == '$') {
-            dollar();
-        } else if (isLetter(c)) {
-            word();
-        } else if (OPERATOR_CHARACTERS.indexOf(c) >= 0) {
-            operator();
-        } else {
-            punctuation(c);
-        }
-    }
-
-    private char peek(int ahead) {
-        return at + ahead < text.length() ? text.charAt(at + ahead) : ' ';
-    }
-
-    private static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
-    }
-
-    private static boolean isLetter(char c) {
-        return c == '_' || c > 127 || Character.isLetter(c);
-    }
-
-    private Matcher take(Pattern pattern) {
-        Matcher matcher = pattern.matcher(text).region(at, text.length());
-        if (!matcher.lookingAt()) {
-            throw wrong("syntax error at or near \"" + peek(0) + "\"");
-        }
-        at = matcher.end();
-        return matcher;
-    }
-
-    private void skipComment() {
-        int open = 0;
-        do {
-            if (at >= text.length()) {
-                throw wrong("the comment has no end");
-            }
-            int change = text.startsWith("/*", at) ? 1 : text.startsWith("*/", at) ? -1 : 0;
-            open += change;
-            at += change == 0 ? 1 : 2;
-        } while (open > 0);
-    }
-
-    private String quoted(boolean hasEscapes) {
-        char quote = text.charAt(at++);
-        StringBuilder value = new StringBuilder();
-        while (at < text.length()) {
-            char c = text.charAt(at++);
-            if (c == '\\' && hasEscapes && at < text.length()) {
-                value.appendCodePoint(escaped());
-            } else if (c != quote) {
-                value.append(c);
-            } else if (peek(0) == quote) {
-                value.append(text.charAt(at++));
-            } else {
-                return value.toString();
+        int counted = 0;
+        for (var token : io.millrace.planner.postgres.syntax.Lexer.message(text)) {
+            offset += text.codePointCount(counted, token.start());
+            counted = token.start();
+            switch (token.kind()) {
+                case STRING -> add(Kind.STRING, token.value());
+                case QUOTED_IDENTIFIER -> add(Kind.QUOTED_NAME, token.value());
+                case SYMBOL -> symbol(token.text());
+                case WORD -> {
+                    if (token.text().startsWith("$")) {
+                        parameter(token.text().substring(1));
+                    } else if (token.isNumber() && token.text().charAt(0) <= '9') {
+                        add(Kind.NUMBER, token.text());
+                    } else {
+                        word(token.text(), token.start());
+                    }
+                }
             }
         }
-        throw wrong("the closing " + quote + " is missing");
+        offset += text.codePointCount(counted, text.length());
+        endStatement();
     }
 
-    private int escaped() {
-        char c = peek(0);
-        if (isDigit(c) || c == 'x' || c == 'u' || c == 'U') {
-            String code = take(CODE).group();
-            return isDigit(c) ? Integer.parseInt(code, 8) : Integer.parseInt(code.substring(1), 16);
+    private void parameter(String name) {
+        boolean isNumber = Character.isDigit(name.charAt(0));
+        if (names != null && isNumber) {
+            throw new SqlFailure(
+                    SqlState.UNKNOWN_PARAMETER,
+                    "there is no parameter $" + name,
+                    "Over HTTP, parameters have names, such as $country.",
+                    offset);
+        } else if (names == null
+                && (!isNumber
+                        || name.length() > 9
+                        || Integer.parseInt(name) < 1
+                        || Integer.parseInt(name) > MAX_PARAMETERS)) {
+            throw wrong("there is no parameter $" + name);
         }
-        at++;
-        int known = "bfnrt".indexOf(c);
-        return known < 0 ? c : "\b\f\n\r\t".charAt(known);
+        add(Kind.PARAMETER, names == null ? name : String.valueOf(names.number(name, offset)));
     }
 
-    private void dollar() {
-        if (names != null && NAMED.matcher(text).region(at, text.length()).lookingAt()) {
-            add(Kind.PARAMETER, String.valueOf(names.number(take(NAMED).group(1), offset)));
-            return;
-        }
-        Matcher start = take(DOLLAR);
-        if (start.group(1) != null) {
-            if (names != null) {
-                throw new SqlFailure(
-                        SqlState.UNKNOWN_PARAMETER,
-                        "there is no parameter " + start.group(),
-                        "Over HTTP, parameters have names, such as $country.",
-                        offset);
-            }
-            int number = Integer.parseInt(start.group(1));
-            if (number < 1 || number > MAX_PARAMETERS) {
-                throw wrong("there is no parameter $" + number);
-            }
-            add(Kind.PARAMETER, start.group(1));
-            return;
-        }
-        int end = text.indexOf(start.group(), at);
-        if (end < 0) {
-            throw wrong("the closing " + start.group() + " is missing");
-        }
-        add(Kind.STRING, text.substring(at, end));
-        at = end + start.group().length();
-    }
-
-    private void word() {
+    private void word(String folded, int start) {
         // After a dot it may be a field of JSON, whose case matters.
         boolean keepsCase = !tokens.isEmpty() && tokens.get(tokens.size() - 1).is(".");
-        boolean isPlain = true;
-        StringBuilder word = new StringBuilder();
-        for (char c = peek(0); isLetter(c) || isDigit(c) || c == '$'; c = peek(0)) {
-            isPlain &= c <= 127 && c != '$';
-            word.append(keepsCase || c > 127 ? c : Character.toLowerCase(c));
-            at++;
-        }
-        add(isPlain ? Kind.WORD : Kind.QUOTED_NAME, word.toString());
+        add(
+                folded.chars().allMatch(c -> c <= 127 && c != '$') ? Kind.WORD : Kind.QUOTED_NAME,
+                keepsCase ? text.substring(start, start + folded.length()) : folded);
     }
 
-    /** A sign at the end belongs to what follows, as in {@code a<-1}. */
-    private void operator() {
-        int start = at++;
-        while (OPERATOR_CHARACTERS.indexOf(peek(0)) >= 0
-                && peek(0) != '+'
-                && peek(0) != '-'
-                && !text.startsWith("/*", at)) {
-            at++;
-        }
-        if (text.startsWith("<->", start)) {
-            at = start + 3;
-        }
-        add(Kind.SYMBOL, text.substring(start, at));
-    }
-
-    private void punctuation(char c) {
-        int start = at;
-        at += c == ':' && (peek(1) == ':' || peek(1) == '=') ? 2 : 1;
+    private void symbol(String symbol) {
+        char c = symbol.charAt(0);
         depth += "([{".indexOf(c) >= 0 ? 1 : ")]}".indexOf(c) >= 0 ? -1 : 0;
-        if (depth < 0) {
+        if (depth < 0 || c == '$') {
             throw wrong("syntax error at or near \"" + c + "\"");
         } else if (depth > MAX_DEPTH) {
             throw new SqlFailure(
@@ -220,7 +114,7 @@ public final class Lexer {
         } else if (c == ';') {
             endStatement();
         } else {
-            add(Kind.SYMBOL, text.substring(start, at));
+            add(Kind.SYMBOL, symbol);
         }
     }
 

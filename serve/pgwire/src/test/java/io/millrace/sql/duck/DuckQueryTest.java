@@ -25,6 +25,7 @@ class DuckQueryTest {
             database,
             Lexer.statements("SELECT count(*) FROM range(1000000) a, range(1000000) b WHERE a.range + b.range = 7")
                     .get(0),
+            null,
             new QueryContext(
                     Map.of(),
                     Scannable::of,

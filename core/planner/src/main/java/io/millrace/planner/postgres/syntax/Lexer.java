@@ -15,12 +15,18 @@ public final class Lexer {
     /** The commands for psql at both ends of a dump. */
     private static final Pattern DUMP_GUARD = Pattern.compile("\\\\(un)?restrict ");
 
+    /** The SQL port also takes DuckDB's numbers, and parameters with names. */
+    private static final Pattern CLIENT_NUMBER = Pattern.compile(
+            "0[xX]\\p{XDigit}+|(?:\\d[\\d_]*\\.?\\d*|\\.\\d+)(?:[eE][+-]?\\d+)?|\\$\\d+|\\$[A-Za-z_]\\w*+(?![\\p{L}$])");
+
     private final String text;
+    private final boolean isOfClient;
     private final List<Token> tokens = new ArrayList<>();
     private int at;
     private boolean isInOptions;
 
-    private Lexer(String text, int from) {
+    private Lexer(String text, int from, boolean isOfClient) {
+        this.isOfClient = isOfClient;
         this.text = text;
         this.at = from;
     }
@@ -31,8 +37,21 @@ public final class Lexer {
      * @throws Refusal where a literal or a comment has no end
      */
     public static List<Token> statement(String text, int from) {
-        Lexer lexer = new Lexer(text, from);
+        Lexer lexer = new Lexer(text, from, false);
         while (lexer.at < text.length() && !lexer.endsWith(";", 1)) {
+            lexer.next();
+        }
+        return lexer.tokens;
+    }
+
+    /**
+     * All tokens of a message to the SQL port. It can have names in backticks and DuckDB's symbols, and its options are ordinary tokens.
+     *
+     * @throws Refusal where a literal or a comment has no end
+     */
+    public static List<Token> message(String text) {
+        Lexer lexer = new Lexer(text, 0, true);
+        while (lexer.at < text.length()) {
             lexer.next();
         }
         return lexer.tokens;
@@ -46,27 +65,32 @@ public final class Lexer {
         char c = text.charAt(at);
         if (Character.isWhitespace(c)) {
             at++;
-        } else if (text.startsWith("--", at) || (tokens.isEmpty() && end(DUMP_GUARD) > at)) {
-            int newline = text.indexOf('\n', at);
-            at = newline < 0 ? text.length() : newline + 1;
+        } else if (text.startsWith("--", at) || (c == '\\' && tokens.isEmpty() && end(DUMP_GUARD) > at)) {
+            while (at < text.length() && text.charAt(at) != '\n' && text.charAt(at) != '\r') {
+                at++;
+            }
         } else if (text.startsWith("/*", at)) {
             skipComment();
         } else if (c == '\'' || c == '"') {
             add(c == '"' && !isInOptions ? Token.Kind.QUOTED_IDENTIFIER : Token.Kind.STRING, endOfQuoted(at, false));
+        } else if (c == '`' && isOfClient) {
+            add(Token.Kind.QUOTED_IDENTIFIER, endOfQuoted(at, false));
         } else if (text.regionMatches(true, at, "e'", 0, 2)) {
             escapedString();
         } else if (isInOptions && end(BARE_OPTION) > at) {
             add(Token.Kind.STRING, end(BARE_OPTION));
-        } else if (end(NUMBER) > at) {
+        } else if ((Character.isDigit(c) || c == '.' || c == '$') && end(isOfClient ? CLIENT_NUMBER : NUMBER) > at) {
             number();
-        } else if (end(DOLLAR_TAG) > at) {
+        } else if (c == '$' && end(DOLLAR_TAG) > at) {
             dollarString();
         } else if (isWordPart(c) && c != '$') {
             word();
         } else {
-            add(Token.Kind.SYMBOL, text.startsWith("::", at) ? at + 2 : endOfOperator());
+            add(
+                    Token.Kind.SYMBOL,
+                    text.startsWith("::", at) || (isOfClient && text.startsWith(":=", at)) ? at + 2 : endOfOperator());
             // No query has a parenthesis after WITH.
-            isInOptions = (isInOptions && c != ')') || (c == '(' && endsWith("with", 2));
+            isInOptions = (isInOptions && c != ')') || (c == '(' && !isOfClient && endsWith("with", 2));
         }
     }
 
@@ -123,8 +147,8 @@ public final class Lexer {
     }
 
     private void number() {
-        Token number = add(Token.Kind.WORD, end(NUMBER));
-        if (at < text.length() && isWordPart(text.charAt(at))) {
+        Token number = add(Token.Kind.WORD, end(isOfClient ? CLIENT_NUMBER : NUMBER));
+        if (!isOfClient && at < text.length() && isWordPart(text.charAt(at))) {
             throw new Span(number.start(), at + 1)
                     .error("A number cannot be followed by a letter", "Put a space between them.");
         }
@@ -150,7 +174,10 @@ public final class Lexer {
                 && !text.startsWith("/*", end)) {
             end++;
         }
-        boolean isStandard = text.substring(at, end).matches("[-+*/<>=]*");
+        boolean isStandard = end > at + 1
+                && (isOfClient
+                        ? !text.startsWith("#-", at)
+                        : text.substring(at, end).matches("[-+*/<>=]*"));
         while (isStandard && end > at + 1 && "+-".indexOf(text.charAt(end - 1)) >= 0) {
             end--;
         }

@@ -8,9 +8,12 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Source {
     Span at();
 
-    /** @param name null if there is none */
-    record Alias(@Nullable String name, List<String> columns) {
-        static final Alias NONE = new Alias(null, List.of());
+    /**
+     * @param name null if there is none
+     * @param types of the columns, for a function that returns records
+     */
+    record Alias(@Nullable String name, List<String> columns, List<TypeName> types) {
+        static final Alias NONE = new Alias(null, List.of(), List.of());
     }
 
     /** @param asOf the time of {@code FOR SYSTEM_TIME AS OF} */

@@ -95,7 +95,12 @@ final class SourceParser {
         List<String> path = in.path();
         if (in.is("(")) {
             Expr.Call call = expressions.operands().call(start, path);
-            return new Source.Function(call.at(), call, List.of(), in.accept("with", "ordinality"), alias());
+            return new Source.Function(
+                    call.at(),
+                    call,
+                    List.of(),
+                    in.accept("with", "ordinality"),
+                    call.name().matches("jsonb?_to_record(set)?") ? typedAlias() : alias());
         }
         Span at = in.since(start);
         var unused = in.accept("*"); // with the tables that inherit from it, as by default
@@ -158,7 +163,22 @@ final class SourceParser {
 
     private Source.Alias alias() {
         return in.accept("as") || (queries.isBareAlias() && !MatchParser.isNext(in) && !isAsofJoin())
-                ? new Source.Alias(in.identifier(), in.optionalNames())
+                ? new Source.Alias(in.identifier(), in.optionalNames(), List.of())
                 : Source.Alias.NONE;
+    }
+
+    private Source.Alias typedAlias() {
+        if (!in.accept("as") && !queries.isBareAlias()) {
+            return Source.Alias.NONE;
+        }
+        String name = in.is("(") ? null : in.identifier();
+        List<String> columns = new ArrayList<>();
+        List<TypeName> types = !in.is("(")
+                ? List.of()
+                : in.inParentheses(() -> in.list(() -> {
+                    columns.add(in.identifier());
+                    return TypeName.parse(in);
+                }));
+        return new Source.Alias(name, columns, types);
     }
 }

@@ -30,7 +30,7 @@ public record Token(Kind kind, String text, int start) {
         return (kind == Kind.WORD || kind == Kind.SYMBOL) && text.equals(word);
     }
 
-    boolean isNumber() {
+    public boolean isNumber() {
         return kind == Kind.WORD && (Character.isDigit(text.charAt(0)) || text.charAt(0) == '.');
     }
 

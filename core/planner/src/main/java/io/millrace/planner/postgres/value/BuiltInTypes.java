@@ -16,7 +16,7 @@ import org.apache.flink.table.types.logical.VarCharType;
 final class BuiltInTypes {
     /** These are carried as text without a definition. The last four belong to common extensions. */
     private static final Set<String> OPAQUE = Set.of("""
-    bit varbit box circle line lseg path point polygon macaddr macaddr8 timetz tsquery tsvector jsonpath oid xid xid8 cid tid pg_lsn \
+    bit varbit box circle line lseg path point polygon macaddr macaddr8 timetz tsquery tsvector oid xid xid8 cid tid pg_lsn \
     pg_snapshot txid_snapshot int4range int8range numrange daterange tsrange tstzrange int4multirange int8multirange nummultirange \
     datemultirange tsmultirange tstzmultirange ltree vector cube halfvec""".split(" "));
 
@@ -50,7 +50,7 @@ final class BuiltInTypes {
                 require(modifiers.isEmpty(), name, "Write money without a modifier.");
                 return Type.numeric(19, 2);
             }
-            case "name" -> {
+            case "name", "jsonpath" -> {
                 return Type.TEXT;
             }
             case "serial", "bigserial", "smallserial" ->

@@ -140,6 +140,15 @@ public final class Functions {
             ?&(jsonb, text[]) bool = jsonHasKeys($0, $1, true)
             ||(jsonb, jsonb) jsonb = jsonConcat
             -(jsonb, text) jsonb = jsonWithout
+            -(jsonb, int4) jsonb = jsonDeleteElement
+            -(jsonb, text[]) jsonb = jsonDeleteKeys
+            #-(jsonb, text[]) jsonb = jsonDeletePath
+            jsonb_set(jsonb, text[], jsonb) jsonb = jsonSet($0, $1, $2, true)
+            jsonb_set(jsonb, text[], jsonb, bool) jsonb = jsonSet
+            jsonb_insert(jsonb, text[], jsonb) jsonb = jsonInsert($0, $1, $2, false)
+            jsonb_insert(jsonb, text[], jsonb, bool) jsonb = jsonInsert
+            jsonb_pretty(jsonb) text = jsonPretty
+            jsonb_exists(jsonb, text) bool = jsonHasKey
             """;
 
     private static final String NETWORKS = """
@@ -196,6 +205,7 @@ public final class Functions {
         addIntegers();
         addText();
         addTime();
+        addJsonPaths();
         addXml();
         add(
                 "set_masklen(cidr, int4)",
@@ -338,6 +348,39 @@ public final class Functions {
                 return Value.checkedKernel("dateBin", result, 1, Literals.integer(stride), a.get(1), a.get(2));
             });
         }
+    }
+
+    private static void addJsonPaths() {
+        Type jsonb = Type.of(Kind.JSONB);
+        Stream.of(
+                        withJsonPath("jsonb_path_exists", "jsonPathExists", Type.BOOL),
+                        withJsonPath("jsonb_path_match", "jsonPathMatch", Type.BOOL),
+                        withJsonPath("jsonb_path_query_array", "jsonPathArray", jsonb),
+                        withJsonPath("jsonb_path_query_first", "jsonPathFirst", jsonb))
+                .flatMap(List::stream)
+                .forEach(Functions::add);
+        Map.of("@?", "jsonb_path_exists", "@@", "jsonb_path_match")
+                .forEach((symbol, name) -> add(
+                        symbol + "(jsonb, text)",
+                        (casts, a) -> call(
+                                casts,
+                                name,
+                                List.of(a.get(0), a.get(1), Literals.of("{}", jsonb), Literals.bool(true)))));
+    }
+
+    /** The forms of a function that takes a document and a path, and then optionally its variables and whether to ignore errors. */
+    public static List<Overload> withJsonPath(String name, String kernel, Type result) {
+        return Stream.of("", ", jsonb", ", jsonb, bool")
+                .map(optional -> Overload.of(
+                        name + "(jsonb, text" + optional + ")",
+                        (casts, a) -> kernel(
+                                kernel,
+                                result,
+                                a.get(0),
+                                kernel("validJsonPath", Type.TEXT, a.get(1)),
+                                a.size() > 2 ? a.get(2) : Literals.text("{}"),
+                                a.size() > 3 ? a.get(3) : Literals.bool(false))))
+                .toList();
     }
 
     /** The namespaces, an array of two dimensions in PostgreSQL, arrive here as prefixes and URIs in turn. */

@@ -47,6 +47,7 @@ public final class GenericFunctions {
             add(kind.code(), 1, 1, a -> casts.to(a.get(0), kind));
         }
         add("row_to_json", 1, 1, a -> a.get(0)); // RowValues has converted the argument
+        add("array_to_json", 1, 1, a -> call("to_json", List.of(Operators.array(a.get(0)))));
         addArrays();
         addJson("json", Type.of(Kind.JSON));
         addJson("jsonb", Type.of(Kind.JSONB));

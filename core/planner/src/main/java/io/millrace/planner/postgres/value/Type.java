@@ -200,6 +200,15 @@ public record Type(Kind kind, LogicalType logical) {
         return equals(NUMERIC) ? "number" : kind.code();
     }
 
+    /** Its name for messages about a value that does not fit. */
+    public String withModifiers() {
+        return kind == Kind.BPCHAR
+                ? stored().toString()
+                : kind == Kind.NUMERIC && !equals(NUMERIC)
+                        ? "numeric(" + precision() + ", " + scale() + ")"
+                        : toString();
+    }
+
     @Override
     public String toString() {
         return kind == Kind.ARRAY

@@ -3,6 +3,7 @@ package io.millrace.app.sqltest.syntax;
 import io.millrace.app.sqltest.syntax.Literal.Kind;
 import io.millrace.planner.text.SqlToken;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /** Parses literals. Tests have no expressions, so their rows never go through the planner. */
@@ -12,15 +13,35 @@ final class LiteralParser {
     private static final String HINT = "A test takes literals, such as 42, 'text', NULL, '2025-01-31 08:00:00' and"
             + " ARRAY[1, 2]. It evaluates no expressions.";
 
+    private static final Set<String> TYPE_WORDS = Set.of("with", "without", "time", "zone", "varying", "precision");
+    private static final List<String> TYPES =
+            List.of("TIMESTAMP", "DATE", "TIME", "TIMESTAMPTZ", "INTERVAL", "JSON", "JSONB", "UUID", "INET");
+
     private LiteralParser() {}
 
+    /** A cast is accepted as psql and dumps write it. The column decides the type. */
     static Literal parse(Tokens tokens) {
+        Literal literal = value(tokens);
+        if (tokens.accept("::")) {
+            do {
+                var unused = tokens.name("a type");
+            } while (tokens.accept(".") || tokens.is(0, token -> TYPE_WORDS.contains(token.text())));
+            if (tokens.accept("(")) {
+                throw tokens.previous()
+                        .error("A cast in a test has no precision", "Write the value as the column holds it.");
+            }
+            var unused = tokens.accept("[", "]");
+        }
+        return literal;
+    }
+
+    private static Literal value(Tokens tokens) {
         Place place = tokens.place();
         if (tokens.accept("NULL")) {
             return Literal.scalar(Kind.NULL, "", place);
         } else if (tokens.accept("TRUE") || tokens.accept("FALSE")) {
             return Literal.scalar(Kind.BOOLEAN, place.token().text(), place);
-        } else if (tokens.isString(0) || tokens.accept("TIMESTAMP") || tokens.accept("DATE") || tokens.accept("TIME")) {
+        } else if (tokens.isString(0) || TYPES.stream().anyMatch(tokens::accept)) {
             return Literal.scalar(Kind.STRING, tokens.string("a string"), place);
         } else if (tokens.isString(1) && tokens.accept("X")) {
             return bytes(tokens.string("hexadecimal digits"), place);

@@ -1,5 +1,7 @@
 package io.millrace.app.sqltest.syntax;
 
+import io.millrace.plan.postgres.Interval;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlStatement;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -169,7 +171,9 @@ final class StepParser {
     private Duration interval() {
         tokens.require("INTERVAL");
         String amount = tokens.string("a number in single quotes");
-        if (!amount.matches("\\d{1,7}(\\.\\d{1,3})?")) {
+        if (tokens.isAtEnd() && start.statement().dialect() == SqlDialect.POSTGRES) {
+            return fixedLength(amount);
+        } else if (!amount.matches("\\d{1,7}(\\.\\d{1,3})?")) {
             throw tokens.previous().error("This is not a valid length", "Write it like INTERVAL '90' MINUTE.");
         }
         for (ChronoUnit unit : UNITS) {
@@ -180,6 +184,18 @@ final class StepParser {
             }
         }
         throw tokens.expected("DAY, HOUR, MINUTE or SECOND", null);
+    }
+
+    private Duration fixedLength(String text) {
+        try {
+            Interval interval = Interval.parse(text);
+            if (interval.months() == 0 && interval.length() >= 0) {
+                return Duration.of(interval.length(), ChronoUnit.MICROS);
+            }
+        } catch (IllegalArgumentException | ArithmeticException e) { // The message below says what to write.
+        }
+        throw tokens.previous()
+                .error("This is not a valid length", "Write it like interval '90 minutes', without months or years.");
     }
 
     private Step expectRows(boolean ofChanges) {

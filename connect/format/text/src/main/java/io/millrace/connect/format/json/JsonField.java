@@ -117,7 +117,10 @@ abstract class JsonField {
                 new IntegerField(type, options);
             case FLOAT, DOUBLE -> new FloatingField(type, options);
             case DECIMAL -> new DecimalField((DecimalType) type, options);
-            case CHAR, VARCHAR -> new StringField(type, options);
+            case CHAR, VARCHAR ->
+                NestedJson.appliesTo(type, options)
+                        ? new NestedJson.Reader(type, options)
+                        : new StringField(type, options);
             case BINARY, VARBINARY -> new BinaryField(type, options);
             case DATE, TIME_WITHOUT_TIME_ZONE, TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
                 new TemporalField(type, options);

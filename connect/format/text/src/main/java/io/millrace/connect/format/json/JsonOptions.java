@@ -1,6 +1,7 @@
 package io.millrace.connect.format.json;
 
 import io.millrace.connect.TableOptions;
+import io.millrace.plan.postgres.ClientTypes;
 import java.util.Locale;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
@@ -18,6 +19,7 @@ import org.apache.flink.formats.json.JsonFormatOptions.MapNullKeyMode;
  * @param decimalsPlain decimals are written without exponent
  * @param omitNulls fields that are null are not written
  * @param dropsOffsets a TIMESTAMP may have an offset, and is then the local time before it
+ * @param nestsJson see {@link NestedJson}
  */
 record JsonOptions(
         boolean failOnMissingField,
@@ -27,7 +29,8 @@ record JsonOptions(
         String mapNullKeyLiteral,
         boolean decimalsPlain,
         boolean omitNulls,
-        boolean dropsOffsets) {
+        boolean dropsOffsets,
+        boolean nestsJson) {
     /** Not an option of Flink: feeds set it for their topics, where a column can be declared with a time zone or without. */
     private static final ConfigOption<Boolean> DROP_OFFSETS =
             ConfigOptions.key("millrace.drop-offsets").booleanType().defaultValue(false);
@@ -49,6 +52,7 @@ record JsonOptions(
                 mapNullKeyLiteral,
                 decimalsPlain,
                 omitNulls,
+                false,
                 false);
     }
 
@@ -65,7 +69,8 @@ record JsonOptions(
                 options.get(JsonFormatOptions.ENCODE_IGNORE_NULL_FIELDS),
                 // It is only asked for when it is given, so that no message offers it.
                 options.table().options().containsKey(options.prefix() + DROP_OFFSETS.key())
-                        && options.get(DROP_OFFSETS));
+                        && options.get(DROP_OFFSETS),
+                ClientTypes.of(options.table().options()) == ClientTypes.POSTGRES);
         if (read.failOnMissingField && read.ignoreParseErrors) {
             throw options.wrong(
                     "fail-on-missing-field and ignore-parse-errors of format 'json' are both true",

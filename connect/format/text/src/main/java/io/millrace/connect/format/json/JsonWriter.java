@@ -51,7 +51,7 @@ abstract class JsonWriter {
             case TINYINT, SMALLINT, INTEGER, BIGINT, INTERVAL_YEAR_MONTH, INTERVAL_DAY_TIME -> new IntegerWriter();
             case FLOAT, DOUBLE -> new FloatingWriter();
             case DECIMAL -> new DecimalWriter((DecimalType) type, options.decimalsPlain());
-            case CHAR, VARCHAR -> new TextWriter();
+            case CHAR, VARCHAR -> NestedJson.appliesTo(type, options) ? new NestedJson.Writer() : new TextWriter();
             case BINARY, VARBINARY -> new BinaryWriter();
             case DATE, TIME_WITHOUT_TIME_ZONE, TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE ->
                 new TemporalWriter(type, options.iso8601());

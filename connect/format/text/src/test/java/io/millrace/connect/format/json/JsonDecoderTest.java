@@ -193,7 +193,7 @@ class JsonDecoderTest {
                 type,
                 "'z':1700000000123",
                 "'z' is not a valid TIMESTAMP_LTZ(3): '1700000000123'"
-                        + " (declare a column of such numbers as BIGINT, and use TO_TIMESTAMP_LTZ)");
+                        + " (declare a column of such numbers as BIGINT, and use TO_TIMESTAMP_LTZ, or to_timestamp in PostgreSQL's dialect)");
         assertRefused(type, "'list':{'a':1}", "'list' is not a valid ARRAY<INT>: '{\"a\":1}'");
         assertRefused(type, "'list':[1,'x']", "'list' is not a valid INT: 'x'");
         assertRefused(type, "'row':{'price':'n/a'}", "'row.price' is not a valid DECIMAL(5, 2): 'n/a'");
