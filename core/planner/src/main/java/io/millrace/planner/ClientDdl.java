@@ -95,10 +95,7 @@ public record ClientDdl(
     public static ClientDdl parse(String text, Map<String, String> variables) {
         SqlFile file =
                 new SqlFile("statement", text.replaceFirst(Pattern.quote("'${BROKER}'"), "'" + MASKED_BROKER + "'"));
-        // On the text, not on tokens: Flink's parser knows kinds of comment that could hide these from a lexer.
-        refuse(file, "${", "Variables and secrets");
-        refuse(file, "/*+", "Hints");
-        refuse(file, SqlDialect.MARK, "The marks of stored SQL");
+        requirePlain(file);
         List<SqlStatement> statements = Script.read(List.of(file), variables).statements();
         Reader reader = statements.size() == 1 ? new Reader(statements.get(0)) : null;
         Action action = reader == null ? null : reader.action();
@@ -202,6 +199,13 @@ public record ClientDdl(
                 + "', 'collection' = 'none') AS " + query;
     }
 
+    /** On the text, not on tokens: Flink's parser knows kinds of comment that could hide these from a lexer. */
+    public static void requirePlain(SqlFile file) {
+        refuse(file, "${", "Variables and secrets");
+        refuse(file, "/*+", "Hints");
+        refuse(file, SqlDialect.MARK, "The marks of stored SQL");
+    }
+
     private static void refuse(SqlFile file, String marker, String what) {
         int at = file.text().indexOf(marker);
         if (at >= 0) {
@@ -289,7 +293,9 @@ public record ClientDdl(
             } else if (take("RENAME", "TO")) {
                 newName = name(true);
             } else {
-                throw error("ALTER can only RENAME TO here", "Edit the file that has the definition.");
+                throw error(
+                        "ALTER can only RENAME TO here",
+                        "Edit the file that has the definition. In PostgreSQL's dialect, ALTER TABLE also changes the columns and constraints of an editable table.");
             }
             if (!isAtEnd()) {
                 throw error("'" + peek().text() + "' is not supported here", "Name one at a time, readers first.");

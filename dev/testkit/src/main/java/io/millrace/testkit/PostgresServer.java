@@ -60,6 +60,11 @@ public final class PostgresServer implements AutoCloseable {
         return List.of("listen_addresses=127.0.0.1", "unix_socket_directories=", "fsync=off");
     }
 
+    /** One of the programs that come with it, such as {@code pg_dump}. */
+    public Path program(String name) {
+        return programs.resolve(name);
+    }
+
     public int port() {
         return process.port();
     }

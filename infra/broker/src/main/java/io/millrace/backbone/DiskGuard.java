@@ -31,6 +31,7 @@ final class DiskGuard {
             InternalTopics.FEED_SOURCES,
             InternalTopics.VERSIONS,
             InternalTopics.TABLES,
+            InternalTopics.SEQUENCES,
             InternalTopics.ALERTS,
             InternalTopics.SCHEMAS,
             InternalTopics.AUDIT,

@@ -20,6 +20,9 @@ public final class InternalTopics {
     /** Compacted: the columns, key and topic of each served table, for processes that run no pipeline. */
     public static final String TABLES = "millrace.tables";
 
+    /** Compacted: how far each sequence has counted. */
+    public static final String SEQUENCES = "millrace.sequences";
+
     /** Compacted: alerts, silences, acknowledgements and the outbox of notifications. */
     public static final String ALERTS = "millrace.alerts";
 

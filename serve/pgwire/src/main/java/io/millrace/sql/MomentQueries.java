@@ -16,6 +16,7 @@ import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.wire.WireServer;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,9 @@ public final class MomentQueries {
                 cancellation,
                 warning -> {
                     throw new SqlFailure(SqlState.NOT_SUPPORTED, warning);
-                });
+                },
+                Instant.now(),
+                null);
         CompletableFuture<Void> done = CompletableFuture.runAsync(
                 () -> read(query, context, names, rows), task -> WireServer.start("millrace-sql-verify", task));
         try {

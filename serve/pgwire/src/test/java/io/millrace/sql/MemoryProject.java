@@ -7,13 +7,19 @@ import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.serve.table.TableRecord;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.edit.TableRules;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A project whose served tables are all editable, and take their commits in memory. */
@@ -24,6 +30,7 @@ final class MemoryProject implements ProjectEdits, AutoCloseable {
     final AtomicInteger commits = new AtomicInteger();
     private final SqlEndpoint endpoint =
             new SqlEndpoint(HttpAddress.onThisMachine(0), tables, 128 << 20, socket -> true, this, null);
+    private final Map<TableDescriptor, TableRules> rules = new ConcurrentHashMap<>();
     private long offset;
 
     Connection connect(String options) throws SQLException {
@@ -39,8 +46,14 @@ final class MemoryProject implements ProjectEdits, AutoCloseable {
         ServedTable table = tables.find(name).orElseThrow(() -> SqlTables.unknown(name, tables.names(), -1));
         return new EditableTable() {
             @Override
-            public TableDescriptor descriptor() {
-                return table.descriptor();
+            public TableRules rules() {
+                return rules.computeIfAbsent(
+                        table.descriptor(),
+                        each -> new TableRules(
+                                each,
+                                Collections.nCopies(each.columns().size(), TableRules.Column.PLAIN),
+                                new TableRules.Constraints(name + "_pkey", List.of(), List.of(), Set.of()),
+                                shape -> Optional.empty()));
             }
 
             @Override

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,7 +34,7 @@ public final class Read {
     /** The pipelines that have not reached the tick yet. */
     private final Set<String> awaited = new HashSet<>();
 
-    private final List<Point> captured = new ArrayList<>();
+    private final Map<String, Point> captured = new LinkedHashMap<>();
     private BiConsumer<String, LogEnds> onEnds = (topic, ends) -> {};
     private Set<String> freezing = Set.of();
     private long tick;
@@ -202,24 +203,47 @@ public final class Read {
      */
     public boolean awaitPoint(BiConsumer<String, LogEnds> ends, Duration timeout) throws InterruptedException {
         synchronized (timeline) {
+            reserve(ends);
+            try {
+                return awaitReserved(topics, timeout);
+            } finally {
+                release();
+            }
+        }
+    }
+
+    /** The first half of {@link #awaitPoint}, which does not wait. The pipelines keep to the point until {@link #release}. */
+    public void reserve(BiConsumer<String, LogEnds> ends) {
+        synchronized (timeline) {
             onEnds = ends;
             captured.clear();
             awaited.addAll(pipelines());
             tick = timeline.append(Map.of());
             timeline.begin(this);
-            try {
-                return await(awaited::isEmpty, System.nanoTime() + timeout.toNanos())
-                        && captured.size() == writers().size()
-                        && (captured.size() < 2 || haveAgreed());
-            } finally {
-                timeline.end(this);
-            }
         }
     }
 
-    private boolean haveAgreed() {
+    /** The second half, for some of the tables. */
+    public boolean awaitReserved(Set<String> some, Duration timeout) throws InterruptedException {
+        synchronized (timeline) {
+            Read part = new Read(timeline, some);
+            Set<String> behind = part.pipelines();
+            return await(() -> Collections.disjoint(awaited, behind), System.nanoTime() + timeout.toNanos())
+                    && captured.keySet().containsAll(part.writers())
+                    && (part.writers().size() < 2 || haveAgreed(part.writers()));
+        }
+    }
+
+    public void release() {
+        synchronized (timeline) {
+            timeline.end(this);
+        }
+    }
+
+    private boolean haveAgreed(Set<String> writers) {
         Map<String, Long> all = new HashMap<>();
-        return captured.stream()
+        return writers.stream()
+                .map(writer -> Objects.requireNonNull(captured.get(writer)))
                 .flatMap(point -> point.frontier().entrySet().stream())
                 .allMatch(entry -> entry.getValue()
                         .equals(all.computeIfAbsent(Point.plainKeyOf(entry.getKey()), first -> entry.getValue())));
@@ -263,7 +287,7 @@ public final class Read {
     /** For a read of one table, after {@link #awaitPoint} has succeeded: the epoch of its writer at that point. */
     public long epoch() {
         synchronized (timeline) {
-            return captured.get(0).epoch();
+            return captured.values().iterator().next().epoch();
         }
     }
 
@@ -306,7 +330,7 @@ public final class Read {
     private void capture(String pipeline, History history) {
         Point point = history.last();
         if (point != null && writers().contains(pipeline)) {
-            captured.add(point);
+            captured.put(pipeline, point);
             point.tables().forEach((topic, table) -> {
                 if (topics.contains(topic)) {
                     onEnds.accept(topic, table.ends());

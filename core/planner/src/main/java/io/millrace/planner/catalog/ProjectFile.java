@@ -3,12 +3,14 @@ package io.millrace.planner.catalog;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.names.Directive;
 import io.millrace.planner.names.ProjectNames;
+import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -26,6 +28,8 @@ public final class ProjectFile {
 
     /** Kept so that statements stay the same objects from one catalog to the next. */
     private volatile @Nullable Resolved resolved;
+
+    private volatile @Nullable FileSchema schema;
 
     private record Resolved(ProjectNames names, ProjectFile file) {}
 
@@ -132,6 +136,14 @@ public final class ProjectFile {
     /** Null if the file has an {@link #error}. */
     public @Nullable Script script() {
         return script;
+    }
+
+    /** Empty if the file has an {@link #error}. */
+    public Optional<FileSchema> schema() {
+        if (schema == null && script != null) {
+            schema = FileSchema.read(source, script.variables());
+        }
+        return Optional.ofNullable(schema);
     }
 
     /** Why the file cannot be cut into statements, such as a variable without a value. */

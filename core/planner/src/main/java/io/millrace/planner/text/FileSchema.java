@@ -2,6 +2,7 @@ package io.millrace.planner.text;
 
 import static java.util.Objects.requireNonNull;
 
+import io.millrace.base.SearchPath;
 import io.millrace.planner.postgres.syntax.ColumnDefinition;
 import io.millrace.planner.postgres.syntax.Notice;
 import io.millrace.planner.postgres.syntax.Refusal;
@@ -31,9 +32,11 @@ public final class FileSchema {
     private final Map<String, SequenceOptions> sequences = new LinkedHashMap<>();
     private final List<SqlWarning> warnings = new ArrayList<>();
     private final Set<String> altered = new HashSet<>();
+    private SearchPath path = SearchPath.DEFAULT;
+    private boolean altersOthers;
 
     /** @param index of its statement */
-    private record Table(int index, SqlStatement written, TableDefinition definition) {}
+    private record Table(String name, int index, SqlStatement written, TableDefinition definition) {}
 
     private FileSchema() {}
 
@@ -74,7 +77,35 @@ public final class FileSchema {
         return altered.contains(table);
     }
 
+    public boolean altersOnlyOwnTables() {
+        return !altersOthers;
+    }
+
+    /** The project's name for one that is created. */
+    private String created(String name) {
+        return name.contains(".") ? name : SearchPath.qualified(path.schemas().get(0), name);
+    }
+
+    private String found(String name, Map<String, ?> known) {
+        return path.schemas().stream()
+                .map(schema -> SearchPath.qualified(schema, name))
+                .filter(known::containsKey)
+                .findFirst()
+                .orElse(name);
+    }
+
+    private void followPath(List<SqlToken> tokens) {
+        if (tokens.size() > 1 && tokens.get(1).isWord(SearchPath.SETTING)) {
+            path = SearchPath.of(tokens.stream()
+                    .skip(3)
+                    .filter(token -> !token.isSymbol(",") && !token.isWord("default"))
+                    .map(SqlToken::value)
+                    .toList());
+        }
+    }
+
     private void add(SqlStatement statement) {
+        followPath(statement.tokens());
         SchemaStatement parsed = null;
         if (statement.dialect() == SqlDialect.POSTGRES && statement.kind() != StatementKind.CREATE_FUNCTION) {
             parsed = SchemaParser.parse(tokensOf(statement)).orElse(null);
@@ -90,17 +121,17 @@ public final class FileSchema {
             tables.values().forEach(table -> drop.of(table.definition)
                     .forEach(index -> change(table, each -> each.drop(index))));
         } else if (parsed instanceof SchemaStatement.CreateSequence create) {
-            if (sequences.putIfAbsent(create.name(), create.options()) != null && !create.isConditional()) {
+            if (sequences.putIfAbsent(created(create.name()), create.options()) != null && !create.isConditional()) {
                 throw create.at().error("Sequence '" + create.name() + "' already exists", null);
             }
         } else if (parsed instanceof SchemaStatement.AlterSequence alter) {
-            if (!alter.isConditional() || sequences.containsKey(alter.name())) {
+            if (!alter.isConditional() || sequences.containsKey(found(alter.name(), sequences))) {
                 changeSequence(alter.at(), alter.name(), old -> old.with(alter.options()));
             }
         } else if (parsed instanceof SchemaStatement.SetValue set) {
             changeSequence(set.at(), set.name(), set::applyTo);
         } else if (parsed instanceof SchemaStatement.DropSequences drop) {
-            drop.names().forEach(sequences::remove);
+            drop.names().forEach(name -> sequences.remove(found(name, sequences)));
         } else {
             warn(statement, parsed.notices());
         }
@@ -109,21 +140,27 @@ public final class FileSchema {
     private void create(SqlStatement statement) {
         Table table;
         try {
-            table = new Table(statements.size() - 1, statement, TableDefinition.parse(tokensOf(statement)));
+            TableDefinition definition = TableDefinition.parse(tokensOf(statement));
+            table = new Table(
+                    definition.hasSchema() ? definition.name() : created(definition.name()),
+                    statements.size() - 1,
+                    statement,
+                    definition);
         } catch (Refusal e) {
             return; // the planner reports it, and the other definitions of the file stay usable
         }
-        tables.put(table.definition.name(), table);
+        tables.put(table.name, table);
         if (table.definition.hasStorageClauses()) {
             rewrite(table);
         }
-        sequences.putAll(sequencesOf(table.definition));
+        sequences.putAll(sequencesOf(table));
         warn(statement, table.definition.hasOptions() ? List.of() : table.definition.notices());
     }
 
     private void alter(SqlStatement statement, SchemaStatement.AlterTable alter) {
-        Table table = tables.get(alter.table());
+        Table table = tables.get(found(alter.table(), tables));
         if (table == null) {
+            altersOthers = true;
             statements.add(statement); // the planner says why
         } else {
             change(table, alter.change());
@@ -132,36 +169,40 @@ public final class FileSchema {
     }
 
     private void change(Table table, Consumer<TableDefinition> change) {
-        Map<String, SequenceOptions> before = sequencesOf(table.definition);
+        Map<String, SequenceOptions> before = sequencesOf(table);
         boolean hadKey = table.definition.primaryKey().isPresent();
         change.accept(table.definition);
         if (hadKey) {
             table.definition.ensureKey();
         }
-        Map<String, SequenceOptions> after = sequencesOf(table.definition);
+        Map<String, SequenceOptions> after = sequencesOf(table);
         before.forEach((name, options) -> {
             if (!options.equals(after.get(name))) {
                 sequences.remove(name);
             }
         });
         after.forEach(sequences::putIfAbsent);
-        altered.add(table.definition.name());
+        altered.add(table.name);
         rewrite(table);
     }
 
-    private static Map<String, SequenceOptions> sequencesOf(TableDefinition table) {
+    private static Map<String, SequenceOptions> sequencesOf(Table table) {
+        String schema = table.name.substring(0, table.name.lastIndexOf('.') + 1);
         Map<String, SequenceOptions> found = new LinkedHashMap<>();
-        for (ColumnDefinition column : table.hasOptions() ? List.<ColumnDefinition>of() : table.columns()) {
+        for (ColumnDefinition column :
+                table.definition.hasOptions() ? List.<ColumnDefinition>of() : table.definition.columns()) {
             column.sequence()
                     .ifPresent(options -> found.put(
-                            requireNonNull(options.name()),
+                            (requireNonNull(options.name()).contains(".") ? "" : schema) + options.name(),
                             options.with(new SequenceOptions(null, Map.of(), List.of(table.name(), column.name())))));
         }
         return found;
     }
 
     private void changeSequence(Span at, String name, UnaryOperator<SequenceOptions> change) {
-        if (sequences.computeIfPresent(name, (same, old) -> change.apply(old).checked(at)) == null) {
+        if (sequences.computeIfPresent(
+                        found(name, sequences), (same, old) -> change.apply(old).checked(at))
+                == null) {
             throw at.error(
                     "Sequence '" + name + "' is not created earlier in this file",
                     "Move the statement behind its definition.");

@@ -4,6 +4,8 @@ import io.millrace.app.flink.FlinkPlan;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Serving;
+import io.millrace.app.rules.ProjectSchema;
+import io.millrace.app.rules.TableCompiler;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.data.Secrets;
@@ -21,9 +23,9 @@ import io.millrace.planner.names.Directive;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions;
-import io.millrace.planner.text.FileSchema;
 import io.millrace.planner.text.NodePlaces;
 import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlPosition;
@@ -272,11 +274,11 @@ public final class OfflineProject {
             }
         }
         if (isThorough) {
-            checkUnreadEditableTables(planner, planned);
+            checkEditableTables(planner, planned);
             checkUnusedViews(catalog, planned);
             catalog.files().stream()
-                    .flatMap(file -> Stream.ofNullable(file.script()))
-                    .flatMap(script -> FileSchema.read(script.files().get(0), script.variables()).warnings().stream())
+                    .flatMap(file -> file.schema().stream())
+                    .flatMap(schema -> schema.warnings().stream())
                     .forEach(this::addWarning);
         }
     }
@@ -319,12 +321,15 @@ public final class OfflineProject {
         }
     }
 
-    /** The server creates them although no pipeline reads them, and a syntax check does not resolve their types. */
-    private void checkUnreadEditableTables(ProjectPlanner planner, Set<SqlPosition> planned) {
+    /** The server also creates those that no pipeline reads, and no plan has their defaults and constraints. */
+    private void checkEditableTables(ProjectPlanner planner, Set<SqlPosition> planned) {
+        ProjectSchema schema = ProjectSchema.of(planner.catalog());
         for (Definitions.Definition table : planner.catalog().editableTables()) {
-            if (!planned.contains(table.create().position())) {
+            if (table.create().dialect() == SqlDialect.POSTGRES
+                    || !planned.contains(table.create().position())) {
                 try {
-                    var unused = planner.editable(table);
+                    var unused =
+                            TableCompiler.rules(schema, table.create(), Serving.descriptor(planner.editable(table)));
                 } catch (MillraceException e) {
                     addError(e, table.place().position());
                 }

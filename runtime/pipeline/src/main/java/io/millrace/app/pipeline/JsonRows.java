@@ -2,6 +2,8 @@ package io.millrace.app.pipeline;
 
 import io.millrace.connect.TableOptions;
 import io.millrace.connect.format.ByteSink;
+import io.millrace.connect.format.Decoder;
+import io.millrace.connect.format.DecoderRequest;
 import io.millrace.connect.format.Encoder;
 import io.millrace.connect.format.EncoderRequest;
 import io.millrace.connect.format.Formats;
@@ -23,10 +25,7 @@ final class JsonRows {
         List<Integer> indexes = columns.stream().map(type::getFieldIndex).toList();
         RowType written =
                 new RowType(indexes.stream().map(type.getFields()::get).toList());
-        Map<String, String> options = new HashMap<>();
-        ServedFormat.JSON_OPTIONS.forEach((option, value) -> options.put("json." + option, value));
-        TableOptions table = new TableOptions(new TableDefinition("", "", written, List.of(), List.of(), options));
-        this.encoder = Formats.findOr(table, FactoryUtil.FORMAT, "json")
+        this.encoder = Formats.findOr(options(written), FactoryUtil.FORMAT, "json")
                 .encoders(new EncoderRequest(written, indexes))
                 .get();
     }
@@ -35,5 +34,17 @@ final class JsonRows {
         bytes.clear();
         encoder.encode(batch, row, bytes);
         return bytes.toByteArray();
+    }
+
+    static Decoder decoder(RowType type) {
+        return Formats.findOr(options(type), FactoryUtil.FORMAT, "json")
+                .decoders(DecoderRequest.all(type))
+                .get();
+    }
+
+    private static TableOptions options(RowType type) {
+        Map<String, String> options = new HashMap<>();
+        ServedFormat.JSON_OPTIONS.forEach((option, value) -> options.put("json." + option, value));
+        return new TableOptions(new TableDefinition("", "", type, List.of(), List.of(), options));
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.app.pipeline;
 import io.millrace.connect.ConnectorRegistry;
 import io.millrace.connect.kafka.ServedOptions;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.Connectors;
 import io.millrace.dataflow.DeadLetters;
 import io.millrace.engine.change.StateMapping;
 import io.millrace.engine.graph.Graph;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Everything a script needs to be planned and run: connectors, user jars, the plan cache, dead letters. */
@@ -147,6 +149,10 @@ public final class PipelineRuntime implements AutoCloseable {
     /** The graph of a script that the native engine covers. */
     Graph link(PlannedScript script) {
         return starter.link(script);
+    }
+
+    Graph link(PlannedScript script, UnaryOperator<Connectors> replacing) {
+        return starter.link(script, replacing);
     }
 
     /** Follows the state that another process keeps in a folder. */

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
 import org.jspecify.annotations.Nullable;
@@ -187,7 +188,11 @@ public final class PipelineStarter {
 
     /** The graph of a script that the native engine covers. */
     Graph link(PlannedScript script) {
-        return ScriptGraphs.link(script, Map.of(), connectors.get(), userClasses);
+        return link(script, UnaryOperator.identity());
+    }
+
+    Graph link(PlannedScript script, UnaryOperator<Connectors> replacing) {
+        return ScriptGraphs.link(script, Map.of(), replacing.apply(connectors.get()), userClasses);
     }
 
     /** Follows the state that another process keeps in a folder. */

@@ -88,11 +88,13 @@ public final class QueryScan implements Scannable.Scan {
                     "\"" + name + "\" runs only on Flink, so it cannot be computed for a query",
                     "Read it with 'millrace sql', or through a materialized view.");
         }
-        Graph graph = withoutFeeds(runtime.link(bounded), query, runtime.traits())
-                .withSinks(sink -> {
-                    sink.sink().close();
-                    return ResultSink.ofBatches(this::deliver);
-                });
+        ProjectRelations.TransactionRows transaction = reader.transaction();
+        Graph linked = runtime.link(
+                bounded, all -> transaction == null ? all : new TransactionSources(all, transaction, reader.warn()));
+        Graph graph = withoutFeeds(linked, query, runtime.traits()).withSinks(sink -> {
+            sink.sink().close();
+            return ResultSink.ofBatches(this::deliver);
+        });
         this.sinkRows = graph.sinks().get(0).rows();
         this.json = new JsonRows(sinkRows.type(), sinkRows.type().getFieldNames());
         checkEnds(graph);

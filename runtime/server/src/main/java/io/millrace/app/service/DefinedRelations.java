@@ -10,6 +10,7 @@ import io.millrace.planner.ClientDdl;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.catalog.RelationInputs;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions.Definition;
@@ -55,7 +56,8 @@ final class DefinedRelations implements ProjectRelations {
             List<Relation> relations,
             Map<String, TableDescriptor> columns,
             Map<String, PlannedScript> plans,
-            Map<String, SqlFailure> failures) {}
+            Map<String, SqlFailure> failures,
+            RelationInputs inputs) {}
 
     /** @param started gives null until the project has started */
     DefinedRelations(Supplier<@Nullable ProjectPipelineFactory> started) {
@@ -76,7 +78,8 @@ final class DefinedRelations implements ProjectRelations {
                         relationsOf(catalog),
                         new ConcurrentHashMap<>(),
                         new ConcurrentHashMap<>(),
-                        new ConcurrentHashMap<>()));
+                        new ConcurrentHashMap<>(),
+                        new RelationInputs(catalog)));
     }
 
     private static List<Relation> relationsOf(ProjectCatalog catalog) {
@@ -184,6 +187,12 @@ final class DefinedRelations implements ProjectRelations {
                         .filter(each -> each.file().path().equals(QUERY_FILE))
                         .findFirst()
                         .orElseThrow());
+    }
+
+    @Override
+    public Set<String> inputsOf(List<String> names, boolean alsoOfMaterialized) {
+        Known now = known();
+        return now == null ? Set.of() : now.inputs().of(names, alsoOfMaterialized);
     }
 
     private static TableDescriptor descriptor(String name, PlannedTable table) {

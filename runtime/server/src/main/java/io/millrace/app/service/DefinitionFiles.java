@@ -1,17 +1,22 @@
 package io.millrace.app.service;
 
+import io.millrace.app.rules.ProjectSchema;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.Topics;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.ClientDdl;
+import io.millrace.planner.ClientText;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.planner.postgres.syntax.Refusal;
+import io.millrace.planner.postgres.syntax.SchemaStatement;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions.Definition;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
@@ -33,8 +38,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +49,6 @@ final class DefinitionFiles {
     private final ProjectPipelineFactory factory;
     private final ServedTables served;
     private final FileChanges files;
-    private final ReentrantLock lock = new ReentrantLock();
 
     /** See {@link FileChanges} for the parameters. */
     DefinitionFiles(
@@ -57,29 +61,32 @@ final class DefinitionFiles {
     }
 
     ProjectEdits.Defined run(String written, ProjectEdits.DdlClient client) {
-        FileChanges.await(lock::tryLock, client::checkCanceled);
+        FileChanges.await(files.lock::tryLock, client::checkCanceled);
         try {
-            ProjectCatalog catalog = factory.plans().catalog();
-            SchemaDdl schemas = new SchemaDdl(catalog, files, written);
-            Optional<ProjectEdits.Defined> schema = schemas.run();
-            if (schema.isPresent()) {
-                return schema.get();
+            ClientText given =
+                    ClientText.of(written, SqlDialect.of(factory.project().variables()));
+            Optional<SchemaStatement> change = given.schemaStatement();
+            if (change.isPresent()) {
+                return new TableDdl(factory, this, files, client).run(change.get(), given.sql());
             }
-            String text = schemas.qualified(client.searchPath());
-            ClientDdl ddl = parse(text);
-            Definition existing = find(catalog, ddl.kind(), ddl.name());
-            if (ddl.action() == ClientDdl.Action.CREATE || ddl.action() == ClientDdl.Action.REPLACE) {
-                return create(ddl, text, catalog, existing, client);
-            } else if (existing == null) {
-                return skipped(
-                        ddl, SqlState.UNKNOWN_TABLE, ddl.kind().noun() + " \"" + ddl.name() + "\" does not exist");
+            List<String> parts = given.statements();
+            if (parts.size() > 1) {
+                requireDroppable(parts, client);
+            }
+            List<ProjectEdits.Defined> results = new ArrayList<>();
+            for (String part : parts) {
+                results.add(define(part, client));
             }
             return new ProjectEdits.Defined(
-                    nameOf(existing),
-                    ddl.action() == ClientDdl.Action.DROP
-                            ? drop(ddl, catalog, existing)
-                            : rename(ddl, catalog, existing, client),
-                    null);
+                    results.stream().map(ProjectEdits.Defined::name).collect(Collectors.joining(", ")),
+                    results.stream().flatMap(each -> each.warnings().stream()).toList(),
+                    results.get(0).undo());
+        } catch (Refusal e) {
+            throw new SqlFailure(
+                    SqlState.MALFORMED_QUERY,
+                    String.valueOf(e.getMessage()),
+                    e.hint(),
+                    written.codePointCount(0, Math.min(written.length(), e.at().start())));
         } catch (IOException e) {
             throw new SqlFailure(SqlState.IO_ERROR, "the project's folder cannot be changed: " + e);
         } catch (SqlError e) {
@@ -89,8 +96,56 @@ final class DefinitionFiles {
         } catch (BrokerException e) {
             throw new SqlFailure(SqlState.SQL_UNAVAILABLE, String.valueOf(e.getMessage()));
         } finally {
-            lock.unlock();
+            files.lock.unlock();
         }
+    }
+
+    /** So that a list is not dropped in part. */
+    private void requireDroppable(List<String> drops, ProjectEdits.DdlClient client) throws IOException {
+        ProjectCatalog catalog = factory.plans().catalog();
+        for (String drop : drops) {
+            ClientDdl ddl = parse(new SchemaDdl(catalog, files, drop).qualified(client.searchPath()));
+            Definition existing = find(catalog, ddl.kind(), ddl.name());
+            if (existing == null) {
+                var unused = missing(ddl);
+            } else {
+                var unused = ownFile(catalog, existing, ddl.kind());
+                requireUnused(catalog, existing, "drop");
+            }
+        }
+    }
+
+    private static ProjectEdits.Defined missing(ClientDdl ddl) {
+        return skipped(ddl, SqlState.UNKNOWN_TABLE, ddl.kind().noun() + " \"" + ddl.name() + "\" does not exist");
+    }
+
+    private ProjectEdits.Defined define(String written, ProjectEdits.DdlClient client) throws IOException {
+        ProjectCatalog catalog = factory.plans().catalog();
+        SchemaDdl schemas = new SchemaDdl(catalog, files, written);
+        Optional<ProjectEdits.Defined> schema = schemas.run();
+        if (schema.isPresent()) {
+            return schema.get();
+        }
+        String text = schemas.qualified(client.searchPath());
+        Optional<SqlStatement> type = ClientText.of(
+                        text, SqlDialect.of(factory.project().variables()))
+                .typeStatement();
+        if (type.isPresent()) {
+            return new TypeDdl(catalog, files, client).run(type.get());
+        }
+        ClientDdl ddl = parse(text);
+        Definition existing = find(catalog, ddl.kind(), ddl.name());
+        if (ddl.action() == ClientDdl.Action.CREATE || ddl.action() == ClientDdl.Action.REPLACE) {
+            return create(ddl, text, catalog, existing, client);
+        } else if (existing == null) {
+            return missing(ddl);
+        }
+        return new ProjectEdits.Defined(
+                nameOf(existing),
+                ddl.action() == ClientDdl.Action.DROP
+                        ? drop(ddl, catalog, existing, client)
+                        : rename(ddl, catalog, existing, client),
+                null);
     }
 
     private ClientDdl parse(String text) {
@@ -118,7 +173,7 @@ final class DefinitionFiles {
     }
 
     /** Names match in any case, as in queries. */
-    private static @Nullable Definition find(ProjectCatalog catalog, ClientDdl.Kind kind, String name) {
+    static @Nullable Definition find(ProjectCatalog catalog, ClientDdl.Kind kind, String name) {
         Stream<Definition> all = kind != ClientDdl.Kind.FUNCTION
                 ? catalog.definitions().relations().stream()
                 : catalog.files().stream()
@@ -187,11 +242,16 @@ final class DefinitionFiles {
         List<String> notices = new ArrayList<>();
         Definition created;
         try {
-            if (file.error() != null) {
-                throw Objects.requireNonNull(file.error());
-            }
+            FileChanges.readable(file)
+                    .schema()
+                    .orElseThrow()
+                    .warnings()
+                    .forEach(warning -> notices.add(warning.message() + ". " + warning.hint()));
             created = Objects.requireNonNull(find(next, ddl.kind(), ddl.name()));
             PlannedScript planned = plan(next, created);
+            if (created.isEditable()) {
+                var unused = factory.editable().rulesOf(ProjectSchema.of(next), created);
+            }
             if (planned != null) {
                 checkOptions(planned, created);
                 planned.warnings().stream()
@@ -234,6 +294,18 @@ final class DefinitionFiles {
         return catalog.writerOf(definition.create())
                 .map(pipeline -> factory.plans().tryOut(catalog, pipeline))
                 .orElseGet(() -> DefinedRelations.plan(factory.plans(), catalog, nameOf(definition)));
+    }
+
+    void requireReadersFit(ProjectCatalog next, Definition table) {
+        var unused = factory.plans().editable(next, table);
+        try {
+            planDependents(next, table, new HashSet<>());
+        } catch (SqlError e) {
+            throw new SqlFailure(
+                    SqlState.HAS_DEPENDENTS,
+                    "cannot alter \"" + nameOf(table) + "\", because a reader would fail: " + e.getMessage(),
+                    "Drop or change the reader first. CASCADE does not do that.");
+        }
     }
 
     /** Plans the pipelines and views that use a definition, directly or through views and functions. */
@@ -312,11 +384,15 @@ final class DefinitionFiles {
         }
     }
 
-    private List<String> drop(ClientDdl ddl, ProjectCatalog catalog, Definition dropped) throws IOException {
+    private List<String> drop(ClientDdl ddl, ProjectCatalog catalog, Definition dropped, ProjectEdits.DdlClient client)
+            throws IOException {
         String path = ownFile(catalog, dropped, ddl.kind());
         String name = nameOf(dropped);
         requireUnused(catalog, dropped, "drop");
-        files.apply(catalog, List.of(), Set.of(path));
+        Set<String> paths = new HashSet<>(
+                dropped.isEditable() ? new TableDdl(factory, this, files, client).filesOwnedBy(name) : Set.of());
+        paths.add(path);
+        files.delete(paths);
         if (dropped.isMaintained()) {
             factory.deleteTable(
                     catalog.writerOf(dropped.create()).map(Pipeline::name).orElse(name), name);
@@ -425,7 +501,7 @@ final class DefinitionFiles {
         long startMillis = System.currentTimeMillis();
         Set<String> deleted = moves ? Set.of(own.path()) : Set.of();
         if (old.isEditable()) {
-            moveRows(catalog, nameOf(old), nameOf(renamed), written, deleted);
+            moveRows(catalog, next, nameOf(old), nameOf(renamed), written, deleted);
         } else {
             files.apply(catalog, written, deleted);
         }
@@ -434,7 +510,12 @@ final class DefinitionFiles {
 
     /** Where the rows are is named after the table, and readers would not follow them. */
     private void requireRenamable(ProjectCatalog catalog, Definition table) {
-        if (table.isEditable()) {
+        if (catalog.fileOf(table).schema().orElseThrow().alters(nameOf(table))) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "other statements of " + catalog.fileOf(table).path() + " alter \"" + nameOf(table) + "\"",
+                    "Merge them into its CREATE TABLE first.");
+        } else if (table.isEditable()) {
             requireUnused(catalog, table, "rename");
         } else if (kindOf(table) == ClientDdl.Kind.TABLE
                 && (table.isWritten() || served.find(nameOf(table)).isPresent())) {
@@ -447,14 +528,24 @@ final class DefinitionFiles {
 
     /** The rows are copied before any file changes, and deleted last. After a crash, each name that is defined has all of them. */
     private void moveRows(
-            ProjectCatalog catalog, String from, String to, List<ProjectFile> written, Set<String> deleted)
+            ProjectCatalog catalog,
+            ProjectCatalog next,
+            String from,
+            String to,
+            List<ProjectFile> written,
+            Set<String> deleted)
             throws IOException {
         EditableTables tables = factory.editable();
         TableWriter source = tables.writer(from);
         try {
             tables.log().freeze(source);
+            ProjectSchema before = ProjectSchema.of(catalog);
+            ProjectSchema after = ProjectSchema.of(next);
+            after.sequencesOwnedBy(to).forEach((column, name) -> tables.sequences()
+                    .copy(before.sequencesOwnedBy(from).getOrDefault(column, name), name));
             copyRows(from, to);
             files.apply(catalog, written, deleted);
+            tables.sequences().forgetRemoved(before, after);
         } finally {
             source.thaw();
         }

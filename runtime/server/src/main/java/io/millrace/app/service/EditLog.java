@@ -10,6 +10,7 @@ import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.edit.PendingWrites;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.edit.TableRules;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.IOException;
@@ -62,15 +63,27 @@ final class EditLog {
     }
 
     /** Has a writer use a definition from now on; see {@link TableWriter#open}. */
-    void open(TableWriter writer, PlannedTable definition, Runnable check, Runnable show) {
+    void open(TableWriter writer, PlannedTable definition, TableRules rules, Runnable check, Runnable show) {
         lock.lock();
         try {
             logged.release();
-            writer.open(definition, check, show);
+            writer.open(definition, rules, check, show);
             writers.put(writer.topic(), writer);
             rejoin();
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** Changes the rows of a frozen table. */
+    void rewrite(TableWriter writer, List<ProjectEdits.Change> changes) {
+        if (!changes.isEmpty()) {
+            open(
+                    writer,
+                    Objects.requireNonNull(writer.table()),
+                    writer.rules().renewed(),
+                    () -> writer.rewrite(changes),
+                    () -> {});
         }
     }
 
@@ -134,7 +147,7 @@ final class EditLog {
                 for (ProjectEdits.TableChanges table : tables) {
                     TableWriter writer = writers.get(table.descriptor().topic());
                     PendingWrites.requireSame(
-                            table.descriptor(), writer == null || writer.isFrozen() ? null : writer.descriptor());
+                            table.rules(), writer == null || writer.isFrozen() ? null : writer.rules());
                     Long shown = Objects.requireNonNull(writer).requireVisible().epoch();
                     epoch = Math.max(
                             epoch, Math.max(writer.end(), shown == null ? 0 : shown) + 1); // grows across restarts

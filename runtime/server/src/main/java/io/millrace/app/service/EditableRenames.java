@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Holds back a definition that looks like the rename of an editable table or of one of its columns. Their values are stored by name, and
@@ -114,6 +115,12 @@ final class EditableRenames {
         return new StoredVersions(project.states())
                 .all().stream().anyMatch(version -> TableOwners.writtenBy(version.script())
                         .containsKey(table.topic()));
+    }
+
+    /** The definition that a table's rows were last written with, as far as {@link #check} knows. */
+    @Nullable
+    TableDescriptor last(String table) {
+        return accepted.get(table);
     }
 
     void accepted(TableDescriptor table) {

@@ -1,7 +1,13 @@
 package io.millrace.app.service;
 
+import io.millrace.app.edit.EditedRows;
+import io.millrace.app.edit.StoredRows;
+import io.millrace.app.edit.StoredSequences;
 import io.millrace.app.pipeline.Serving;
+import io.millrace.app.rules.ProjectSchema;
+import io.millrace.app.rules.TableCompiler;
 import io.millrace.data.MillraceException;
+import io.millrace.kafka.KafkaClients;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.result.PlannedTable;
@@ -10,14 +16,20 @@ import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.EditableSyntax;
 import io.millrace.planner.text.SqlError;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.edit.TableRules;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -35,11 +47,18 @@ final class EditableTables implements AutoCloseable {
     private final Notices notices;
     private final EditLog log;
     private final EditableRenames renames;
+    private final StoredSequences sequences;
+    /** By table, what its present rules were made from. */
+    private final Map<String, Set<String>> fingerprints = new HashMap<>();
+    /** The definitions for which a client's statement has prepared the rows. */
+    private final Set<TableDescriptor> expected = new HashSet<>();
+
     private final Map<String, TableWriter> writers = new ConcurrentHashMap<>();
     private final Map<String, RuntimeException> problems = new ConcurrentHashMap<>();
     private volatile boolean isActive;
     private volatile @Nullable String unreported;
     private @Nullable ProjectCatalog catalog;
+    private @Nullable ProjectSchema schema;
     private List<Definition> wanted = List.of();
     private long retryNanos;
 
@@ -47,8 +66,13 @@ final class EditableTables implements AutoCloseable {
         this.factory = factory;
         this.served = served;
         this.notices = notices;
+        this.sequences = new StoredSequences(factory.project().bootstrapServers());
         this.renames = new EditableRenames(factory.project());
         this.log = new EditLog(factory.graph(), factory.project().bootstrapServers());
+    }
+
+    StoredSequences sequences() {
+        return sequences;
     }
 
     EditLog log() {
@@ -71,6 +95,8 @@ final class EditableTables implements AutoCloseable {
         if (isNew) {
             catalog = newest;
             wanted = newest.editableTables();
+            schema = ProjectSchema.of(newest);
+            sequences.define(schema, true);
         }
         for (Definition table : wanted) {
             RuntimeException problem = problems.get(nameOf(table));
@@ -80,6 +106,9 @@ final class EditableTables implements AutoCloseable {
             }
         }
         removeOthers(newest);
+        if (isNew && problems.isEmpty() && newest.files().stream().allMatch(file -> file.error() == null)) {
+            sequences.define(Objects.requireNonNull(schema), false);
+        }
         unreported = wanted.stream()
                 .filter(table -> problems.get(nameOf(table)) instanceof SqlError)
                 .filter(table -> newest.pipelines().stream().noneMatch(pipeline -> reports(newest, pipeline, table)))
@@ -144,24 +173,93 @@ final class EditableTables implements AutoCloseable {
         String owner = OWNER_PREFIX + name;
         factory.claimEditable(owner, table);
         TableWriter writer = writers.computeIfAbsent(name, added -> new TableWriter(name, servers, served, log));
-        if (writer.isOpen() && table.equals(writer.table())) {
+        ProjectSchema project = Objects.requireNonNull(schema);
+        Set<String> fingerprint = project.fingerprint(definition);
+        if (writer.isOpen() && table.equals(writer.table()) && fingerprint.equals(fingerprints.get(name))) {
             return;
         }
-        Runnable checkRows = () -> StoredRowsCheck.mismatch(servers, Serving.descriptor(table))
-                .ifPresent(reason -> {
-                    throw definition
-                            .place()
-                            .error(
-                                    "The stored rows of '" + name + "' do not fit this definition: " + reason,
-                                    "Undo the edit. To keep it, DELETE all rows first, or create a table of another name and copy"
-                                            + " them with INSERT ... SELECT.");
-                });
-        Runnable check = () -> {
-            checkRows.run();
-            renames.check(definition, Serving.descriptor(table), Objects.requireNonNull(catalog));
-        };
-        log.open(writer, table, check, () -> factory.showEditable(owner, TableWriter.written(table)));
-        renames.accepted(Serving.descriptor(table));
+        TableRules rules = TableCompiler.rules(project, definition.create(), Serving.descriptor(table));
+        log.open(
+                writer,
+                table,
+                rules,
+                () -> prepareRows(definition, writer, rules, project),
+                () -> factory.showEditable(owner, TableWriter.written(table)));
+        fingerprints.put(name, fingerprint);
+        renames.accepted(rules.descriptor());
+    }
+
+    /** Fails if the stored rows do not fit a definition. */
+    private void prepareRows(Definition definition, TableWriter writer, TableRules rules, ProjectSchema project) {
+        TableDescriptor table = rules.descriptor();
+        KafkaClients clients = KafkaClients.of(factory.project().bootstrapServers(), "millrace-edits");
+        boolean isPrepared = expected.remove(table);
+        if (isPrepared || !writer.isFrozen()) {
+            new TableCopy(clients.bootstrapServers()).finish(List.of(table.topic()), versionOf(table));
+        }
+        if (isPrepared) {
+            return;
+        }
+        if (!rules.isPlain()
+                && StoredRowsCheck.exists(clients, table.topic())
+                && StoredRowsCheck.historyFits(clients, table)) {
+            renames.check(definition, table, project.catalog());
+            StoredRows stored = StoredRows.read(clients, table.topic());
+            project.sequencesOwnedBy(table.name())
+                    .forEach((column, sequence) -> sequences.startAfter(sequence, stored.range(column)));
+            try {
+                writer.rewrite(stored.changesTo(EditedRows.of(stored, renames.last(table.name()), rules, sequences)));
+            } catch (SqlFailure e) {
+                throw definition
+                        .place()
+                        .error(
+                                "The stored rows of '" + table.name() + "' do not fit this definition: "
+                                        + e.getMessage(),
+                                "Undo the edit, and correct the rows first.");
+            }
+        }
+        StoredRowsCheck.mismatch(clients.bootstrapServers(), table).ifPresent(reason -> {
+            throw definition
+                    .place()
+                    .error(
+                            "The stored rows of '" + table.name() + "' do not fit this definition: " + reason,
+                            "Undo the edit. To keep it, DELETE all rows first, or create a table of another name and copy them with INSERT ... SELECT.");
+        });
+        renames.check(definition, table, project.catalog());
+    }
+
+    /** Names the rows that are staged for a definition; see {@link TableAlteration}. */
+    static String versionOf(TableDescriptor table) {
+        String form = table.storedColumns().stream()
+                        .map(column -> column.name() + " " + column.type())
+                        .toList() + " " + table.primaryKey();
+        return UUID.nameUUIDFromBytes(form.getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .substring(0, 8);
+    }
+
+    /** The rules that a table would have in a project that is not in use yet. */
+    TableRules rulesOf(ProjectSchema project, Definition table) {
+        return TableCompiler.rules(
+                project, table.create(), Serving.descriptor(factory.plans().editable(project.catalog(), table)));
+    }
+
+    /** Says whether the rows are ready for a definition that is about to appear in the files. */
+    synchronized void expect(TableDescriptor table, boolean isExpected) {
+        if (isExpected) {
+            expected.add(table);
+        } else {
+            expected.remove(table);
+        }
+    }
+
+    /** Fails unless a table has the definition of its file. */
+    void requireInEffect(String name) {
+        update();
+        RuntimeException problem = problems.get(name);
+        if (problem != null) {
+            throw problem;
+        }
     }
 
     /** Fails with the problem of a table that a pipeline reads, or that a file without a pipeline of its own defines. */
@@ -249,5 +347,6 @@ final class EditableTables implements AutoCloseable {
         isActive = false;
         writers.values().forEach(TableWriter::close);
         log.close();
+        sequences.close();
     }
 }

@@ -1,26 +1,35 @@
 package io.millrace.app.service;
 
+import io.millrace.app.rules.ProjectSchema;
 import io.millrace.base.AtomicFile;
+import io.millrace.data.MillraceException;
 import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
+import io.millrace.planner.text.SqlStatement;
 import io.millrace.serve.pipeline.PipelineStatus;
+import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -31,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 final class FileChanges {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Held for a whole statement. */
+    final ReentrantLock lock = new ReentrantLock();
 
     private final ProjectPipelineFactory factory;
     private final Supplier<@Nullable ProjectCatalog> applied;
@@ -51,6 +63,30 @@ final class FileChanges {
     ProjectFile file(String path, String text) {
         SqlFile source = new SqlFile(folder.resolve(path).toString(), text);
         return ProjectFile.read(path, () -> source, factory.project().variables());
+    }
+
+    /** A file with one more statement, in PostgreSQL's dialect. */
+    ProjectFile appended(ProjectFile file, String statement) {
+        String text = file.source().text().stripTrailing();
+        SqlDialect dialect = SqlDialect.of(factory.project().variables());
+        String longer = text + (Script.isComplete(text, dialect) ? "\n" : "\n;\n");
+        // The dialect at the end of the file is that of a statement which is put there.
+        List<SqlStatement> probe = Objects.requireNonNull(
+                        readable(file(file.path(), longer + "SELECT 1")).script())
+                .statements();
+        boolean isPostgres = probe.get(probe.size() - 1).dialect() == SqlDialect.POSTGRES;
+        return file(
+                file.path(),
+                longer + (isPostgres ? "" : "SET '" + SqlDialect.KEY + "' = 'postgres';\n") + statement + ";\n");
+    }
+
+    /** Throws the error of a file that has one. */
+    static ProjectFile readable(ProjectFile file) {
+        MillraceException error = file.error();
+        if (error != null) {
+            throw error;
+        }
+        return file;
     }
 
     /** @param name a path without its ending */
@@ -96,6 +132,61 @@ final class FileChanges {
                                         file -> isApplied(each -> each.source().equals(file.source())))
                         && !isApplied(each -> deleted.contains(each.path())),
                 () -> {});
+    }
+
+    /** A step that changes files. */
+    interface Step {
+        void run() throws IOException;
+    }
+
+    void onRollback(ProjectEdits.DdlClient client, Step undo) {
+        client.onRollback(() -> {
+            lock.lock();
+            try {
+                undo.run();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } finally {
+                lock.unlock();
+            }
+        });
+    }
+
+    /** Creates or replaces a file, until the client's transaction rolls back. */
+    void write(ProjectFile file, ProjectEdits.DdlClient client) throws IOException {
+        ProjectFile old = factory.plans().catalog().files().stream()
+                .filter(each -> each.path().equals(file.path()))
+                .findFirst()
+                .orElse(null);
+        if (old != null) {
+            requireUnchanged(old);
+        }
+        write(readable(file));
+        onRollback(client, () -> {
+            requireUnchanged(file);
+            if (old == null) {
+                delete(Set.of(file.path()));
+            } else {
+                write(old);
+            }
+        });
+    }
+
+    /** Returns when the editable tables have followed. */
+    void write(ProjectFile file) throws IOException {
+        apply(factory.plans().catalog(), List.of(file), Set.of());
+        factory.editable().update();
+    }
+
+    /** Deletes files, and the positions of their sequences. */
+    void delete(Set<String> paths) throws IOException {
+        ProjectCatalog before = factory.plans().catalog();
+        apply(before, List.of(), paths);
+        ProjectCatalog after = before;
+        for (String path : paths) {
+            after = after.with(file(path, ""));
+        }
+        factory.editable().sequences().forgetRemoved(ProjectSchema.of(before), ProjectSchema.of(after));
     }
 
     /** The move fails if the file has appeared meanwhile. */

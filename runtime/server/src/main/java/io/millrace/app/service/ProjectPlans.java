@@ -145,6 +145,11 @@ final class ProjectPlans implements ProjectPlanner.Placement {
         return planner.editable(table);
     }
 
+    /** The same for a catalog that is not in use yet. */
+    synchronized PlannedTable editable(ProjectCatalog catalog, Definitions.Definition table) {
+        return plannerOf(catalog).editable(table);
+    }
+
     /** Plans a pipeline of a catalog that is not in use yet, and the pipelines that read its tables. */
     synchronized PlannedScript tryOut(ProjectCatalog catalog, Pipeline pipeline) {
         ProjectPlanner trial = plannerOf(catalog);

@@ -7,6 +7,7 @@ import io.millrace.engine.align.Read;
 import io.millrace.engine.align.Timeline;
 import io.millrace.planner.result.PlannedScript;
 import io.millrace.planner.text.SqlDialect;
+import io.millrace.serve.table.HeldPoint;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ReadPoints;
 import io.millrace.serve.table.ServedTable;
@@ -18,10 +19,12 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -30,15 +33,19 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Has each statement read a project's tables at one point of their sources, and warns where it cannot or a table is stale. */
 final class ProjectReads implements ReadPoints {
-    private static final Duration POINT_TIMEOUT = Duration.ofSeconds(3);
+    static final Duration POINT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration ACKNOWLEDGED_TIMEOUT = Duration.ofSeconds(10);
 
     /** A job delivers only at its checkpoints. */
     private static final Duration ACKNOWLEDGED_TIMEOUT_OF_JOBS = Duration.ofSeconds(30);
+
+    /** How long the start of a transaction waits for acknowledged events in tables that it may never read. */
+    private static final Duration UNREAD_TIMEOUT = Duration.ofMillis(250);
 
     private static final long RETRY_MILLIS = 20;
 
@@ -81,8 +88,7 @@ final class ProjectReads implements ReadPoints {
             boolean needsPoint = read.needsPoint();
             Map<String, TableMoment> agreed = needsPoint || includeAcknowledged ? atOnePoint(read, byTopic) : Map.of();
             if (agreed == null && needsPoint) {
-                warnings.add(names(tables) + " could not be read at the same point of their sources, because a"
-                        + " pipeline is behind or does not run. Their rows may not agree.");
+                warnings.add(disagreeing(tables));
             }
             Map<String, TableMoment> moments = new HashMap<>(agreed == null ? Map.of() : agreed);
             List<ServedTable> others = tables.stream()
@@ -96,9 +102,54 @@ final class ProjectReads implements ReadPoints {
             warnings.addAll(betweenPoints(tables));
             return new ReadPoint(moments, warnings.stream().distinct().toList());
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new MillraceException(ErrorCode.UNAVAILABLE, "The read was interrupted", null, e);
+            throw interrupted(e);
         }
+    }
+
+    static MillraceException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new MillraceException(ErrorCode.UNAVAILABLE, "The read was interrupted", null, cause);
+    }
+
+    static String disagreeing(List<ServedTable> tables) {
+        return names(tables)
+                + " could not be read at the same point of their sources, because a pipeline is behind or does not run. Their rows may not agree.";
+    }
+
+    @Override
+    public HeldPoint hold(List<ServedTable> all, List<ServedTable> first, boolean includeAcknowledged) {
+        Read whole = timeline.read(ReservedPoint.topics(all));
+        if (whole.hasRemoteWriter()) { // the tables of a job may pass a point before it is known
+            return ReadPoints.super.hold(all, first, includeAcknowledged);
+        }
+        Set<ServedTable> behind = new HashSet<>();
+        try {
+            if (includeAcknowledged) {
+                var unused = served.read(
+                        all.stream()
+                                .filter(table -> first.contains(table)
+                                        || timeline.writerOf(table.descriptor().topic()) == null)
+                                .toList(),
+                        true);
+                for (ServedTable table : whole.awaitAcknowledged(UNREAD_TIMEOUT) ? List.<ServedTable>of() : all) {
+                    if (!first.contains(table)
+                            && !timeline.read(Set.of(table.descriptor().topic()))
+                                    .awaitAcknowledged(Duration.ZERO)) {
+                        behind.add(table);
+                    }
+                }
+            }
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+        return new ReservedPoint(timeline, served, all, tables -> Stream.concat(
+                        warnings(tables).stream(),
+                        tables.stream()
+                                .filter(behind::contains)
+                                .map(
+                                        table -> names(List.of(table))
+                                                + " may lack events that were acknowledged before this transaction. To wait for them, read it in the first statement."))
+                .toList());
     }
 
     /** By table name; null if there is no such point in time. */

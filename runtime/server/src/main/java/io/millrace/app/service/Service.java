@@ -26,6 +26,7 @@ import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.MomentQueries;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.edit.Sequences;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -172,6 +173,11 @@ public final class Service implements PipelineControl, AutoCloseable {
             @Override
             public void commit(List<TableChanges> tables, Runnable validate, Runnable checkCanceled) {
                 requireStarted().factory().editable().log().commit(tables, validate, checkCanceled);
+            }
+
+            @Override
+            public Sequences sequences() {
+                return requireStarted().factory().editable().sequences();
             }
 
             @Override

@@ -78,6 +78,11 @@ final class StoredRowsCheck {
         return mismatches.stream().findFirst();
     }
 
+    /** Whether a reader could replay all records with this definition, once its columns are filled. */
+    static boolean historyFits(KafkaClients clients, TableDescriptor table) {
+        return scan(clients, withNullableColumns(table), new HashMap<>()).isEmpty();
+    }
+
     private static TableDescriptor withNullableColumns(TableDescriptor table) {
         List<TableColumn> columns = table.storedColumns().stream()
                 .map(column -> new TableColumn(column.name(), column.type().replaceFirst(" NOT NULL$", "")))

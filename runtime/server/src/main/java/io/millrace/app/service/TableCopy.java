@@ -13,11 +13,13 @@ import io.millrace.data.MillraceException;
 import io.millrace.kafka.ConsumerProfile;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.kafka.TopicScanner;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -75,6 +77,44 @@ final class TableCopy {
         copy(table.fromTopic(), staging(version, table.toTopic()), table.columns(), true);
     }
 
+    /** The same with other rows, by key, for an editable table. */
+    void stage(String topic, String version, Map<String, byte[]> rows) {
+        String staged = staging(version, topic);
+        var unused = recreate(topic, staged);
+        AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
+        try (Producer<byte[], byte[]> producer = producer()) {
+            rows.forEach((key, row) -> {
+                var unusedResult = producer.send(
+                        new ProducerRecord<>(staged, 0, key.getBytes(StandardCharsets.UTF_8), row),
+                        (written, error) -> failure.compareAndSet(null, error));
+            });
+        }
+        Exception error = failure.get();
+        if (error != null) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "the new rows cannot be written to topic '" + staged + "': " + error.getMessage(),
+                    null,
+                    error);
+        }
+        sync(staged);
+    }
+
+    /** Returns when no power failure takes a topic's rows from the embedded broker. */
+    void sync(String topic) {
+        LocalLog.at(clients.bootstrapServers()).ifPresent(log -> {
+            try (Topics topics = new Topics(clients, TIMEOUT)) {
+                for (Map.Entry<Integer, Long> end :
+                        topics.describe(topic).endOffsets().entrySet()) {
+                    log.sync(new TopicPartition(topic, end.getKey()), end.getValue());
+                }
+            } catch (IOException e) {
+                throw new MillraceException(
+                        ErrorCode.UNAVAILABLE, "topic '" + topic + "' cannot be flushed: " + e.getMessage(), null, e);
+            }
+        });
+    }
+
     private static String staging(String version, String topic) {
         return STAGING + version + "." + topic;
     }
@@ -110,10 +150,10 @@ final class TableCopy {
         }
     }
 
-    private void copy(String from, String to, Map<String, String> columns, boolean addsOrigin) {
-        TopicInfo source;
+    /** Makes an empty topic like another one, which it returns. */
+    private TopicInfo recreate(String from, String to) {
         try (Topics topics = new Topics(clients, TIMEOUT)) {
-            source = topics.describe(from);
+            TopicInfo source = topics.describe(from);
             // A reader may have created it already, and would have to start again if it were replaced.
             if (topics.list().contains(to) && !isUnused(topics.describe(to), source)) {
                 topics.delete(to);
@@ -121,9 +161,15 @@ final class TableCopy {
             Map<String, String> config = new HashMap<>(source.config());
             config.keySet().retainAll(SETTINGS);
             topics.create(new TopicSpec(to, source.partitions(), config));
+            return source;
         }
+    }
+
+    private void copy(String from, String to, Map<String, String> columns, boolean addsOrigin) {
+        TopicInfo source = recreate(from, to);
         try {
             copyRows(source, to, columns, addsOrigin ? CopiedTopic.idOf(clients, from) : null);
+            sync(to);
         } catch (KafkaException e) {
             throw new MillraceException(
                     ErrorCode.UNAVAILABLE,
@@ -131,6 +177,11 @@ final class TableCopy {
                     null,
                     e);
         }
+    }
+
+    private Producer<byte[], byte[]> producer() {
+        return clients.with(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 2 * Limits.MAX_EVENT_BYTES)
+                .producer(ProducerProfile.BULK);
     }
 
     private static boolean isUnused(TopicInfo topic, TopicInfo source) {
@@ -144,9 +195,7 @@ final class TableCopy {
         AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
         Map<Integer, Long> next = new HashMap<>(source.earliestOffsets());
         try (Consumer<byte[], byte[]> consumer = clients.consumer(ConsumerProfile.SCAN);
-                Producer<byte[], byte[]> producer = clients.with(
-                                ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 2 * Limits.MAX_EVENT_BYTES)
-                        .producer(ProducerProfile.BULK)) {
+                Producer<byte[], byte[]> producer = producer()) {
             Predicate<ConsumerRecord<byte[], byte[]>> send = row -> {
                 // These describe transactions on the old topic.
                 Headers headers =

@@ -2,7 +2,6 @@ package io.millrace.app.service;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.millrace.app.pipeline.Serving;
 import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
@@ -15,9 +14,9 @@ import io.millrace.kafka.ServedFormat;
 import io.millrace.planner.result.PlannedTable;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
-import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.edit.TableRules;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.time.Duration;
@@ -52,6 +51,7 @@ final class TableWriter implements ProjectEdits.EditableTable {
     private final ServedTables served;
     private final EditLog log;
     private volatile @Nullable PlannedTable table;
+    private volatile @Nullable TableRules rules;
 
     /** Null while closed, as after a failed transaction. */
     private volatile @Nullable Producer<byte[], byte[]> producer;
@@ -137,8 +137,8 @@ final class TableWriter implements ProjectEdits.EditableTable {
     }
 
     @Override
-    public TableDescriptor descriptor() {
-        return Serving.descriptor(Objects.requireNonNull(table));
+    public TableRules rules() {
+        return Objects.requireNonNull(rules);
     }
 
     /**
@@ -147,7 +147,7 @@ final class TableWriter implements ProjectEdits.EditableTable {
      * @param check fails if the topic's rows do not fit the definition, and the one before stays in effect
      * @param show serves the table
      */
-    void open(PlannedTable definition, Runnable check, Runnable show) {
+    void open(PlannedTable definition, TableRules newRules, Runnable check, Runnable show) {
         try (Topics topics = new Topics(clients, TIMEOUT);
                 Admin admin = clients.admin(TIMEOUT)) {
             if (producer == null) {
@@ -168,6 +168,7 @@ final class TableWriter implements ProjectEdits.EditableTable {
             lastEpoch = -1;
             visible = null;
             show.run();
+            rules = newRules;
             table = definition;
         } catch (ExecutionException | KafkaException | BrokerException e) {
             close();
@@ -180,6 +181,19 @@ final class TableWriter implements ProjectEdits.EditableTable {
             close();
             throw new InterruptException(e);
         }
+    }
+
+    /** Writes rows in one transaction that is no client's. For the check of {@link #open}, which then finds the topic's end. */
+    void rewrite(List<ProjectEdits.Change> changes) {
+        if (changes.isEmpty()) {
+            return;
+        }
+        producer().beginTransaction();
+        changes.forEach(change -> {
+            var unused = producer().send(record(change));
+        });
+        producer().commitTransaction();
+        new TableCopy(clients.bootstrapServers()).sync(topic);
     }
 
     /** Fences any earlier writer of the table, and settles its last transaction. */

@@ -50,7 +50,7 @@ public record CopyOptions(
     }
 
     /** @param isInput whether it is a {@code COPY FROM} */
-    public static CopyOptions read(Tokens options, boolean isInput) {
+    public static CopyOptions read(Tokens options, boolean isInput, Charset ofClient) {
         Format format = Format.TEXT;
         Header header = Header.NONE;
         Map<String, String> texts = new HashMap<>();
@@ -83,6 +83,9 @@ public record CopyOptions(
         }
         boolean isCsv = format == Format.CSV;
         require(
+                format != Format.BINARY || ofClient.equals(StandardCharsets.UTF_8),
+                "the binary format needs client_encoding UTF8");
+        require(
                 format != Format.BINARY || (header == Header.NONE && texts.isEmpty()),
                 "the binary format has no options");
         require(
@@ -110,7 +113,7 @@ public record CopyOptions(
                 texts.getOrDefault("null", isCsv ? "" : "\\N"),
                 quote.charAt(0),
                 escape.charAt(0),
-                charset(texts.getOrDefault("encoding", "UTF8")),
+                texts.containsKey("encoding") ? charset(texts.get("encoding")) : ofClient,
                 forced);
     }
 
@@ -135,7 +138,8 @@ public record CopyOptions(
         return names;
     }
 
-    private static Charset charset(String name) {
+    /** By its name in PostgreSQL. */
+    public static Charset charset(String name) {
         try {
             Charset charset = Charset.forName(name.replaceFirst("(?i)^win(?=\\d)", "windows-"));
             // In other encodings, a byte of a character could look like a delimiter.

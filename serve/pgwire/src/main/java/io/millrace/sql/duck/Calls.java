@@ -76,6 +76,7 @@ final class Calls {
         }
         List<Token> special =
                 switch (name) {
+                    case "nextval", "currval", "setval" -> call(REPLACING + name, dialect.apply(withoutRegclass()));
                     case "format" -> format(arguments);
                     case "concat", "concat_ws" ->
                         inside.stream().anyMatch(token -> token.is("columns"))
@@ -269,5 +270,12 @@ final class Calls {
         return tokens.isAtEnd() && allowsMacrosByType(value)
                 ? call("sum", Dialect.between(function, target, dialect.apply(value), ")"))
                 : null;
+    }
+
+    /** Sequences have no object ids, so their names stay text. */
+    private List<Token> withoutRegclass() {
+        return inside.stream()
+                .map(token -> token.is("regclass") ? new Token(Token.Kind.WORD, "text", token.offset()) : token)
+                .toList();
     }
 }

@@ -76,8 +76,11 @@ final class ColumnNames {
         }
         Token first = item.next();
         String name = first.text();
-        boolean isColumn =
-                item.isAtEnd() && !isCast && !first.isOneOf(SessionValues.USERS) && !first.is("current_catalog");
+        boolean isColumn = item.isAtEnd()
+                && !isCast
+                && !first.isOneOf(SessionValues.USERS)
+                && !first.isOneOf(SessionValues.CLOCKS.keySet())
+                && !first.is("current_catalog");
         if (item.peek().is("(")) {
             Tokens inner = new Tokens(item.inBrackets());
             name = first.is("cast") ? nameOf(new Tokens(inner.until(Set.of("as"))), true) : name;

@@ -194,6 +194,7 @@ public final class DuckDatabase implements AutoCloseable {
         Connection database = new DuckDBDriver().connect("jdbc:duckdb:", settings);
         WorkFolder.trackUnpackedLibraries();
         try {
+            SessionCalls.register(database);
             TableScan.register(database);
             JavaFunctions.register(database);
             Catalog catalog = new Catalog(database);

@@ -2,13 +2,16 @@ package io.millrace.sql.duck;
 
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.table.Cancellation;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.TableRights;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a query sees of its session.
@@ -28,7 +31,9 @@ public record QueryContext(
         ZoneId zone,
         int processId,
         Cancellation cancellation,
-        Consumer<String> warn) {
+        Consumer<String> warn,
+        Instant transactionStart,
+        ProjectRelations.@Nullable TransactionRows transactionRows) {
 
     /** The same with other rows for one table. */
     public QueryContext replacing(Scannable other) {
@@ -41,6 +46,8 @@ public record QueryContext(
                 zone,
                 processId,
                 cancellation,
-                warn);
+                warn,
+                transactionStart,
+                transactionRows);
     }
 }

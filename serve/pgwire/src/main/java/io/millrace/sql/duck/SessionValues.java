@@ -12,6 +12,7 @@ import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.type.TextValues;
+import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -26,7 +27,12 @@ import org.jspecify.annotations.Nullable;
 /** The functions whose values the session knows and DuckDB does not. They become literals. */
 final class SessionValues {
     static final Set<String> USERS = Set.of("current_user", "session_user", "current_role");
-    static final Set<String> FUNCTIONS = Set.of("millrace_epoch", "current_setting", "pg_backend_pid");
+    static final Set<String> FUNCTIONS =
+            Set.of("millrace_epoch", "current_setting", "pg_backend_pid", "now", "transaction_timestamp");
+
+    /** The keywords for the start of the transaction, with their types. */
+    static final Map<String, String> CLOCKS =
+            Map.of("current_timestamp", "TIMESTAMPTZ", "localtimestamp", "TIMESTAMP", "current_date", "DATE");
 
     private static final Pattern READING_VARIABLE = Pattern.compile(
             "(?i)pg_settings|pg_stat_|_privilege|views|viewdef|relkind|regclass|current_schema|_is_visible");
@@ -112,11 +118,21 @@ final class SessionValues {
         if (word.is("current_schema")) {
             return "(current_schemas(false)[1])";
         }
+        if (word.isOneOf(CLOCKS.keySet())) {
+            return "CAST(" + now() + " AS " + CLOCKS.get(word.text().toLowerCase(Locale.ROOT)) + ")";
+        }
         return word.is("current_catalog") ? text("millrace") : null;
     }
 
+    private String now() {
+        return Arguments.literal(context.transactionStart().atOffset(ZoneOffset.UTC), BaseType.TIMESTAMPTZ.single());
+    }
+
     String ofCall(Token function, List<Token> arguments) {
-        if (function.is("pg_backend_pid")) {
+        if (function.is("now") || function.is("transaction_timestamp")) {
+            new Tokens(arguments).expectEnd();
+            return now();
+        } else if (function.is("pg_backend_pid")) {
             return Arguments.literal(context.processId(), BaseType.INT4.single());
         } else if (function.is("millrace_epoch") && arguments.isEmpty()) {
             return epoch(named.isEmpty() ? context.tables().values() : named, function);

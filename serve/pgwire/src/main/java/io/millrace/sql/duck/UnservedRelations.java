@@ -75,7 +75,10 @@ final class UnservedRelations {
                         .rows(
                                 relation.name(),
                                 new ProjectRelations.Reader(
-                                        context.rights().now(), context.cancellation(), context.warn()));
+                                        context.rights().now(),
+                                        context.cancellation(),
+                                        context.warn(),
+                                        context.transactionRows()));
                 return rows.descriptor().equals(columns) ? rows : null;
             }
         }

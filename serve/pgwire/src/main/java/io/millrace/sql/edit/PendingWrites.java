@@ -1,5 +1,6 @@
 package io.millrace.sql.edit;
 
+import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.table.Scannable;
@@ -7,6 +8,7 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +35,21 @@ public final class PendingWrites {
     private final List<RowLocks.Key> turns = new ArrayList<>();
     private long characters;
 
-    /** @param changes by key */
-    private record Table(TableDescriptor descriptor, Map<String, ProjectEdits.Change> changes) {}
+    /** How often the session holds each advisory lock beyond its transaction. */
+    private final Map<RowLocks.Key, Integer> kept = new HashMap<>();
+
+    /**
+     * @param changes by the parts of the key
+     * @param owners the changes to the table's {@link UniqueIndex}
+     */
+    private record Table(
+            TableRules rules,
+            Map<List<String>, ProjectEdits.Change> changes,
+            Map<UniqueValue, Optional<WriteSet.Key>> owners) {
+        TableDescriptor descriptor() {
+            return rules.descriptor();
+        }
+    }
 
     public PendingWrites(Editor editor, RowLocks locks) {
         this.editor = editor;
@@ -59,7 +74,9 @@ public final class PendingWrites {
         requireSame(written.descriptor(), moment.descriptor());
         return Scannable.of(
                 moment,
-                List.copyOf(written.changes().keySet()),
+                written.changes().values().stream()
+                        .map(ProjectEdits.Change::key)
+                        .toList(),
                 written.changes().values().stream()
                         .flatMap(change -> Stream.ofNullable(change.row()))
                         .toList());
@@ -68,27 +85,58 @@ public final class PendingWrites {
     /** Fails if the definition of a table has changed since a transaction used it. */
     public static void requireSame(TableDescriptor used, @Nullable TableDescriptor now) {
         if (!used.equals(now)) {
-            throw new SqlFailure(
-                    SqlState.TABLE_CHANGED,
-                    "table \"" + used.name() + "\" was added or redefined during the transaction",
-                    "Run it again.");
+            throw redefined(used);
         }
     }
 
-    /** Whether the transaction sees a row with this key. */
-    boolean has(TableMoment moment, WriteSet.Key key) {
-        Table written = tables.get(moment.descriptor().name());
-        ProjectEdits.Change change = written == null ? null : written.changes().get(key.json());
-        return change != null ? change.row() != null : moment.get(key.parts()) != null;
+    public static void requireSame(TableRules used, @Nullable TableRules now) {
+        if (!used.equals(now)) {
+            throw redefined(used.descriptor());
+        }
     }
 
-    /** The JSON of a row that the transaction sees. */
-    String row(TableMoment moment, WriteSet.Key key) {
+    private static SqlFailure redefined(TableDescriptor table) {
+        return new SqlFailure(
+                SqlState.TABLE_CHANGED,
+                "table \"" + table.name() + "\" was added or redefined during the transaction",
+                "Run it again.");
+    }
+
+    /** The JSON of the row that the transaction sees under a key; null if there is none. */
+    public byte @Nullable [] row(TableMoment moment, List<String> key) {
         Table written = tables.get(moment.descriptor().name());
-        ProjectEdits.Change change = written == null ? null : written.changes().get(key.json());
-        return change != null
-                ? Objects.requireNonNull(change.row())
-                : new String(Objects.requireNonNull(moment.get(key.parts())).json(), StandardCharsets.UTF_8);
+        ProjectEdits.Change change = written == null ? null : written.changes().get(key);
+        if (change != null) {
+            return change.row() == null ? null : change.row().getBytes(StandardCharsets.UTF_8);
+        }
+        StoredRow stored = moment.get(key);
+        return stored == null ? null : stored.json();
+    }
+
+    /** All rows that the transaction sees now, with their hidden keys. */
+    public Stream<byte[]> rows(TableMoment moment) {
+        Table written = tables.get(moment.descriptor().name());
+        Map<List<String>, ProjectEdits.Change> changes =
+                written == null ? new HashMap<>() : new LinkedHashMap<>(written.changes());
+        return Stream.concat(
+                moment.storedRows(key -> !changes.containsKey(key)),
+                changes.values().stream()
+                        .flatMap(change -> Stream.ofNullable(change.row()))
+                        .map(row -> row.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    Optional<WriteSet.Key> owner(TableRules rules, UniqueValue value) {
+        Table written = tables.get(rules.descriptor().name());
+        Optional<WriteSet.Key> committed = rules.index().owner(value);
+        return written == null ? committed : written.owners().getOrDefault(value, committed);
+    }
+
+    /** Keeps others from locking a whole table until the transaction ends, and returns the definition to write it with. */
+    public TableRules enter(ProjectEdits.EditableTable table, Runnable whileWaiting) {
+        lock(List.of(new RowLocks.Key(RowLocks.Kind.WRITE, table.descriptor().name(), "")), whileWaiting);
+        TableRules rules = table.rules();
+        rules.index().load(table::present);
+        return rules;
     }
 
     /**
@@ -96,8 +144,8 @@ public final class PendingWrites {
      * its turn before it waits for a row, so turns cause no deadlock.
      */
     public void takeTurn(String table, Runnable whileWaiting) {
-        RowLocks.Key turn = new RowLocks.Key(table, "");
-        if (undo.isEmpty() && turns.isEmpty() && locks.lock(this, turn, whileWaiting)) {
+        RowLocks.Key turn = new RowLocks.Key(RowLocks.Kind.TURN, table, "");
+        if (locked.size() <= 1 && kept.isEmpty() && turns.isEmpty() && locks.lock(this, turn, whileWaiting)) {
             turns.add(turn);
         } else {
             giveUpTurn();
@@ -113,14 +161,95 @@ public final class PendingWrites {
 
     /** Locks the rows that a statement writes. */
     public void lock(WriteSet changes, Runnable whileWaiting) {
+        String table = changes.rules().descriptor().name();
+        lock(
+                changes.locks().stream()
+                        .map(row -> new RowLocks.Key(RowLocks.Kind.ROW, table, row))
+                        .toList(),
+                whileWaiting);
+    }
+
+    /**
+     * Returns whether it has the lock.
+     *
+     * @param whileWaiting null not to wait
+     */
+    public boolean lockRow(String table, WriteSet.Key row, @Nullable Runnable whileWaiting) {
+        return acquire(new RowLocks.Key(RowLocks.Kind.ROW, table, row.json()), whileWaiting);
+    }
+
+    /** The same for all writes to a table. */
+    public boolean lockTable(String table, @Nullable Runnable whileWaiting) {
+        return acquire(new RowLocks.Key(RowLocks.Kind.TABLE, table, ""), whileWaiting);
+    }
+
+    /** The same for an advisory lock. */
+    public boolean lockAdvisory(String name, boolean outlastsTransaction, @Nullable Runnable whileWaiting) {
+        RowLocks.Key key = new RowLocks.Key(RowLocks.Kind.ADVISORY, "", name);
+        giveUpTurn();
+        if (whileWaiting != null) {
+            var unused = locks.lock(this, key, whileWaiting);
+        } else if (locks.tryLock(this, key) == RowLocks.Outcome.BUSY) {
+            return false;
+        }
+        if (outlastsTransaction) {
+            kept.merge(key, 1, Integer::sum);
+        } else if (!locked.contains(key)) {
+            noteLocks();
+            locked.add(key);
+        }
+        return true;
+    }
+
+    /** Returns whether the session had it. */
+    public boolean unlockAdvisory(String name) {
+        RowLocks.Key key = new RowLocks.Key(RowLocks.Kind.ADVISORY, "", name);
+        boolean isHeld = kept.containsKey(key);
+        if (kept.computeIfPresent(key, (same, count) -> count > 1 ? count - 1 : null) == null
+                && !locked.contains(key)) {
+            locks.unlock(this, List.of(key));
+        }
+        return isHeld;
+    }
+
+    public void unlockAllAdvisory() {
+        locks.unlock(
+                this,
+                kept.keySet().stream().filter(key -> !locked.contains(key)).toList());
+        kept.clear();
+    }
+
+    /** From any thread. */
+    public boolean isWaiting() {
+        return locks.isWaiting(this);
+    }
+
+    private boolean acquire(RowLocks.Key key, @Nullable Runnable whileWaiting) {
+        if (whileWaiting != null) {
+            lock(List.of(key), whileWaiting);
+            return true;
+        }
+        RowLocks.Outcome outcome = locks.tryLock(this, key);
+        if (outcome == RowLocks.Outcome.TAKEN) {
+            noteLocks();
+            locked.add(key);
+        }
+        return outcome != RowLocks.Outcome.BUSY;
+    }
+
+    /** A rollback to this point releases the locks that follow. */
+    private void noteLocks() {
         int before = locked.size();
         undo.add(() -> unlockFrom(before));
+    }
+
+    private void lock(List<RowLocks.Key> keys, Runnable whileWaiting) {
+        noteLocks();
         Runnable waiting = () -> {
             giveUpTurn();
             whileWaiting.run();
         };
-        for (WriteSet.Key row : changes.keys()) {
-            RowLocks.Key key = new RowLocks.Key(changes.table().name(), row.json());
+        for (RowLocks.Key key : keys) {
             if (locks.lock(this, key, waiting)) {
                 locked.add(key);
             }
@@ -130,6 +259,7 @@ public final class PendingWrites {
     private void unlockFrom(int first) {
         List<RowLocks.Key> keys = locked.subList(first, locked.size());
         if (!keys.isEmpty()) {
+            keys.removeIf(kept::containsKey);
             locks.unlock(this, keys);
             keys.clear();
         }
@@ -140,28 +270,33 @@ public final class PendingWrites {
      *
      * @param present the table with the committed versions of these rows
      */
-    public void add(WriteSet statement, TableMoment present, String verb, String tag) {
-        TableDescriptor descriptor = statement.table();
-        List<ProjectEdits.Change> records = statement.records(key -> has(present, key));
-        Table table = hasChanged(descriptor.name())
-                ? Objects.requireNonNull(tables.get(descriptor.name()))
-                : new Table(descriptor, new LinkedHashMap<>());
-        requireSame(table.descriptor(), descriptor);
+    public void add(WriteSet statement, TableView present, String verb, String tag) {
+        String name = statement.rules().descriptor().name();
+        Table table = hasChanged(name)
+                ? Objects.requireNonNull(tables.get(name))
+                : new Table(statement.rules(), new LinkedHashMap<>(), new HashMap<>());
+        requireSame(table.rules(), statement.rules());
+        Map<List<String>, ProjectEdits.Change> records = statement.records(present);
         long added = statement.characters();
         requireRoom(characters + added);
-        Table earlier = tables.put(descriptor.name(), table);
-        List<ProjectEdits.Change> replaced = new ArrayList<>();
-        for (ProjectEdits.Change record : records) {
-            Optional.ofNullable(table.changes().put(record.key(), record)).ifPresent(replaced::add);
-        }
+        putAll(tables, Map.of(name, table));
+        putAll(table.changes(), records);
+        putAll(table.owners(), statement.owners());
         characters += added;
-        audits.add(() -> editor.audit(verb, descriptor.name(), tag));
+        audits.add(() -> editor.audit(verb, name, tag));
         undo.add(() -> {
-            records.forEach(record -> table.changes().remove(record.key()));
-            replaced.forEach(record -> table.changes().put(record.key(), record));
-            tables.compute(descriptor.name(), (name, now) -> earlier);
             characters -= added;
             audits.remove(audits.size() - 1);
+        });
+    }
+
+    private <K, V> void putAll(Map<K, V> map, Map<K, V> entries) {
+        Map<K, V> replaced = new HashMap<>();
+        entries.forEach(
+                (key, value) -> Optional.ofNullable(map.put(key, value)).ifPresent(old -> replaced.put(key, old)));
+        undo.add(() -> {
+            entries.keySet().forEach(map::remove);
+            map.putAll(replaced);
         });
     }
 
@@ -202,10 +337,11 @@ public final class PendingWrites {
             List<ProjectEdits.TableChanges> all = tables.values().stream()
                     .filter(table -> !table.changes().isEmpty())
                     .map(table -> new ProjectEdits.TableChanges(
-                            table.descriptor(), table.changes().values()))
+                            table.rules(), table.changes().values()))
                     .toList();
             if (!all.isEmpty()) {
                 editor.project().commit(all, validate, checkCanceled);
+                tables.values().forEach(table -> table.rules().index().apply(table.owners()));
             }
             undo.clear();
             tables.clear();

@@ -4,6 +4,8 @@ import io.millrace.base.SearchPath;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.table.ProjectRelations;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,8 +25,12 @@ public interface ProjectEdits {
     /** Returns when no power failure takes the commits so far. Concurrent calls share one flush. */
     default void sync() {}
 
-    /** Runs {@code CREATE}, {@code DROP} or {@code ALTER … RENAME}. The offset of a failure counts code points of the text. */
+    /** Runs {@code CREATE}, {@code DROP} or {@code ALTER}. The offset of a failure counts code points of the text. */
     Defined define(String text, DdlClient client);
+
+    default Sequences sequences() {
+        throw new SqlFailure(SqlState.NOT_SUPPORTED, "this server has no sequences");
+    }
 
     default ProjectRelations relations() {
         return ProjectRelations.NONE;
@@ -48,18 +54,35 @@ public interface ProjectEdits {
 
         /** Called before a table gets a new name, and with it another topic. */
         void copyRights(String fromTopic, String toTopic);
+
+        /** Fails unless the session has locked a table, and has no writes to it that are not committed. */
+        void requireExclusive(String table);
+
+        /** Has a change undone if the transaction rolls back. */
+        void onRollback(Runnable undo);
+
+        /** For the defaults of added columns. */
+        RowExpression.Environment environment();
     }
 
     /** A table that clients write. */
     interface EditableTable {
-        TableDescriptor descriptor();
+        TableRules rules();
+
+        default TableDescriptor descriptor() {
+            return rules().descriptor();
+        }
 
         /** The table with all that was committed. Fails if it cannot be written now. */
         TableMoment present();
     }
 
-    /** @param descriptor the definition that the changes were computed for */
-    record TableChanges(TableDescriptor descriptor, Collection<Change> changes) {}
+    /** @param rules the definition that the changes were computed for */
+    record TableChanges(TableRules rules, Collection<Change> changes) {
+        public TableDescriptor descriptor() {
+            return rules.descriptor();
+        }
+    }
 
     /**
      * A record for a table's topic.

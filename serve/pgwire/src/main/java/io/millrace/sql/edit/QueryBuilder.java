@@ -95,7 +95,7 @@ final class QueryBuilder {
         return this;
     }
 
-    /** An expression as a value of a column. Columns have no defaults, so {@code DEFAULT} is NULL. */
+    /** An expression as a value of a column. {@code DEFAULT} is NULL here, and is filled in later. */
     QueryBuilder cast(List<Token> expression, TableColumn column) {
         if (expression.isEmpty() || (expression.size() == 1 && expression.get(0).is("default"))) {
             sql("null");
@@ -125,6 +125,10 @@ final class QueryBuilder {
         int unitMicros = BigInteger.TEN.pow(6 - Integer.parseInt(time.group(2))).intValue();
         int halfMicros = time.group(1) == null ? 0 : unitMicros / 2;
         return sql("round_time (").cast(expression, column).sql(", " + unitMicros + " , " + halfMicros + " )");
+    }
+
+    int items() {
+        return items;
     }
 
     List<Token> tokens() {

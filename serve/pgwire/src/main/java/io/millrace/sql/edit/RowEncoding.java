@@ -15,6 +15,7 @@ import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextValues;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoField;
@@ -24,13 +25,12 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Checks values against a table's column types, and encodes them as the JSON of its topic. Equal keys get equal bytes. */
 public final class RowEncoding {
-    private static final Pattern SIZED = Pattern.compile("([A-Z_]+)\\((\\d+).*");
+    private static final Pattern SIZED = Pattern.compile("(?:ARRAY<)*([A-Z_]+)\\((\\d+).*");
     private static final int MAX_YEAR = 9_999;
     private static final int NANO_DIGITS = 9;
 
@@ -38,6 +38,8 @@ public final class RowEncoding {
     private final List<TableColumn> columns;
     private final List<SqlType> types;
     private final List<Integer> keyColumns;
+    /** The length or precision of each column, or of its elements. */
+    private final int[] sizes;
 
     public RowEncoding(TableDescriptor table) {
         this.table = table;
@@ -46,34 +48,73 @@ public final class RowEncoding {
                 columns.stream().map(column -> SqlType.ofFlink(column.type())).toList();
         List<String> names = columns.stream().map(TableColumn::name).toList();
         this.keyColumns = table.primaryKey().stream().map(names::indexOf).toList();
+        this.sizes = columns.stream()
+                .map(column -> SIZED.matcher(column.type()))
+                .mapToInt(sized -> sized.matches() ? Integer.parseInt(sized.group(2)) : Integer.MAX_VALUE)
+                .toArray();
     }
 
-    /** Encodes the values of all visible columns, which begin at {@code from}. A generated key is a new one. */
-    ObjectNode row(@Nullable Object[] values, int from) {
-        ObjectNode row = JsonNodeFactory.instance.objectNode();
-        for (int i = 0; i < table.columns().size(); i++) {
-            row.set(columns.get(i).name(), encode(values[from + i], i));
+    /** The number of values in a row. */
+    public int width() {
+        return columns.size();
+    }
+
+    SqlType type(int column) {
+        return types.get(column);
+    }
+
+    String declaredType(int column) {
+        return columns.get(column).type();
+    }
+
+    List<Integer> keyColumns() {
+        return keyColumns;
+    }
+
+    /** @param row one whose values {@linkplain #fit fit} */
+    public ObjectNode json(@Nullable Object[] row) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        for (int i = 0; i < row.length; i++) {
+            json.set(columns.get(i).name(), JsonValues.write(row[i]));
         }
-        return GeneratedKey.isIn(table) ? row.put(GeneratedKey.COLUMN, GeneratedKey.next()) : row;
+        return json;
+    }
+
+    /** The values of a stored row. */
+    public @Nullable Object[] decode(byte[] json) {
+        JsonNode stored = ExactJson.tree(json);
+        @Nullable Object[] row = new Object[columns.size()];
+        for (int i = 0; i < row.length; i++) {
+            row[i] = decode(stored.path(columns.get(i).name()), types.get(i));
+        }
+        return row;
     }
 
     /** Encodes the values of the key columns, which begin at {@code from}. */
-    ObjectNode key(@Nullable Object[] values, int from) {
+    public WriteSet.Key key(@Nullable Object[] values, int from) {
         ObjectNode key = JsonNodeFactory.instance.objectNode();
         for (int i = 0; i < keyColumns.size(); i++) {
             key.set(table.primaryKey().get(i), encode(values[from + i], keyColumns.get(i)));
         }
-        return key;
+        return new WriteSet.Key(key.toString(), texts(key));
     }
 
-    ObjectNode keyOf(ObjectNode row) {
+    public WriteSet.Key keyOf(@Nullable Object[] row) {
+        @Nullable Object[] values = new Object[keyColumns.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = row[keyColumns.get(i)];
+        }
+        return key(values, 0);
+    }
+
+    private ObjectNode keyOf(ObjectNode row) {
         ObjectNode key = JsonNodeFactory.instance.objectNode();
         table.primaryKey().forEach(name -> key.set(name, row.get(name)));
         return key;
     }
 
     /** The values of a key as a table looks them up. */
-    static List<String> texts(ObjectNode key) {
+    private static List<String> texts(ObjectNode key) {
         List<String> texts = new ArrayList<>();
         key.forEach(value -> texts.add(value.isTextual() ? value.asText() : value.toString()));
         return texts;
@@ -115,7 +156,8 @@ public final class RowEncoding {
         return "a value of column '" + column.name() + "' is not " + column.type();
     }
 
-    private static int compare(JsonNode one, JsonNode other) {
+    /** 0 for equal values, however numbers are spelled. */
+    public static int compare(JsonNode one, JsonNode other) {
         return one.isNumber() && other.isNumber()
                 ? one.decimalValue().compareTo(other.decimalValue())
                 : one.equals(other) ? 0 : 1;
@@ -135,6 +177,12 @@ public final class RowEncoding {
     }
 
     private JsonNode encode(@Nullable Object value, int index) {
+        return JsonValues.write(fit(value, index));
+    }
+
+    /** A value as its column stores it. Fails if it cannot. */
+    @Nullable
+    Object fit(@Nullable Object value, int index) {
         TableColumn column = columns.get(index);
         if (value != null
                 && (types.get(index).base() == BaseType.JSON || column.type().contains("INTERVAL"))) {
@@ -143,11 +191,13 @@ public final class RowEncoding {
                     "column \"" + column.name() + "\" of type " + column.type() + " cannot be written",
                     "Editable tables take numbers, text, bytes, booleans, times and arrays of these.");
         }
-        return JsonValues.write(fit(value, column.type(), column));
+        return fit(value, column.type(), index);
     }
 
     /** @param type that of the column, or of its elements */
-    private @Nullable Object fit(@Nullable Object value, String type, TableColumn column) {
+    private @Nullable Object fit(@Nullable Object value, String type, int index) {
+        TableColumn column = columns.get(index);
+        int size = sizes[index];
         if (value == null) {
             if (type.endsWith(" NOT NULL")) {
                 throw new SqlFailure(
@@ -159,11 +209,10 @@ public final class RowEncoding {
         } else if (value instanceof List<?> elements) {
             String element = type.substring("ARRAY<".length(), type.lastIndexOf('>'));
             List<@Nullable Object> fitted = new ArrayList<>();
-            elements.forEach(each -> fitted.add(fit(each, element, column)));
+            elements.forEach(each -> fitted.add(fit(each, element, index)));
             return fitted;
         }
-        Matcher sized = SIZED.matcher(type);
-        int size = sized.matches() ? Integer.parseInt(sized.group(2)) : Integer.MAX_VALUE;
+
         int length = value instanceof String text
                 ? text.codePointCount(0, text.length())
                 : value instanceof byte[] bytes ? bytes.length : 0;
@@ -172,6 +221,9 @@ public final class RowEncoding {
                     SqlState.TOO_LONG, "value too long for column \"" + column.name() + "\" of type " + column.type());
         }
         Object fitted = value instanceof Temporal time ? rounded(time, size) : value;
+        if (value instanceof BigDecimal decimal) {
+            fitted = decimal.setScale(types.get(index).scale(), RoundingMode.HALF_UP);
+        }
         if (!isInRange(fitted, type, size)) {
             throw new SqlFailure(
                     SqlState.OUT_OF_RANGE,

@@ -6,10 +6,11 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** The keys of editable tables that open transactions have written. Readers never ask for them. Thread-safe. */
+/** The rows and tables that open transactions have locked, and advisory locks. Readers never ask for them. Thread-safe. */
 public final class RowLocks {
 
     private static final long CHECK_MILLIS = 50;
@@ -17,8 +18,76 @@ public final class RowLocks {
     private final Map<Key, Object> owners = new HashMap<>();
     private final Map<Object, Key> awaited = new HashMap<>();
 
-    /** @param row the JSON of a row's key */
-    record Key(String table, String row) {}
+    /** By table, the transactions that write it, and so keep others from locking all of it. */
+    private final Map<String, Set<Object>> writers = new HashMap<>();
+
+    /** @param row the JSON of a row's key, or a unique value; otherwise empty */
+    record Key(Kind kind, String table, String row) {
+        @Override
+        public String toString() {
+            return kind == Kind.ADVISORY
+                    ? "the advisory lock " + row
+                    : (row.isEmpty() ? "" : "the row " + row + " of ") + '"' + table + '"';
+        }
+    }
+
+    enum Kind {
+        ROW,
+        /** See {@link PendingWrites#takeTurn}. */
+        TURN,
+        /** Shared by all that write a table. */
+        WRITE,
+        TABLE,
+        ADVISORY
+    }
+
+    enum Outcome {
+        TAKEN,
+        HELD_ALREADY,
+        BUSY
+    }
+
+    private Set<Object> blockers(Object owner, Key key) {
+        Set<Object> others =
+                key.kind == Kind.TABLE ? new HashSet<>(writers.getOrDefault(key.table, Set.of())) : new HashSet<>();
+        Optional.ofNullable(owners.get(key.kind == Kind.WRITE ? new Key(Kind.TABLE, key.table, "") : key))
+                .ifPresent(others::add);
+        if (key.kind == Kind.WRITE
+                && others.isEmpty()
+                && !writers.getOrDefault(key.table, Set.of()).contains(owner)) {
+            // A steady stream of writers must not starve a transaction that waits for the whole table.
+            awaited.forEach((waiter, wanted) -> {
+                if (wanted.kind == Kind.TABLE && wanted.table.equals(key.table)) {
+                    others.add(waiter);
+                }
+            });
+        }
+        others.remove(owner);
+        return others;
+    }
+
+    synchronized Outcome tryLock(Object owner, Key key) {
+        if (!blockers(owner, key).isEmpty()) {
+            return Outcome.BUSY;
+        }
+        awaited.remove(owner);
+        boolean isNew = key.kind == Kind.WRITE
+                ? writers.computeIfAbsent(key.table, table -> new HashSet<>()).add(owner)
+                : owners.put(key, owner) == null;
+        return isNew ? Outcome.TAKEN : Outcome.HELD_ALREADY;
+    }
+
+    synchronized boolean isWaiting(Object owner) {
+        return awaited.containsKey(owner);
+    }
+
+    private boolean waitsFor(Object waiter, Object target, Set<Object> seen) {
+        Key key = awaited.get(waiter);
+        return key != null
+                && seen.add(waiter)
+                && blockers(waiter, key).stream()
+                        .anyMatch(other -> other.equals(target) || waitsFor(other, target, seen));
+    }
 
     /**
      * Takes a lock, and waits while another transaction has it.
@@ -30,12 +99,9 @@ public final class RowLocks {
         boolean hasWaited = false;
         try {
             while (true) {
-                synchronized (this) {
-                    Object holder = owners.putIfAbsent(key, owner);
-                    if (holder == null || holder.equals(owner)) {
-                        awaited.remove(owner);
-                        return holder == null;
-                    }
+                Outcome outcome = tryLock(owner, key);
+                if (outcome != Outcome.BUSY) {
+                    return outcome == Outcome.TAKEN;
                 }
                 hasWaited = true;
                 whileWaiting.run();
@@ -51,23 +117,17 @@ public final class RowLocks {
     }
 
     private synchronized void await(Object owner, Key key) {
-        Set<Object> chain = new HashSet<>();
-        for (Object holder = owners.get(key);
-                holder != null && chain.add(holder);
-                holder = owners.get(awaited.get(holder))) {
-            if (holder.equals(owner)) {
-                awaited.remove(owner);
-                throw new SqlFailure(
-                        SqlState.DEADLOCK,
-                        "deadlock detected: the row " + key.row() + " of \"" + key.table()
-                                + "\" is locked by a transaction that waits for this one",
-                        "Run the transaction again. Transactions that write rows in the same order do not deadlock.");
-            }
-        }
         awaited.put(owner, key);
+        if (waitsFor(owner, owner, new HashSet<>())) {
+            awaited.remove(owner);
+            throw new SqlFailure(
+                    SqlState.DEADLOCK,
+                    "deadlock detected: " + key + " is locked by a transaction that waits for this one",
+                    "Run the transaction again. Transactions that write rows in the same order do not deadlock.");
+        }
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS);
         try {
-            while (owners.containsKey(key) && deadline - System.nanoTime() > 0) {
+            while (!blockers(owner, key).isEmpty() && deadline - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
             }
         } catch (InterruptedException e) {
@@ -77,7 +137,13 @@ public final class RowLocks {
     }
 
     synchronized void unlock(Object owner, Collection<Key> keys) {
-        keys.forEach(key -> owners.remove(key, owner));
+        for (Key key : keys) {
+            if (key.kind == Kind.WRITE) {
+                writers.computeIfPresent(key.table, (table, all) -> all.remove(owner) && all.isEmpty() ? null : all);
+            } else {
+                owners.remove(key, owner);
+            }
+        }
         notifyAll();
     }
 }

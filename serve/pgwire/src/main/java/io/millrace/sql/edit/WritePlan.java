@@ -1,33 +1,24 @@
 package io.millrace.sql.edit;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
-import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.table.GeneratedKey;
-import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A write as a query whose rows say what changes. Its columns are:
- *
- * <ul>
- *   <li>for DELETE, the old key;
- *   <li>for UPDATE, the old key and the new row;
- *   <li>for INSERT, the proposed row; with {@code DO UPDATE}, also whether that applies, and the updated row.
- * </ul>
- */
+/** A write with its columns resolved, and the queries with which DuckDB computes its {@link WriteRows}. */
 public final class WritePlan {
-    private static final String PROPOSED = "excluded";
+    static final String PROPOSED = "excluded";
     private static final String SOURCE = "$source";
 
     private final WriteSyntax syntax;
@@ -35,19 +26,183 @@ public final class WritePlan {
     private final List<TableColumn> columns;
     private final List<@Nullable SqlType> parameters;
 
-    /** @param parameters their types, as far as they are known */
-    public WritePlan(WriteSyntax syntax, TableDescriptor table, List<@Nullable SqlType> parameters) {
+    /** For each column, what SET assigns to it; empty if nothing. */
+    private final List<List<Token>> assigned;
+    /** The positions of the columns that an INSERT gives values for. */
+    private final List<Integer> targets;
+
+    private final TableRules rules;
+    private final Arbiters arbiters;
+
+    /**
+     * @param parameters their types, as far as they are known
+     * @param width tells how many columns a query has
+     */
+    public WritePlan(
+            WriteSyntax syntax,
+            TableRules rules,
+            List<@Nullable SqlType> parameters,
+            ToIntFunction<List<Token>> width) {
         this.parameters = parameters;
         this.syntax = syntax;
-        this.table = table;
+        this.rules = rules;
+        this.table = rules.descriptor();
         this.columns = table.columns();
+        this.arbiters = Arbiters.of(syntax, rules);
+        this.assigned = new ArrayList<>(Collections.nCopies(columns.size(), List.of()));
+        List<TableColumn> set = resolve(
+                syntax.assignments.stream().map(WriteSyntax.Assignment::column).toList());
+        for (int i = 0; i < set.size(); i++) {
+            assigned.set(columns.indexOf(set.get(i)), syntax.assignments.get(i).value());
+        }
+        this.targets = syntax.verb == WriteSyntax.Verb.INSERT
+                ? targets(sourceWidth(width)).stream().map(columns::indexOf).toList()
+                : List.of();
+        for (int i = 0; i < columns.size(); i++) {
+            if (rules.column(i).identity() == TableRules.Identity.ALWAYS) {
+                requireDefault(i);
+            }
+        }
     }
 
-    /** @param width tells how many columns a query has */
-    public List<Token> query(ToIntFunction<List<Token>> width) {
+    private int sourceWidth(ToIntFunction<List<Token>> width) {
+        if (syntax.valueRows.isEmpty()) {
+            return width.applyAsInt(new QueryBuilder()
+                    .add(syntax.with)
+                    .sql("select * from (")
+                    .add(syntax.source)
+                    .sql(") as")
+                    .name(SOURCE)
+                    .tokens());
+        }
+        int first = syntax.valueRows.get(0).size();
+        if (syntax.valueRows.stream().anyMatch(row -> row.size() != first)) {
+            throw new SqlFailure(SqlState.SYNTAX, "VALUES lists must all be the same length");
+        }
+        return first;
+    }
+
+    private void requireDefault(int column) {
+        boolean isInserted = !syntax.overridesSystem
+                && IntStream.range(0, Math.max(1, syntax.valueRows.size())).anyMatch(row -> isGiven(row, column));
+        if (isInserted || !(assigned(column).isEmpty() || isDefault(assigned(column)))) {
+            throw new SqlFailure(
+                    SqlState.GENERATED_ALWAYS,
+                    "column \"" + columns.get(column).name() + "\" is GENERATED ALWAYS, and can only be set to DEFAULT",
+                    isInserted ? "Use OVERRIDING SYSTEM VALUE to override." : null);
+        }
+    }
+
+    WriteSyntax syntax() {
+        return syntax;
+    }
+
+    public TableRules rules() {
+        return rules;
+    }
+
+    Arbiters arbiters() {
+        return arbiters;
+    }
+
+    List<Token> assigned(int column) {
+        return assigned.get(column);
+    }
+
+    /** The column of a value of an INSERT. */
+    int target(int value) {
+        return targets.get(value);
+    }
+
+    static boolean isDefault(List<Token> value) {
+        return value.size() == 1 && value.get(0).is("default");
+    }
+
+    /** Whether a row of an INSERT has a value of its own for a column. */
+    boolean isGiven(int row, int column) {
+        int at = targets.indexOf(column);
+        return at >= 0
+                && !(syntax.overridesUser && rules.column(column).identity() != TableRules.Identity.NONE)
+                && (syntax.valueRows.isEmpty()
+                        || !isDefault(syntax.valueRows.get(row).get(at)));
+    }
+
+    /** The inverse of {@link #target}; -1 if the column gets no value. */
+    int valueOf(int column) {
+        return targets.indexOf(column);
+    }
+
+    /** What the client has written for the rows or for {@code DO UPDATE} to compute, without the names of targets. */
+    public List<Token> expressions(boolean ofConflicts) {
+        QueryBuilder all = new QueryBuilder().add(syntax.with);
+        if (syntax.verb == WriteSyntax.Verb.INSERT && !ofConflicts) {
+            return all.add(syntax.source).tokens();
+        }
+        syntax.assignments.forEach(each -> all.select(item -> item.add(each.value())));
+        return all.sql("from")
+                .add(ofConflicts ? List.of() : syntax.source)
+                .sql("where")
+                .add(syntax.condition)
+                .tokens();
+    }
+
+    /** See {@link WriteRows#rows}. */
+    public List<Token> query() {
         return new QueryBuilder()
                 .add(syntax.with)
-                .add(syntax.verb == WriteSyntax.Verb.INSERT ? insertQuery(width) : changeQuery())
+                .add(syntax.verb == WriteSyntax.Verb.INSERT ? proposedRows() : changeQuery(syntax.source, List.of()))
+                .tokens();
+    }
+
+    /** A query with all parameters but those of RETURNING, from which their types can be inferred. */
+    public List<Token> describingQuery() {
+        return syntax.onConflict == WriteSyntax.OnConflict.UPDATE ? withProposed(proposedRows(), List.of()) : query();
+    }
+
+    /**
+     * See {@link WriteRows#updates}.
+     *
+     * @param parameter gives the token that stands for a value
+     */
+    public List<Token> conflictQuery(
+            List<WriteRows.Conflict> conflicts, BiFunction<@Nullable Object, SqlType, Token> parameter) {
+        RowEncoding encoding = rules.encoding();
+        @Nullable Object[] nulls = new Object[encoding.width()];
+        QueryBuilder values = new QueryBuilder();
+        String before = "values (";
+        for (WriteRows.Conflict conflict :
+                conflicts.isEmpty() ? List.of(new WriteRows.Conflict(nulls, nulls)) : conflicts) {
+            for (int i = 0; i < columns.size(); i++) {
+                values.sql(i == 0 ? before : ",")
+                        .cast(List.of(parameter.apply(conflict.proposed()[i], encoding.type(i))), columns.get(i));
+            }
+            encoding.keyColumns().forEach(i -> values.sql(",")
+                    .cast(
+                            List.of(parameter.apply(conflict.existing()[i], encoding.type(i))),
+                            table.storedColumns().get(i)));
+            values.sql(")");
+            before = ", (";
+        }
+        return withProposed(values.tokens(), table.primaryKey());
+    }
+
+    /** @param key the columns of the existing row that follow each proposed one */
+    private List<Token> withProposed(List<Token> rows, List<String> key) {
+        QueryBuilder source = new QueryBuilder().sql("(").add(rows).sql(") as").name(PROPOSED);
+        QueryBuilder join = new QueryBuilder();
+        for (int i = 0; i < columns.size(); i++) {
+            source.sql(i == 0 ? "(" : ",").name(columns.get(i).name());
+        }
+        for (int i = 0; i < key.size(); i++) {
+            source.sql(",").name("$key" + i);
+            join.sql(i == 0 ? "on" : "and")
+                    .column(syntax.alias, key.get(i))
+                    .sql("=")
+                    .column(PROPOSED, "$key" + i);
+        }
+        return new QueryBuilder()
+                .add(syntax.with)
+                .add(changeQuery(source.sql(")").tokens(), join.tokens()))
                 .tokens();
     }
 
@@ -71,15 +226,20 @@ public final class WritePlan {
         return QueryBuilder.checked(value, column, parameters);
     }
 
-    private List<Token> changeQuery() {
+    /** @param join the ON clause for the other tables; empty if there is none */
+    private List<Token> changeQuery(List<Token> others, List<Token> join) {
         QueryBuilder query = new QueryBuilder();
         table.primaryKey().forEach(key -> query.select(item -> item.column(syntax.alias, key)));
-        if (syntax.verb == WriteSyntax.Verb.UPDATE) {
+        if (!syntax.deletes()) {
             updatedRow().forEach(value -> query.select(item -> item.add(value)));
         }
+        return withFrom(query, others, join);
+    }
+
+    List<Token> withFrom(QueryBuilder query, List<Token> others, List<Token> join) {
         query.sql("from").add(target(GeneratedKey.relation(table)));
-        if (!syntax.source.isEmpty()) {
-            query.sql(",").add(syntax.source);
+        if (!others.isEmpty()) {
+            query.sql(join.isEmpty() ? "," : "join").add(others).add(join);
         }
         if (!syntax.condition.isEmpty()) {
             query.sql("where (").add(syntax.condition).sql(")");
@@ -88,95 +248,26 @@ public final class WritePlan {
     }
 
     private List<List<Token>> updatedRow() {
-        List<TableColumn> assigned = resolve(
-                syntax.assignments.stream().map(WriteSyntax.Assignment::column).toList());
+
         List<List<Token>> values = new ArrayList<>();
         for (TableColumn column : columns) {
-            int at = assigned.indexOf(column);
-            QueryBuilder value = at < 0
+            List<Token> given = assigned(values.size());
+            QueryBuilder value = given.isEmpty()
                     ? new QueryBuilder().column(syntax.alias, column.name())
-                    : new QueryBuilder().cast(checked(syntax.assignments.get(at).value(), column), column);
+                    : new QueryBuilder().cast(checked(given, column), column);
             values.add(value.tokens());
         }
         return values;
     }
 
-    private List<Token> insertQuery(ToIntFunction<List<Token>> width) {
-        if (GeneratedKey.isIn(table)
-                && (syntax.constraint != null
-                        || !syntax.conflictColumns.isEmpty()
-                        || syntax.onConflict == WriteSyntax.OnConflict.UPDATE)) {
-            throw new SqlFailure(
-                    SqlState.BAD_COLUMN_REFERENCE,
-                    "there is no unique constraint matching the ON CONFLICT specification",
-                    "\"" + table.name() + "\" has no primary key.");
-        }
-        List<String> target =
-                resolve(syntax.conflictColumns).stream().map(TableColumn::name).toList();
-        if (!target.isEmpty() && !Set.copyOf(target).equals(Set.copyOf(table.primaryKey()))) {
-            throw new SqlFailure(
-                    SqlState.BAD_COLUMN_REFERENCE,
-                    "there is no unique constraint matching the ON CONFLICT specification",
-                    "The key of \"" + table.name() + "\" is (" + String.join(", ", table.primaryKey()) + ").",
-                    syntax.conflictColumns.get(0).offset());
-        }
-        Token constraint = syntax.constraint;
-        if (constraint != null && !constraint.text().equalsIgnoreCase(table.name() + "_pkey")) {
-            throw new SqlFailure(
-                    SqlState.UNKNOWN_SETTING,
-                    "constraint \"" + constraint.text() + "\" for table \"" + table.name() + "\" does not exist",
-                    "Its only constraint is \"" + table.name() + "_pkey\".",
-                    constraint.offset());
-        }
-        List<Token> proposed = proposedRows(width);
-        if (syntax.onConflict != WriteSyntax.OnConflict.UPDATE) {
-            return proposed;
-        }
-        QueryBuilder applies = new QueryBuilder()
-                .sql("case when")
-                .column(syntax.alias, table.primaryKey().get(0))
-                .sql("is null then false");
-        if (syntax.condition.isEmpty()) {
-            applies.sql("else true end");
-        } else {
-            applies.sql("when (").add(syntax.condition).sql(") then true else false end");
-        }
-        QueryBuilder query = new QueryBuilder();
-        columns.forEach(column -> query.select(item -> item.column(PROPOSED, column.name())));
-        query.select(item -> item.add(applies.tokens()));
-        for (List<Token> value : updatedRow()) {
-            query.select(item -> item.sql("case when")
-                    .add(applies.tokens())
-                    .sql("then")
-                    .add(value)
-                    .sql("end"));
-        }
-        query.sql("from (").add(proposed).sql(") as").name(PROPOSED);
-        for (int i = 0; i < columns.size(); i++) {
-            query.sql(i == 0 ? "(" : ",").name(columns.get(i).name());
-        }
-        query.sql(") left join").add(target(table.name())).sql("on true");
-        table.primaryKey()
-                .forEach(key ->
-                        query.sql("and").column(syntax.alias, key).sql("=").column(PROPOSED, key));
-        return query.tokens();
-    }
-
     /** Each value of a VALUES list is cast by itself, so that the rows need no common type. */
-    private List<Token> proposedRows(ToIntFunction<List<Token>> width) {
-        List<List<List<Token>>> rows = syntax.valueRows();
-        List<Token> source = new QueryBuilder()
-                .add(syntax.with)
-                .sql("select * from (")
-                .add(syntax.source)
-                .sql(")")
-                .tokens();
-        List<TableColumn> targets =
-                targets(rows.isEmpty() ? width.applyAsInt(source) : rows.get(0).size());
+    private List<Token> proposedRows() {
+        List<List<List<Token>>> rows = syntax.valueRows;
+        List<TableColumn> given = targets.stream().map(columns::get).toList();
         List<List<Token>> items = syntax.selectedItems();
         QueryBuilder query = new QueryBuilder();
         for (TableColumn column : columns) {
-            int at = targets.indexOf(column);
+            int at = given.indexOf(column);
             List<Token> value = at < 0
                     ? List.of()
                     : rows.isEmpty()
@@ -186,30 +277,32 @@ public final class WritePlan {
         }
         query.sql("from (").add(rows.isEmpty() ? syntax.source : List.of());
         for (int r = 0; r < rows.size(); r++) {
-            if (rows.get(r).size() != targets.size()) {
-                throw new SqlFailure(SqlState.SYNTAX, "VALUES lists must all be the same length");
-            }
+
             query.sql(r == 0 ? "values" : ",");
             for (int i = 0; i < targets.size(); i++) {
-                query.sql(i == 0 ? "(" : ",").cast(checked(rows.get(r).get(i), targets.get(i)), targets.get(i));
+                query.sql(i == 0 ? "(" : ",").cast(checked(rows.get(r).get(i), given.get(i)), given.get(i));
             }
             query.sql(")");
         }
         query.sql(") as").name(SOURCE);
         for (int i = 0; i < targets.size(); i++) {
-            query.sql(i == 0 ? "(" : ",").name(targets.get(i).name());
+            query.sql(i == 0 ? "(" : ",").name(given.get(i).name());
         }
         return query.sql(")").tokens();
     }
 
     /** A string or a parameter in a select list takes the type of its column, as in a list of values. */
-    private List<Token> selected(TableColumn column, List<Token> item) {
-        boolean isUntyped = item.size() == 1
-                && Set.of(Token.Kind.STRING, Token.Kind.PARAMETER)
-                        .contains(item.get(0).kind())
+    boolean isUntyped(List<Token> item) {
+        return item.size() == 1
+                && (item.get(0).is("null")
+                        || Set.of(Token.Kind.STRING, Token.Kind.PARAMETER)
+                                .contains(item.get(0).kind()))
                 && syntax.source.stream().noneMatch(token -> token.isOneOf(Set.of("union", "intersect", "except")));
+    }
+
+    private List<Token> selected(TableColumn column, List<Token> item) {
         return checked(
-                isUntyped
+                isUntyped(item)
                         ? item
                         : new QueryBuilder().column(SOURCE, column.name()).tokens(),
                 column);
@@ -251,41 +344,6 @@ public final class WritePlan {
             found.add(column);
         }
         return found;
-    }
-
-    /** Turns the rows of the {@link #query} into changes of the table as the transaction sees it. */
-    public WriteSet changes(Rows rows, TableMoment present, PendingWrites pending) {
-        RowEncoding encoding = new RowEncoding(table);
-        WriteSet changes = new WriteSet(table);
-        Set<String> proposedKeys = new HashSet<>();
-        for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
-            if (syntax.verb != WriteSyntax.Verb.INSERT) {
-                // A join may find a row several times; the first match counts.
-                ObjectNode oldKey = encoding.key(row, 0);
-                if (changes.delete(WriteSet.Key.of(oldKey)) && syntax.verb == WriteSyntax.Verb.UPDATE) {
-                    ObjectNode updated = encoding.row(row, table.primaryKey().size());
-                    changes.insert(GeneratedKey.isIn(table) ? updated.setAll(oldKey) : updated);
-                }
-                continue;
-            }
-            ObjectNode proposed = encoding.row(row, 0);
-            WriteSet.Key key = WriteSet.Key.of(encoding.keyOf(proposed));
-            boolean isRepeated = !proposedKeys.add(key.json());
-            if (syntax.onConflict == WriteSyntax.OnConflict.FAIL || (!isRepeated && !pending.has(present, key))) {
-                changes.insert(proposed);
-            } else if (syntax.onConflict == WriteSyntax.OnConflict.UPDATE) {
-                boolean applies = Boolean.TRUE.equals(row[columns.size()]);
-                if (!pending.has(present, key) || (applies && !changes.delete(key))) {
-                    throw new SqlFailure(
-                            SqlState.CARDINALITY_VIOLATION,
-                            "ON CONFLICT DO UPDATE command cannot affect row a second time",
-                            "Two proposed rows have the key " + key.json() + ".");
-                } else if (applies) {
-                    changes.insert(encoding.row(row, columns.size() + 1));
-                }
-            }
-        }
-        return changes;
     }
 
     /** PostgreSQL's command tag. */

@@ -1,65 +1,103 @@
 package io.millrace.sql.edit;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import static java.util.Objects.requireNonNull;
+
 import io.millrace.serve.table.StoredRow;
-import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
-import io.millrace.sql.text.SqlFailure;
-import io.millrace.sql.text.SqlState;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The rows that one statement deletes and inserts. Keys have to be unique when the statement ends. */
+/** The rows that one statement deletes and inserts. Keys and unique values have to be unique when the statement ends. */
 public final class WriteSet {
-
-    private final TableDescriptor table;
-    private final RowEncoding encoding;
+    private final TableRules rules;
     private final Set<Key> deleted = new LinkedHashSet<>();
     private final Map<Key, String> inserted = new LinkedHashMap<>();
+    private final Map<UniqueValue, Key> released = new LinkedHashMap<>();
+    private final Map<UniqueValue, Key> claimed = new LinkedHashMap<>();
+    /** The owners that {@code ON CONFLICT} has relied on. */
+    private final Map<UniqueValue, Optional<Key>> assumed = new LinkedHashMap<>();
+
+    private final Set<Key> examined = new LinkedHashSet<>();
+    private boolean isStale;
     private long characters;
 
     /** @param parts its values as a table looks them up */
-    record Key(String json, List<String> parts) {
-        static Key of(ObjectNode key) {
-            return new Key(key.toString(), RowEncoding.texts(key));
+    public record Key(String json, List<String> parts) {
+        /** Whether a transaction has committed a change to its row between two moments. */
+        public boolean hasChanged(TableMoment read, TableMoment present) {
+            return read.sequence() != present.sequence() && version(read) != version(present);
+        }
+
+        private long version(TableMoment moment) {
+            StoredRow row = moment.get(parts);
+            return row == null ? -1 : row.offset();
         }
     }
 
-    public WriteSet(TableDescriptor table) {
-        this.table = table;
-        this.encoding = new RowEncoding(table);
+    public WriteSet(TableRules rules) {
+        this.rules = rules;
     }
 
-    TableDescriptor table() {
-        return table;
+    TableRules rules() {
+        return rules;
     }
 
-    /** Whether the key was not deleted already. */
-    boolean delete(Key key) {
-        boolean isNew = deleted.add(key);
-        count(isNew ? key.json().length() : 0);
-        return isNew;
+    /** Returns whether the key was not deleted already. */
+    boolean delete(Key key, TableView table) {
+        if (!deleted.add(key)) {
+            return false;
+        }
+        count(key.json().length());
+        if (!rules.constraints().uniques().isEmpty()) {
+            rules.uniqueValues(requireNonNull(table.row(key))).forEach(value -> released.put(value, key));
+        }
+        return true;
     }
 
-    /** @param values of all columns */
-    public void insert(@Nullable Object[] values) {
-        insert(encoding.row(values, 0));
-    }
-
-    void insert(ObjectNode row) {
-        Key key = Key.of(encoding.keyOf(row));
-        String text = row.toString();
+    /** @param row a {@linkplain TableRules#complete complete} one */
+    public void insert(@Nullable Object[] row, RowExpression.Environment environment) {
+        rules.check(row, environment, true);
+        Key key = rules.encoding().keyOf(row);
+        String text = rules.encoding().json(row).toString();
         count(key.json().length() + text.length());
         if (inserted.put(key, text) != null) {
-            throw duplicate(key);
+            throw rules.duplicate(key.json());
         }
+        for (UniqueValue value : rules.uniqueValues(row)) {
+            if (claimed.put(value, key) != null) {
+                throw value.duplicate();
+            }
+        }
+    }
+
+    boolean inserts(Key key) {
+        return inserted.containsKey(key);
+    }
+
+    boolean claims(UniqueValue value) {
+        return claimed.containsKey(value);
+    }
+
+    void assume(UniqueValue value, Optional<Key> owner) {
+        assumed.put(value, owner);
+    }
+
+    /** Has a row locked even if it stays as it is. */
+    void examine(Key key) {
+        examined.add(key);
+    }
+
+    /** The statement has met a commit that its moment does not agree with. */
+    void markStale() {
+        isStale = true;
     }
 
     private void count(int added) {
@@ -77,50 +115,70 @@ public final class WriteSet {
     }
 
     /** The rows that it deletes, as JSON. */
-    public List<String> deleted(TableMoment before, PendingWrites pending) {
-        return deleted.stream().map(key -> pending.row(before, key)).toList();
+    public List<String> deleted(TableView before) {
+        return deleted.stream()
+                .map(key -> new String(
+                        requireNonNull(before.pending().row(before.moment(), key.parts())), StandardCharsets.UTF_8))
+                .toList();
     }
 
     int deletedCount() {
         return deleted.size();
     }
 
-    Set<Key> keys() {
-        Set<Key> keys = new LinkedHashSet<>(deleted);
+    private Set<Key> keys() {
+        Set<Key> keys = new LinkedHashSet<>(examined);
+        keys.addAll(deleted);
         keys.addAll(inserted.keySet());
         return keys;
     }
 
-    /** Whether a transaction has committed a change to one of its rows between two moments. */
-    public boolean isOutdated(TableMoment read, TableMoment present) {
-        return read.sequence() != present.sequence()
-                && keys().stream().anyMatch(key -> version(read, key) != version(present, key));
+    /** What it has to lock: its rows, then the unique values that it depends on. */
+    List<String> locks() {
+        List<String> locks = new ArrayList<>();
+        keys().forEach(key -> locks.add(key.json()));
+        assumed.keySet().forEach(value -> locks.add(value.toString()));
+        owners().keySet().forEach(value -> locks.add(value.toString()));
+        return locks;
     }
 
-    private static long version(TableMoment moment, Key key) {
-        StoredRow row = moment.get(key.parts());
-        return row == null ? -1 : row.offset();
+    /** The unique values that get another row, or none. */
+    Map<UniqueValue, Optional<Key>> owners() {
+        Map<UniqueValue, Optional<Key>> owners = new LinkedHashMap<>();
+        released.keySet().forEach(value -> owners.put(value, Optional.empty()));
+        claimed.forEach((value, key) ->
+                owners.compute(value, (same, none) -> key.equals(released.get(value)) ? null : Optional.of(key)));
+        return owners;
     }
 
-    /** One record for each key that changes. Fails if a key is not unique. */
-    List<ProjectEdits.Change> records(Predicate<Key> existed) {
-        List<ProjectEdits.Change> records = new ArrayList<>();
-        deleted.stream()
-                .filter(key -> !inserted.containsKey(key))
-                .forEach(key -> records.add(new ProjectEdits.Change(key.json(), null)));
-        inserted.forEach((key, row) -> {
-            if (!deleted.contains(key) && existed.test(key)) {
-                throw duplicate(key);
+    /** Whether a transaction has committed a change to what it was computed from. It has to be locked. */
+    public boolean isOutdated(TableView read, TableMoment present) {
+        return isStale
+                || (read.moment().sequence() != present.sequence()
+                        && keys().stream().anyMatch(key -> key.hasChanged(read.moment(), present)))
+                || assumed.entrySet().stream()
+                        .anyMatch(each -> !read.owner(each.getKey()).equals(each.getValue()));
+    }
+
+    /** A record for each key that changes, by the parts of the key. Fails if a key or value is not unique. */
+    Map<List<String>, ProjectEdits.Change> records(TableView table) {
+        Map<List<String>, ProjectEdits.Change> records = new LinkedHashMap<>();
+        deleted.forEach(key -> {
+            if (!inserted.containsKey(key)) {
+                records.put(key.parts(), new ProjectEdits.Change(key.json(), null));
             }
-            records.add(new ProjectEdits.Change(key.json(), row));
         });
+        inserted.forEach((key, row) -> {
+            if (!deleted.contains(key) && table.has(key)) {
+                throw rules.duplicate(key.json());
+            }
+            records.put(key.parts(), new ProjectEdits.Change(key.json(), row));
+        });
+        for (UniqueValue value : claimed.keySet()) {
+            if (!released.containsKey(value) && table.owner(value).isPresent()) {
+                throw value.duplicate();
+            }
+        }
         return records;
-    }
-
-    private SqlFailure duplicate(Key key) {
-        return new SqlFailure(
-                SqlState.UNIQUE_VIOLATION,
-                "duplicate key value violates unique constraint \"" + table.name() + "_pkey\"",
-                "Key " + key.json() + " already exists.");
     }
 }

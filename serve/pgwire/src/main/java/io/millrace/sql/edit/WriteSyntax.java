@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The clauses of an INSERT, UPDATE or DELETE; TRUNCATE is a DELETE. Expressions stay tokens. */
+/** The clauses of an INSERT, UPDATE or DELETE; TRUNCATE of one table is a DELETE. Expressions stay tokens. */
 public final class WriteSyntax {
     enum Verb {
         INSERT,
@@ -39,7 +39,7 @@ public final class WriteSyntax {
     final Token table;
     final String alias;
     final List<Token> columns = new ArrayList<>();
-    final List<Token> conflictColumns = new ArrayList<>();
+    final List<List<Token>> conflictKeys = new ArrayList<>();
     final List<Assignment> assignments = new ArrayList<>();
 
     /** The query of an INSERT, or the other tables of an UPDATE or DELETE. */
@@ -52,6 +52,14 @@ public final class WriteSyntax {
     Token constraint;
 
     OnConflict onConflict = OnConflict.FAIL;
+    boolean hasConflictCondition;
+    boolean overridesSystem;
+    boolean overridesUser;
+
+    /** The expressions of each row if the source is a plain {@code VALUES} list; else empty. */
+    List<List<List<Token>>> valueRows = List.of();
+
+    private final boolean readsOthers;
 
     private final Tokens in;
     private final String word;
@@ -99,6 +107,15 @@ public final class WriteSyntax {
             readReturning();
         }
         in.expectEnd();
+        readsOthers = !with.isEmpty()
+                || (!source.isEmpty() && valueRows.isEmpty())
+                || statement.subList(2, statement.size()).stream()
+                        .anyMatch(token -> token.is("select") || token.is("from") || token.is("table"));
+    }
+
+    /** Whether it may read more than the rows that it writes. */
+    public boolean readsOthers() {
+        return readsOthers;
     }
 
     /** Whether a statement is an INSERT, UPDATE, DELETE or TRUNCATE, perhaps after WITH. */
@@ -183,17 +200,26 @@ public final class WriteSyntax {
         if (in.peek().is("(") && !in.peek(1).isOneOf(QUERIES)) {
             columns.addAll(names(in.inBrackets()));
         }
-        if (!in.peek().isOneOf(QUERIES)) {
+        overridesSystem = in.take("overriding", "system", "value");
+        overridesUser = in.take("overriding", "user", "value");
+        if (columns.isEmpty() && in.take("default", "values")) {
+            source =
+                    new ArrayList<>(new QueryBuilder().sql("values ( default )").tokens());
+        } else if (in.peek().isOneOf(QUERIES)) {
+            source = new ArrayList<>(in.until(Set.of("on", "returning")));
+        } else {
             throw in.unexpected();
         }
-        source = new ArrayList<>(in.until(Set.of("on", "returning")));
         while (in.peek().is("on") && !in.peek(1).is("conflict")) {
             source.add(in.next());
             source.addAll(in.until(Set.of("on", "returning")));
         }
+        valueRows = readValueRows();
         if (in.take("on", "conflict")) {
             if (in.peek().is("(")) {
-                conflictColumns.addAll(names(in.inBrackets()));
+                conflictKeys.addAll(items(in.inBrackets()));
+                hasConflictCondition =
+                        in.take("where") && !in.until(Set.of("do")).isEmpty();
             } else if (in.take("on", "constraint")) {
                 constraint = name(in);
             }
@@ -237,8 +263,7 @@ public final class WriteSyntax {
         }
     }
 
-    /** The expressions of each row if the source is a plain {@code VALUES} list; else empty. */
-    List<List<List<Token>>> valueRows() {
+    private List<List<List<Token>>> readValueRows() {
         Tokens tokens = new Tokens(source);
         if (!tokens.take("values")) {
             return List.of();
@@ -262,7 +287,7 @@ public final class WriteSyntax {
         return expression;
     }
 
-    private static List<List<Token>> items(List<Token> list) {
+    static List<List<Token>> items(List<Token> list) {
         Tokens tokens = new Tokens(list);
         List<List<Token>> items = new ArrayList<>();
         do {

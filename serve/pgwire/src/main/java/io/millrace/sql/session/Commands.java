@@ -48,12 +48,22 @@ final class Commands {
             case "rollback", "abort" -> end(false);
             case "savepoint" -> withSavepoint("SAVEPOINT", transaction::save);
             case "release" -> withSavepoint("RELEASE", transaction::release);
-            case "set" -> Prepared.doing("SET", set());
+            case "set" -> tokens.take("constraints") ? setConstraints() : Prepared.doing("SET", set());
             case "reset" -> reset();
             case "show" -> show();
             case "unlisten" -> unlisten();
             default -> discard();
         };
+    }
+
+    private Prepared setConstraints() {
+        tokens.until(Set.of("deferred", "immediate"));
+        boolean defers = tokens.next().is("deferred");
+        return Prepared.doing("SET CONSTRAINTS", () -> {
+            if (defers) {
+                session.warn("Constraints are not deferred: they are checked at the end of each statement.");
+            }
+        });
     }
 
     /** There is no LISTEN, so there is never anything to end. */
@@ -64,9 +74,11 @@ final class Commands {
         return Prepared.doing("UNLISTEN", () -> {});
     }
 
-    /** A session has no temporary tables, sequences or cached plans. */
+    /** A session has no temporary tables or cached plans. */
     private Prepared discard() {
-        if (tokens.takeAny("temp", "temporary", "sequences", "plans")) {
+        if (tokens.take("sequences")) {
+            return Prepared.doing("DISCARD SEQUENCES", session.functions()::forgetSequences);
+        } else if (tokens.takeAny("temp", "temporary", "plans")) {
             String what = tokens.peek(-1).text().toUpperCase(Locale.ROOT);
             return Prepared.doing("DISCARD " + what.replace("TEMPORARY", "TEMP"), () -> {});
         }
@@ -101,7 +113,7 @@ final class Commands {
         }
         return () -> {
             levels.forEach(level -> transaction.set(setting, level, isLocal));
-            if (!isLocal || transaction.isOpen()) {
+            if (!isLocal || transaction.isInBlock()) {
                 readOnly.forEach(value ->
                         transaction.set(isLocal ? Settings.READ_ONLY : Settings.DEFAULT_READ_ONLY, value, isLocal));
             }
@@ -114,7 +126,9 @@ final class Commands {
             Prepared back = withSavepoint("ROLLBACK", transaction::rollBackTo);
             return new Ending(() -> back.run(List.of()).tag(0));
         }
-        return new Ending(() -> transaction.end(commits) ? "COMMIT" : "ROLLBACK");
+        boolean chains = !tokens.take("and", "no", "chain") && tokens.take("and", "chain");
+        return new Ending(
+                () -> (chains ? transaction.chain(commits) : transaction.end(commits)) ? "COMMIT" : "ROLLBACK");
     }
 
     private Prepared withSavepoint(String tag, Consumer<String> action) {

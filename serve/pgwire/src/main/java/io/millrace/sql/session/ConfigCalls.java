@@ -118,7 +118,7 @@ final class ConfigCalls implements Prepared {
         }
         String name = String.valueOf(parts[0]);
         boolean isLocal = "true".equals(parts[2]);
-        if (isLocal && !transaction.isOpen()) {
+        if (isLocal && !transaction.isInBlock()) {
             // It would last until the end of this statement.
             Settings settings = transaction.settings();
             return (parts[1] == null ? settings : settings.with(name, parts[1])).get(name);

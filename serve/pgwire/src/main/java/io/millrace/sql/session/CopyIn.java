@@ -2,14 +2,20 @@ package io.millrace.sql.session;
 
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
-import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.copy.CopyOptions;
 import io.millrace.sql.copy.CopyReader;
+import io.millrace.sql.edit.Operands;
+import io.millrace.sql.edit.PendingWrites;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.edit.RowExpression;
+import io.millrace.sql.edit.TableRules;
+import io.millrace.sql.edit.TableView;
 import io.millrace.sql.edit.WritePlan;
 import io.millrace.sql.edit.WriteSet;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.SqlTable;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.ResultColumn;
 import java.io.IOException;
@@ -29,9 +35,17 @@ public final class CopyIn implements Prepared {
     private final String name;
     private final List<Token> listed;
     private final CopyOptions options;
+    private final List<Token> condition;
 
     /** @param listed the names of the columns in the data; empty for all */
-    CopyIn(Session session, Writes writes, String name, List<Token> listed, CopyOptions options) {
+    CopyIn(
+            Session session,
+            Writes writes,
+            String name,
+            List<Token> listed,
+            CopyOptions options,
+            List<Token> condition) {
+        this.condition = condition;
         this.session = session;
         this.writes = writes;
         this.name = name;
@@ -52,35 +66,51 @@ public final class CopyIn implements Prepared {
     }
 
     /**
-     * Takes the rows, and returns the command tag. It holds no lock of its own while it waits for the client.
+     * Takes the rows, and returns the command tag. It locks no row while it waits for the client.
      *
      * @param request asks the client for data with so many columns
      */
     public String load(IntFunction<InputStream> request) throws IOException {
         ProjectEdits.EditableTable table = writes.table(VERB, name);
-        TableDescriptor descriptor = table.present().descriptor();
+        TableRules rules = writes.begin(VERB, table);
+        TableDescriptor descriptor = rules.descriptor();
+        RowExpression isWanted = new Operands(
+                        rules, Operands.Parameters.NONE, session.settings().zone())
+                .condition(condition, List.of(descriptor.name()))
+                .orElseThrow(() -> new SqlFailure(
+                        SqlState.MALFORMED_QUERY,
+                        "the WHERE of this COPY is not a valid condition on its columns",
+                        "It cannot have a subquery. Try it in a SELECT.",
+                        condition.get(0).offset()));
         List<TableColumn> all = descriptor.columns();
         int[] places = (listed.isEmpty() ? all : WritePlan.resolve(listed, descriptor))
                 .stream().mapToInt(all::indexOf).toArray();
-        List<ResultColumn> columns =
-                IntStream.of(places).mapToObj(SqlTable.columns(descriptor)::get).toList();
+        List<ResultColumn> columns = IntStream.of(places)
+                .mapToObj(
+                        (options.format() == CopyOptions.Format.BINARY
+                                        ? SqlTable.columns(
+                                                descriptor, session.tables().clientTypes())
+                                        : SqlTable.columns(descriptor))::get)
+                .toList();
         CopyReader reader = new CopyReader(
                 options, descriptor.name(), columns, session.settings().zone());
-        WriteSet changes = new WriteSet(descriptor);
+        WriteSet changes = new WriteSet(rules);
         writes.pending().giveUpTurn();
         reader.read(request.apply(places.length), values -> {
             session.checkCanceled();
-            @Nullable Object[] row = new Object[all.size()];
+            @Nullable Object[] row = rules.defaults();
             for (int i = 0; i < places.length; i++) {
                 row[places[i]] = values[i];
             }
-            changes.insert(row);
+            rules.complete(row, session.functions());
+            if (Boolean.TRUE.equals(isWanted.evaluate(row, session.functions()))) {
+                changes.insert(row, session.functions());
+            }
         });
-        writes.begin(VERB, writes.table(VERB, name));
-        List<Token> named = List.of(new Token(Token.Kind.QUOTED_NAME, descriptor.name(), -1));
-        TableMoment read;
+        PendingWrites.requireSame(rules, writes.begin(VERB, writes.table(VERB, name)));
+        TableView read;
         do {
-            read = Writes.momentOf(descriptor, session.read(named));
+            read = writes.view(rules, writes.read(table));
         } while (!writes.lock(changes, read, table));
         String tag = VERB + " " + changes.inserted().size();
         writes.pending().add(changes, read, VERB, tag);

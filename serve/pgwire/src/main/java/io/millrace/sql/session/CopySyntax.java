@@ -43,12 +43,19 @@ final class CopySyntax {
         name.skipSchema();
         String target = name.name();
         name.expectEnd();
+        Tokens given = new Tokens(tokens.until(Set.of("where")));
+        CopyOptions options = options(given, true, session);
+        given.expectEnd();
+        if (tokens.take("where") && tokens.isAtEnd()) {
+            throw tokens.unexpected();
+        }
         return new CopyIn(
                 session,
                 writes,
                 target,
                 columns.stream().filter(token -> !token.is(",")).toList(),
-                options(tokens, true));
+                options,
+                tokens.until(Set.of()));
     }
 
     private static Prepared out(List<Token> query, Tokens rest, Session session) {
@@ -60,11 +67,14 @@ final class CopySyntax {
         if (!prepared.givesRows()) {
             throw new SqlFailure(SqlState.NOT_SUPPORTED, "COPY takes a query, or a write with RETURNING");
         }
-        return new CopyOut(prepared, options(rest, false));
+        return new CopyOut(prepared, options(rest, false, session));
     }
 
-    private static CopyOptions options(Tokens tokens, boolean isInput) {
+    private static CopyOptions options(Tokens tokens, boolean isInput, Session session) {
         tokens.take("with");
-        return CopyOptions.read(tokens.isAtBracket() ? new Tokens(tokens.inBrackets()) : tokens, isInput);
+        return CopyOptions.read(
+                tokens.isAtBracket() ? new Tokens(tokens.inBrackets()) : tokens,
+                isInput,
+                session.settings().encoding());
     }
 }

@@ -28,8 +28,15 @@ public final class NamedStatements {
         private final Prepared statement;
         private @Nullable List<Integer> told;
 
+        private String text = "";
+
         private Named(Prepared statement) {
             this.statement = statement;
+        }
+
+        /** As the protocol has sent it. */
+        public String text() {
+            return text;
         }
 
         public Prepared statement() {
@@ -63,6 +70,11 @@ public final class NamedStatements {
             }
         }
         byName.put(name, new Named(statement));
+    }
+
+    public void put(String name, Prepared statement, String text) {
+        put(name, statement);
+        get(name).text = text;
     }
 
     public Named get(String name) {

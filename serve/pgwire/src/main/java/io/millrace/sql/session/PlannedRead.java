@@ -64,6 +64,11 @@ final class PlannedRead {
         return bound.parameterTypes().getOrDefault(position, Type.TEXT);
     }
 
+    /** As Flink SQL writes them. */
+    List<String> types() {
+        return map(bound.types(), Type::sql);
+    }
+
     List<ResultColumn> columns(ClientTypes clients) {
         return zip(
                 bound.names(),

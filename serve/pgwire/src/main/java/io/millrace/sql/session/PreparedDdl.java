@@ -5,6 +5,7 @@ import io.millrace.serve.log.LogUnavailableException;
 import io.millrace.serve.rights.BrokerAcls;
 import io.millrace.sql.edit.Editor;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.edit.RowExpression;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -12,17 +13,38 @@ import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code CREATE}, {@code DROP} or {@code ALTER} of a table, view or function. It is in the project's dialect, so the project gets the client's
- * text and not its tokens. Files have no transactions: a CREATE takes effect at once and is undone by a rollback, and the others need
- * autocommit.
+ * {@code CREATE}, {@code DROP} or {@code ALTER} of a definition. It is in the project's dialect, so the project gets the client's
+ * text and not its tokens. Files have no transactions: a change takes effect at once and is undone by a rollback. What deletes or
+ * replaces a file needs autocommit.
  */
 final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
 
+    /** With those that the project refuses by name. */
+    private static final List<String> KINDS = List.of(
+            "table",
+            "view",
+            "materialized view",
+            "function",
+            "schema",
+            "type",
+            "domain",
+            "sequence",
+            "index",
+            "extension",
+            "statistics",
+            "trigger",
+            "event trigger",
+            "procedure",
+            "rule",
+            "policy");
+
     private final Session session;
+    private final List<Token> statement;
     private final Writes writes;
     private final Editor editor;
     private final Token verb;
@@ -36,8 +58,15 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
         this.writes = writes;
         this.editor = writes.editor();
         this.verb = statement.get(0);
-        this.isReversible = verb.is("create") && !statement.get(1).is("or");
-        this.tag = (verb.text() + " " + kind(statement)).toUpperCase(Locale.ROOT);
+        this.statement = statement;
+        int size = statement.size();
+        boolean renames = size > 3
+                && statement.get(size - 3).is("rename")
+                && statement.get(size - 2).is("to");
+        this.isReversible = verb.is("drop")
+                ? statement.get(1).is("index")
+                : !renames && !new Tokens(statement).take("create", "or");
+        this.tag = (verb.text() + " " + kind(statement)).strip().toUpperCase(Locale.ROOT);
         this.text = text;
     }
 
@@ -47,10 +76,14 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
 
     private static @Nullable String kind(List<Token> statement) {
         Tokens tokens = new Tokens(statement);
-        if (!tokens.take("create", "or", "replace") && !tokens.takeAny("create", "drop", "alter")) {
+        if (tokens.takeAny("comment", "do")) {
+            return "";
+        } else if (tokens.take("create", "index") || !tokens.takeAny("create", "drop", "alter")) {
             return null;
         }
-        return Stream.of("table", "view", "materialized view", "function", "schema")
+        tokens.take("or", "replace");
+        tokens.takeAny("unique", "unlogged", "constraint");
+        return KINDS.stream()
                 .filter(kind -> tokens.take(kind.split(" ")))
                 .findFirst()
                 .orElse(null);
@@ -65,6 +98,7 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
             writes.keepDefinitions();
         }
         writes.pending().giveUpTurn();
+        alteredTable().filter(editor::isEditable).ifPresent(table -> writes.lockTable(tag, table, true));
         ProjectEdits.Defined defined;
         try {
             defined = editor.project().define(text, this);
@@ -77,7 +111,7 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
         editor.audit(tag, defined.name(), null);
         String undo = defined.undo();
         if (undo != null) {
-            writes.onRollback(() -> undo(undo, defined.name()));
+            writes.undoOnRollback(() -> undo(undo, defined.name()));
         }
         return Rows.done(tag);
     }
@@ -116,5 +150,40 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
     @Override
     public SearchPath searchPath() {
         return isUndoing ? SearchPath.DEFAULT : session.names().path();
+    }
+
+    /** It is locked before the project is, since the transaction that has it may send DDL too. */
+    private Optional<String> alteredTable() {
+        Tokens tokens = new Tokens(statement);
+        if (tokens.take("create", "unique")) {
+            tokens.until(Set.of("on"));
+            tokens.take("on");
+        } else if (!isReversible || !tokens.take("alter", "table")) {
+            return Optional.empty();
+        }
+        tokens.take("if", "exists");
+        tokens.take("only");
+        return session.names().resolve(tokens.path());
+    }
+
+    @Override
+    public void requireExclusive(String table) {
+        if (writes.pending().hasChanged(table)) {
+            throw new SqlFailure(
+                    SqlState.NOT_SUPPORTED,
+                    "cannot alter \"" + table + "\" in the transaction that has written its rows",
+                    "Commit them first.");
+        }
+        writes.lockTable(tag, table, false);
+    }
+
+    @Override
+    public void onRollback(Runnable undo) {
+        writes.undoOnRollback(undo);
+    }
+
+    @Override
+    public RowExpression.Environment environment() {
+        return session.functions();
     }
 }

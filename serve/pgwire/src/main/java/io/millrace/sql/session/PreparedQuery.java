@@ -61,16 +61,21 @@ final class PreparedQuery implements Prepared {
         this.clients = session.tables().clientTypes();
         this.lookup = KeyLookup.of(tokens, session.tables());
         List<@Nullable SqlType> all = new ArrayList<>(declared);
-        for (Token token : tokens) {
-            while (token.kind() == Token.Kind.PARAMETER && all.size() <= token.parameter()) {
-                all.add(null);
-            }
-        }
+        addParameters(tokens, all);
         this.planner = new QueryPlanner(session, tokens, all);
         for (int i = 0; lookup != null && i < all.size(); i++) {
             all.set(i, Objects.requireNonNullElse(all.get(i), lookup.typeOf(i)));
         }
         this.types = all.contains(null) ? inferred(all) : List.copyOf(all);
+    }
+
+    /** Adds a null for each parameter that the list does not reach. */
+    static void addParameters(List<Token> tokens, List<@Nullable SqlType> types) {
+        for (Token token : tokens) {
+            while (token.kind() == Token.Kind.PARAMETER && types.size() <= token.parameter()) {
+                types.add(null);
+            }
+        }
     }
 
     private List<SqlType> inferred(List<@Nullable SqlType> declared) {
@@ -114,17 +119,18 @@ final class PreparedQuery implements Prepared {
             lookup = KeyLookup.of(tokens, session.tables());
         }
         // The transaction may read an earlier table of that name, with other columns.
-        return session.transaction().keepsMoment() || session.hasWritten() ? null : lookup;
+        return lookup != null
+                        && session.transaction().keepsMoment()
+                        && !lookup.isOf(session.context(tokens).tables())
+                ? null
+                : lookup;
     }
 
     /** Null if the query is left to DuckDB. */
-    private @Nullable PlannedRead planned(List<@Nullable String> arguments) {
+    @Nullable
+    PlannedRead planned(List<@Nullable String> arguments) {
         refusal = null;
-        if (!isWhole
-                || DuckDatabase.hasOwnTemplate(tokens)
-                || !(session.database().relations().isPostgres()
-                        || clients == ClientTypes.POSTGRES
-                        || typedColumns().hasStrictType())) {
+        if (!isWhole || !planner.applies()) {
             return null;
         }
         try {
@@ -207,7 +213,7 @@ final class PreparedQuery implements Prepared {
     public Rows run(List<@Nullable Object> arguments) {
         ZoneId zone = session.settings().zone();
         KeyLookup byKey = lookup();
-        Rows found = byKey == null ? null : byKey.run(session.read(tokens), types, arguments, zone);
+        Rows found = byKey == null ? null : byKey.run(session.read(tokens), types, arguments, zone, session::row);
         if (found != null) {
             return found;
         }
@@ -217,18 +223,29 @@ final class PreparedQuery implements Prepared {
 
     /** @param context gives what the query reads, for tokens that name all its tables */
     Rows run(List<@Nullable Object> arguments, Function<List<Token>, QueryContext> context) {
+        List<@Nullable String> texts = texts(arguments);
+        PlannedRead planned = isDescribedAsText ? null : planned(texts);
+        if (planned != null) {
+            return planned.run(planner.explain(), columns(planned), context.apply(planned.withTables(tokens)));
+        }
+
+        Rows rows =
+                asText(() -> session.database().run(Arguments.bind(tokens, types, arguments), context.apply(tokens)));
+        return checked(rows, tokens, texts).as(typedColumns().forClients(rows.columns(), clients));
+    }
+
+    List<@Nullable String> texts(List<@Nullable Object> arguments) {
         List<@Nullable String> texts = new ArrayList<>();
         for (int i = 0; i < types.size(); i++) {
             Object value = arguments.get(i);
             texts.add(value == null ? null : Arguments.text(value, types.get(i)));
         }
-        PlannedRead planned = isDescribedAsText ? null : planned(texts);
-        if (planned != null) {
-            return planned.run(planner.explain(), columns(planned), context.apply(planned.withTables(tokens)));
-        }
-        TypedColumns typed = typedColumns();
-        Rows rows =
-                asText(() -> session.database().run(Arguments.bind(tokens, types, arguments), context.apply(tokens)));
+        return texts;
+    }
+
+    /** Closes DuckDB's rows and fails if it has misread the type of a column in these expressions. */
+    Rows checked(Rows rows, List<Token> expressions, List<@Nullable String> texts) {
+        TypedColumns typed = new TypedColumns(expressions, planner.namedTables());
         try {
             typed.misread(texts.stream().filter(Objects::nonNull).toList()).forEach(this::reportMisread);
             if (refusal != null
@@ -241,7 +258,7 @@ final class PreparedQuery implements Prepared {
             rows.close();
             throw e;
         }
-        return rows.as(typed.forClients(rows.columns(), clients));
+        return rows;
     }
 
     /** An error, unless such a query has been answered before the project had the column's type. */

@@ -1,59 +1,83 @@
 package io.millrace.sql.session;
 
 import io.millrace.serve.table.ReadPoint;
-import io.millrace.serve.table.TableDescriptor;
-import io.millrace.serve.table.TableMoment;
-import io.millrace.sql.duck.Arguments;
+import io.millrace.sql.edit.ChangeBuilder;
+import io.millrace.sql.edit.DirectRows;
+import io.millrace.sql.edit.Operands;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.edit.TableRules;
+import io.millrace.sql.edit.TableView;
 import io.millrace.sql.edit.WritePlan;
 import io.millrace.sql.edit.WriteSet;
 import io.millrace.sql.edit.WriteSyntax;
+import io.millrace.sql.table.KeyLookup;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** An INSERT, UPDATE or DELETE of an editable table. It is planned each time it runs, for the table's definition at that time. */
+/** An INSERT, UPDATE or DELETE of an editable table. It follows the table's definition. */
 final class PreparedWrite implements Prepared {
-
     private final Session session;
     private final Writes writes;
     private final WriteSyntax syntax;
+    private final List<Token> tokens;
+    private final List<@Nullable SqlType> declared;
     private final List<SqlType> types;
+    private @Nullable WritePlan plan;
 
     PreparedWrite(Session session, Writes writes, List<Token> tokens, List<@Nullable SqlType> declared) {
         this.session = session;
         this.writes = writes;
         this.syntax = new WriteSyntax(tokens);
-        WritePlan plan = new WritePlan(syntax, table().descriptor(), declared);
-        List<@Nullable SqlType> all = new ArrayList<>(declared);
-        List<List<Token>> queries = new ArrayList<>(List.of(query(plan, declared)));
-        if (syntax.returnsRows()) {
-            queries.add(plan.returning());
+        this.tokens = tokens;
+        this.declared = declared;
+        TableRules rules = table().rules();
+        if (declared.stream().allMatch(Objects::nonNull)
+                && tokens.stream()
+                        .noneMatch(token ->
+                                token.kind() == Token.Kind.PARAMETER && token.parameter() >= declared.size())) {
+            this.types = declared.stream().map(Objects::requireNonNull).toList();
+        } else {
+            this.types = syntax.readsOthers()
+                    ? inferTypes(rules)
+                    : writes.parameterTypes(rules, tokens, declared, () -> inferTypes(rules));
         }
-        List<SqlType> found = List.of();
-        for (List<Token> query : queries) {
-            found = new PreparedQuery(session, query, all).parameterTypes();
-            all = new ArrayList<>(found);
-        }
-        this.types = found;
+    }
+
+    private List<SqlType> inferTypes(TableRules rules) {
+        List<@Nullable SqlType> known = new ArrayList<>(declared);
+        WritePlan first = newPlan(rules, declared);
+        PreparedQuery.addParameters(first.describingQuery(), known);
+        QueriedRows.inferTypes(session, first, known);
+        List<SqlType> found = new PreparedQuery(session, first.describingQuery(), known).parameterTypes();
+        return syntax.returnsRows()
+                ? new PreparedQuery(session, first.returning(), new ArrayList<>(found), true).parameterTypes()
+                : found;
     }
 
     private ProjectEdits.EditableTable table() {
         return writes.table(syntax.verb(), syntax.table());
     }
 
-    private List<Token> query(WritePlan plan, List<@Nullable SqlType> declared) {
-        return plan.query(
-                source -> new PreparedQuery(session, source, declared).columns().size());
+    private WritePlan newPlan(TableRules rules, List<@Nullable SqlType> known) {
+        return new WritePlan(syntax, rules, known, source -> new PreparedQuery(session, source, known, true)
+                .columns()
+                .size());
     }
 
-    private WritePlan plan(TableDescriptor table) {
-        return new WritePlan(syntax, table, new ArrayList<>(types));
+    private WritePlan plan(TableRules rules) {
+        if (plan == null || !plan.rules().equals(rules) || syntax.readsOthers()) {
+            plan = newPlan(rules, new ArrayList<>(types));
+        }
+        return plan;
     }
 
     @Override
@@ -68,9 +92,14 @@ final class PreparedWrite implements Prepared {
 
     @Override
     public List<ResultColumn> columns() {
-        return givesRows()
-                ? new PreparedQuery(session, plan(table().descriptor()).returning(), new ArrayList<>(types)).columns()
-                : List.of();
+        if (!givesRows()) {
+            return List.of();
+        }
+        WritePlan now = plan(table().rules());
+        KeyLookup plain = KeyLookup.ofItems(now.returning(), session.tables());
+        return plain != null
+                ? plain.columns()
+                : new PreparedQuery(session, now.returning(), new ArrayList<>(types), true).columns();
     }
 
     @Override
@@ -81,36 +110,52 @@ final class PreparedWrite implements Prepared {
     /** Starts again for as long as other transactions commit changes to its rows before it has locked them. */
     private Rows write(List<@Nullable Object> arguments) {
         ProjectEdits.EditableTable table = table();
-        writes.begin(syntax.verb(), table);
+        TableRules rules = writes.begin(syntax.verb(), table);
+        WritePlan now = plan(rules);
+        Operands operands = new Operands(
+                rules,
+                new Operands.Parameters(declared, types, arguments),
+                session.settings().zone());
         while (true) {
-            TableDescriptor descriptor = table.present().descriptor();
-            WritePlan plan = plan(descriptor);
-            List<Token> query = Arguments.bind(query(plan, new ArrayList<>(types)), types, arguments);
-            List<Token> returning = givesRows() ? Arguments.bind(plan.returning(), types, arguments) : List.of();
-            List<Token> named = new ArrayList<>(query);
-            named.addAll(returning);
-            named.add(new Token(Token.Kind.QUOTED_NAME, descriptor.name(), -1));
-            ReadPoint point = session.read(named);
-            TableMoment read = Writes.momentOf(descriptor, point);
-            WriteSet changes;
-            try (Rows rows = session.database().runStrictly(query, session.context(point))) {
-                changes = plan.changes(rows, read, writes.pending());
-            }
-            if (writes.lock(changes, read, table)) {
-                String tag = plan.tag(changes);
-                Rows result = givesRows() ? returned(returning, changes, point, read, tag) : Rows.done(tag);
-                writes.pending().add(changes, read, syntax.verb(), tag);
+            ReadPoint own = writes.read(table);
+            ReadPoint point = syntax.readsOthers() ? session.read(tokens) : own;
+            TableView view = writes.view(rules, point);
+            WriteSet changes = new ChangeBuilder(now, view, session.functions())
+                    .build(new DirectRows(
+                            now,
+                            view,
+                            operands,
+                            session.functions(),
+                            new QueriedRows(session, now, point, operands),
+                            session::checkCanceled));
+            if (writes.lock(changes, view, table)) {
+                String tag = now.tag(changes);
+                Rows result = givesRows()
+                        ? returned(
+                                now,
+                                syntax.deletes() ? changes.deleted(view) : changes.inserted(),
+                                point,
+                                arguments,
+                                tag)
+                        : Rows.done(tag);
+                writes.pending().add(changes, view, syntax.verb(), tag);
                 return result;
             }
         }
     }
 
     /** All rows are computed at once, so that an error in one of them fails the write. */
-    private Rows returned(List<Token> query, WriteSet changes, ReadPoint point, TableMoment read, String tag) {
-        Scannable written = Scannable.of(
-                read.descriptor(), syntax.deletes() ? changes.deleted(read, writes.pending()) : changes.inserted());
+    private Rows returned(
+            WritePlan now, Collection<String> written, ReadPoint point, List<@Nullable Object> arguments, String tag) {
         List<@Nullable Object[]> all = new ArrayList<>();
-        try (Rows rows = session.database().run(query, session.context(point).replacing(written))) {
+        KeyLookup plain = KeyLookup.ofItems(now.returning(), session.tables());
+        if (plain != null) {
+            written.forEach(row -> all.add(plain.select(row.getBytes(StandardCharsets.UTF_8))));
+            return new Rows.Listed(plain.columns(), all.iterator(), tag);
+        }
+        try (Rows rows = new PreparedQuery(session, now.returning(), new ArrayList<>(types), true)
+                .run(arguments, named -> session.context(point)
+                        .replacing(Scannable.of(now.rules().descriptor(), written)))) {
             for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
                 all.add(row);
             }

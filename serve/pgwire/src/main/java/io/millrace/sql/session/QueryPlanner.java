@@ -1,11 +1,14 @@
 package io.millrace.sql.session;
 
+import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.planner.postgres.BoundRead;
 import io.millrace.planner.postgres.value.Type;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
+import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.plan.QuerySyntax;
 import io.millrace.sql.plan.ReadCatalog;
+import io.millrace.sql.plan.TypedColumns;
 import io.millrace.sql.table.GeneratedKey;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.SqlTables;
@@ -13,7 +16,6 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.SqlType;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +41,14 @@ final class QueryPlanner {
         this.explain = statement.subList(0, statement.size() - tokens.rest().size());
         this.syntax = new QuerySyntax(tokens.rest());
         declared.forEach(type -> types.add(type == null ? null : PlannedRead.typeOf(type)));
+    }
+
+    /** Whether the binder gets the query first. */
+    boolean applies() {
+        return !DuckDatabase.hasOwnTemplate(statement)
+                && (session.database().relations().isPostgres()
+                        || session.tables().clientTypes() == ClientTypes.POSTGRES
+                        || new TypedColumns(statement, namedTables()).hasStrictType());
     }
 
     /** The words before the query; none unless it is explained. */
@@ -79,7 +89,7 @@ final class QueryPlanner {
                 session.database().relations().definitions(),
                 this::table,
                 session.names().path(),
-                Instant.now().atZone(session.settings().zone()));
+                session.transaction().startTime().atZone(session.settings().zone()));
     }
 
     private Optional<TableDescriptor> table(String name) {

@@ -2,16 +2,20 @@ package io.millrace.sql.session;
 
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTables;
+import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.duck.QueryContext;
+import io.millrace.sql.duck.SessionCalls;
 import io.millrace.sql.edit.Editor;
 import io.millrace.sql.edit.RowLocks;
 import io.millrace.sql.edit.WriteSyntax;
 import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.IndexScan;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.Scannable;
+import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.table.TableRights;
 import io.millrace.sql.text.SqlFailure;
@@ -19,11 +23,15 @@ import io.millrace.sql.text.SqlState;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.SqlType;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The statements of one client, for one thread. */
@@ -73,6 +81,7 @@ public final class Session implements AutoCloseable {
     private final Cursors cursors = new Cursors(this);
     private final NamedStatements statements = new NamedStatements(this);
     private final SchemaNames names = new SchemaNames(this);
+    private final SessionFunctions functions = new SessionFunctions(this);
     private final Transaction transaction;
     private final Set<String> warnings = new LinkedHashSet<>();
 
@@ -108,6 +117,39 @@ public final class Session implements AutoCloseable {
         transaction.writeWith(writes);
     }
 
+    /** Lets the queries of this thread call the session's functions, and see the other connections. */
+    public void attach(Supplier<List<Activity>> all, BooleanSupplier isOperator) {
+        functions.see(all, isOperator);
+        SessionCalls.handleWith(functions);
+    }
+
+    SessionFunctions functions() {
+        return functions;
+    }
+
+    boolean allowsEdits() {
+        return writes != null;
+    }
+
+    /** Fails where nothing can be changed. */
+    Writes writes(String action) {
+        if (writes == null) {
+            throw SqlFailure.readOnly(action);
+        }
+        return writes;
+    }
+
+    /** From any thread. */
+    boolean waitsForLock() {
+        return writes != null && writes.pending().isWaiting();
+    }
+
+    void unlockAdvisory() {
+        if (writes != null) {
+            writes.pending().unlockAllAdvisory();
+        }
+    }
+
     /**
      * Prepares one of the statements of a client's message.
      *
@@ -115,6 +157,7 @@ public final class Session implements AutoCloseable {
      */
     public Prepared prepare(String text, List<List<Token>> statements, int index, List<@Nullable SqlType> declared) {
         List<Token> statement = statements.get(index);
+        transaction.setImplicitBlock(statements.size() > 1);
         if (PreparedDdl.matches(statement)) {
             int end = index + 1 < statements.size()
                     ? text.offsetByCodePoints(
@@ -174,6 +217,7 @@ public final class Session implements AutoCloseable {
     /** A query message has ended, or the messages up to a Sync. */
     public void endMessage() {
         mayRollBack = false;
+        transaction.setImplicitBlock(false);
         if (writes != null) {
             writes.endMessage();
         }
@@ -225,11 +269,15 @@ public final class Session implements AutoCloseable {
         Tokens tokens = new Tokens(statement);
         String verb = tokens.peek().text().toUpperCase(Locale.ROOT);
         Editor editor = writes == null ? null : writes.editor();
-        if (WriteSyntax.matches(statement)) {
-            if (writes == null) {
-                throw SqlFailure.readOnly(verb.equals("WITH") ? "a write" : verb);
-            }
-            return new PreparedWrite(this, writes, statement, declared);
+        int locking = ddlText.isEmpty() && !tokens.peek().is("explain") ? LockingQuery.clauseIn(statement) : -1;
+        if (tokens.peek().isOneOf(TableCommands.VERBS)) {
+            return new TableCommands(this, writes(verb), written).read();
+        } else if (locking >= 0) {
+            return LockingSubquery.opening(statement, locking) < 0
+                    ? new LockingQuery(this, statement, declared)
+                    : new LockingSubquery(this, statement, locking, declared);
+        } else if (WriteSyntax.matches(statement)) {
+            return new PreparedWrite(this, writes(verb.equals("WITH") ? "a write" : verb), statement, declared);
         } else if (tokens.takeAny("select", "with", "values", "table", "from", "(", "explain")) {
             return ConfigCalls.isIn(statement)
                     ? new ConfigCalls(this, statement, declared)
@@ -246,7 +294,7 @@ public final class Session implements AutoCloseable {
             throw new SqlFailure(
                     SqlState.READ_ONLY,
                     "cannot execute " + verb + ": the project's files define its tables",
-                    "The only DDL is CREATE, DROP and ALTER … RENAME TO of tables, views, materialized views and functions.");
+                    "Clients can define tables, views, materialized views, functions, schemas, types and sequences.");
         } else if (tokens.peek().isOneOf(WRITING)) {
             throw SqlFailure.readOnly(verb);
         } else if (tokens.peek().isOneOf(FOREIGN)) {
@@ -265,6 +313,7 @@ public final class Session implements AutoCloseable {
         }
         requireArguments(statement, arguments.size());
         startClock();
+        transaction.beginStatement();
         warnings.clear();
         return statement.run(arguments);
     }
@@ -293,10 +342,11 @@ public final class Session implements AutoCloseable {
     }
 
     /** Chooses what a query reads. Called once each time that it runs. */
-    ReadPoint read(List<Token> query) {
+    ReadPoint read(List<Token> statement) {
+        List<Token> query = withInputs(statement);
         ReadPoint point = transaction.keepsMoment()
                 ? pointOfTransaction(query)
-                : tables.read(query, false, settings().readsYourWrites());
+                : tables.read(query, settings().readsYourWrites());
         warnings.addAll(point.warningsFor(table -> SqlTables.isNamed(table, query)));
         if (writes != null && transaction.isSerializable()) {
             point.moments().values().stream()
@@ -306,8 +356,44 @@ public final class Session implements AutoCloseable {
         return point;
     }
 
+    /** With the names of the tables behind its plain views. A serializable transaction also depends on those behind materialized ones. */
+    private List<Token> withInputs(List<Token> statement) {
+        List<Token> all = new ArrayList<>(statement);
+        database.relations()
+                .inputsOf(
+                        statement.stream()
+                                .filter(Token::isName)
+                                .map(Token::text)
+                                .toList(),
+                        transaction.isSerializable())
+                .forEach(name -> all.add(new Token(Token.Kind.QUOTED_NAME, name, -1)));
+        return all;
+    }
+
     private ReadPoint pointOfTransaction(List<Token> query) {
-        return transaction.point(() -> tables.read(query, true, settings().readsYourWrites()));
+        return tables.read(transaction.point(() -> tables.hold(query, settings().readsYourWrites())), query);
+    }
+
+    /** The JSON of the row that the session sees under a key; null if there is none. */
+    byte @Nullable [] row(TableMoment table, List<String> key) {
+        return writes != null
+                ? writes.pending().row(table, key)
+                : Optional.ofNullable(table.get(key)).map(StoredRow::json).orElse(null);
+    }
+
+    /** Null if views may read what is committed now. */
+    private ProjectRelations.@Nullable TransactionRows transactionRows(Map<String, TableMoment> moments) {
+        return !transaction.keepsMoment() && !hasWritten()
+                ? null
+                : new ProjectRelations.TransactionRows(transaction.keepsMoment(), topic -> moments.values().stream()
+                        .filter(table -> table.descriptor().topic().equals(topic))
+                        .findFirst()
+                        .map(table -> {
+                            SqlTable.requireReadable(table.descriptor().name(), table.state(), table.isSettled());
+                            return writes == null
+                                    ? table.storedRows(key -> true)
+                                    : writes.pending().rows(table);
+                        }));
     }
 
     /** For a query that runs at this point, with a table narrowed by an index if one serves the query. */
@@ -331,7 +417,10 @@ public final class Session implements AutoCloseable {
 
     /** For a query that is only described. */
     QueryContext context(List<Token> query) {
-        return context(transaction.keepsMoment() ? pointOfTransaction(query).moments() : tables.present(query));
+        return context(
+                transaction.keepsMoment()
+                        ? pointOfTransaction(withInputs(query)).moments()
+                        : tables.present(query));
     }
 
     private QueryContext context(Map<String, TableMoment> moments) {
@@ -344,7 +433,9 @@ public final class Session implements AutoCloseable {
                 settings().zone(),
                 processId,
                 cancellation,
-                this::warn);
+                this::warn,
+                transaction.startTime(),
+                transactionRows(moments));
     }
 
     private boolean mayWrite(String table) {
@@ -395,11 +486,14 @@ public final class Session implements AutoCloseable {
         cursors.closeAll();
         statements.clear();
         transaction.resetAll();
+        functions.forgetSequences();
+        unlockAdvisory();
     }
 
     @Override
     public void close() {
         transaction.end(false);
+        unlockAdvisory();
         cursors.closeAll();
     }
 }

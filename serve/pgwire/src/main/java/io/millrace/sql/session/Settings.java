@@ -2,8 +2,10 @@ package io.millrace.sql.session;
 
 import io.millrace.base.SearchPath;
 import io.millrace.data.NearestName;
+import io.millrace.sql.copy.CopyOptions;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import java.nio.charset.Charset;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -65,7 +67,15 @@ public final class Settings {
         know("check_function_bodies", "on", Settings::onOrOff);
         know("extra_float_digits", "1", matching("[123]"));
         know("client_min_messages", "notice", matching("\\w+"));
-        fixed("client_encoding", "UTF8", "'?(utf-?8|unicode|sql_ascii)'?");
+        know(
+                "client_encoding",
+                "UTF8",
+                value -> value.matches("(?i)'?(utf-?8|unicode|sql_ascii)'?")
+                        ? "UTF8"
+                        : value.matches("(?i)win125[0-47]|latin[1259]") ? value.toUpperCase(Locale.ROOT) : null);
+        fixed("xmloption", "content", "content");
+        fixed("transaction_timeout", "0", "0");
+        fixed("default_with_oids", "off", "off|false");
         fixed("DateStyle", "ISO, MDY", "iso.*");
         fixed("IntervalStyle", "postgres", "postgres");
         fixed("bytea_output", "hex", "hex");
@@ -161,6 +171,9 @@ public final class Settings {
             throw new SqlFailure(
                     SqlState.BAD_SETTING, name + " cannot be set to \"" + wanted + "\"", "It is \"" + present + "\".");
         }
+        if (accepted.equals(present)) {
+            return this;
+        }
         TreeMap<String, String> changed = new TreeMap<>(values);
         changed.put(name, accepted);
         return new Settings(changed);
@@ -178,6 +191,14 @@ public final class Settings {
     /** Whether a commit waits for the disk. */
     boolean commitsSynchronously() {
         return !get(SYNCHRONOUS_COMMIT).equals("off");
+    }
+
+    String user() {
+        return get("session_authorization");
+    }
+
+    public Charset encoding() {
+        return CopyOptions.charset(get("client_encoding"));
     }
 
     public ZoneId zone() {

@@ -23,6 +23,7 @@ final class SkippedIndex implements Prepared {
         this.editor = editor;
         tokens.until(Set.of("on"));
         tokens.expect("on");
+        tokens.take("only");
         tokens.take("public", ".");
         this.table = tokens.name();
     }

@@ -1,8 +1,10 @@
 package io.millrace.sql.session;
 
-import io.millrace.serve.table.ReadPoint;
+import io.millrace.serve.table.HeldPoint;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -23,7 +25,12 @@ public final class Transaction {
     private Settings lasting;
 
     private boolean hasFailed;
-    private @Nullable ReadPoint point;
+    private @Nullable HeldPoint point;
+    private @Nullable Instant startTime;
+    private @Nullable Instant statementTime;
+
+    /** Whether the present message has several statements, to which {@code SET LOCAL} applies as it does after {@code BEGIN}. */
+    private boolean isImplicitBlock;
 
     /** Null where nothing can be written. */
     private @Nullable Writes writes;
@@ -54,6 +61,73 @@ public final class Transaction {
     public void fail() {
         hasFailed = isOpen();
         rollBackWrites(isOpen() ? savepoints.get(savepoints.size() - 1).writes() : 0);
+        if (!isOpen()) {
+            if (writes != null) {
+                writes.rollBack();
+            }
+            reset();
+        }
+    }
+
+    /** What {@code now()} gives. */
+    public Instant startTime() {
+        startTime = Objects.requireNonNullElseGet(startTime, Transaction::now);
+        return startTime;
+    }
+
+    Instant statementTime() {
+        return Objects.requireNonNullElseGet(statementTime, this::startTime);
+    }
+
+    void beginStatement() {
+        statementTime = startTime == null ? startTime() : now();
+    }
+
+    private static Instant now() {
+        return Instant.now().truncatedTo(ChronoUnit.MICROS);
+    }
+
+    void setImplicitBlock(boolean isBlock) {
+        isImplicitBlock = isBlock;
+    }
+
+    boolean isInBlock() {
+        return isOpen() || isImplicitBlock;
+    }
+
+    void requireBlock(String what) {
+        if (!isImplicitBlock) {
+            requireOpen(what);
+        }
+    }
+
+    private void reset() {
+        settings = lasting;
+        startTime = null;
+        if (point != null) {
+            point.close();
+            point = null;
+        }
+    }
+
+    /** {@code AND CHAIN}: ends the transaction, and begins one with the same modes. */
+    boolean chain(boolean commits) {
+        requireOpen("AND CHAIN");
+        Settings before = settings;
+        boolean isCommitted = end(commits);
+        begin();
+        keepModes(before);
+        return isCommitted;
+    }
+
+    private void keepModes(Settings before) {
+        for (String mode : List.of(Settings.ISOLATION, Settings.READ_ONLY)) {
+            settings = settings.with(mode, before.get(mode));
+        }
+    }
+
+    boolean hasReadOnePoint() {
+        return point == null || point.isConsistent();
     }
 
     private void rollBackWrites(int mark) {
@@ -67,10 +141,13 @@ public final class Transaction {
         if (writes != null && !isOpen()) {
             writes.commit();
         }
+        if (!isOpen()) {
+            reset();
+        }
     }
 
     boolean isSerializable() {
-        return isOpen() && settings.get(Settings.ISOLATION).equals("serializable");
+        return isInBlock() && settings.get(Settings.ISOLATION).equals("serializable");
     }
 
     Settings settings() {
@@ -81,7 +158,7 @@ public final class Transaction {
     void set(String name, @Nullable String value, boolean isLocal) {
         String wanted = value == null ? initial.get(name) : value;
         if (isLocal) {
-            requireOpen("a setting for one transaction");
+            requireBlock("a setting for one transaction");
         }
         settings = settings.with(name, wanted);
         lasting = isLocal ? lasting : lasting.with(name, wanted);
@@ -93,17 +170,21 @@ public final class Transaction {
     }
 
     void resetAll() {
+        Settings before = settings;
         settings = initial;
         lasting = initial;
+        if (isInBlock()) {
+            keepModes(before);
+        }
     }
 
     /** Whether all its statements read the moment of the first. */
     boolean keepsMoment() {
-        return isOpen() && !settings.get(Settings.ISOLATION).startsWith("read");
+        return isInBlock() && !settings.get(Settings.ISOLATION).startsWith("read");
     }
 
     /** What all statements of a transaction that {@linkplain #keepsMoment keeps its moment} read. */
-    ReadPoint point(Supplier<ReadPoint> first) {
+    HeldPoint point(Supplier<HeldPoint> first) {
         point = Objects.requireNonNullElseGet(point, first);
         return point;
     }
@@ -135,10 +216,9 @@ public final class Transaction {
             if (isOpen() && !isCommitted) {
                 lasting = savepoints.get(0).lasting();
             }
-            settings = lasting;
             savepoints.clear();
             hasFailed = false;
-            point = null;
+            reset();
             onEnd.run();
         }
     }

@@ -8,18 +8,28 @@ import io.millrace.sql.edit.Editor;
 import io.millrace.sql.edit.PendingWrites;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.RowLocks;
+import io.millrace.sql.edit.TableRules;
+import io.millrace.sql.edit.TableView;
 import io.millrace.sql.edit.WriteSet;
 import io.millrace.sql.table.SqlTable;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Token;
+import io.millrace.sql.type.SqlType;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A session's access to editable tables: its rights, its isolation from other writers, and what it has not committed yet. */
 final class Writes {
+
+    private static final int MAX_SHAPES = 200;
+    private static final int MAX_SHAPE_TOKENS = 2_000;
 
     private final Session session;
     private final Editor editor;
@@ -28,7 +38,11 @@ final class Writes {
     /** By name, the tables that a serializable transaction has read, at the moment that it reads. */
     private final Map<String, TableMoment> read = new HashMap<>();
 
+    private final Map<Shape, List<SqlType>> parameterTypes = new HashMap<>();
     private boolean keepsDefinitions;
+
+    /** What the types of a write's parameters depend on, if it reads no other table. */
+    private record Shape(TableDescriptor table, List<Token> tokens, List<@Nullable SqlType> declared) {}
 
     Writes(Session session, Editor editor, RowLocks locks) {
         this.session = session;
@@ -52,21 +66,59 @@ final class Writes {
         return table;
     }
 
-    /** Called before a statement reads the table that it is going to write. */
-    void begin(String verb, ProjectEdits.EditableTable table) {
+    /** Remembers them, since many drivers prepare a statement again for each execution. */
+    List<SqlType> parameterTypes(
+            TableRules rules, List<Token> tokens, List<@Nullable SqlType> declared, Supplier<List<SqlType>> infer) {
+        if (parameterTypes.size() > MAX_SHAPES) {
+            parameterTypes.clear();
+        }
+        return tokens.size() > MAX_SHAPE_TOKENS
+                ? infer.get()
+                : parameterTypes.computeIfAbsent(new Shape(rules.descriptor(), tokens, declared), shape -> infer.get());
+    }
+
+    /** Called before a statement reads the table that it is going to write. Returns the definition to write it with. */
+    TableRules begin(String verb, ProjectEdits.EditableTable table) {
         session.requireWritable(verb);
+        TableRules rules = pending.enter(table, waiting());
         if (session.transaction().isOpen()) {
             pending.giveUpTurn();
         } else {
             pending.takeTurn(table.descriptor().name(), waiting());
         }
+        return rules;
     }
 
-    static TableMoment momentOf(TableDescriptor table, ReadPoint point) {
+    void lockTable(String verb, String name, boolean waits) {
+        String table = table(verb, name).descriptor().name();
+        session.requireWritable(verb);
+        if (!pending.lockTable(table, waits ? waiting() : null)) {
+            throw busy('"' + table + '"');
+        }
+    }
+
+    static SqlFailure busy(String what) {
+        return new SqlFailure(
+                SqlState.LOCK_TIMEOUT,
+                "could not obtain lock on " + what,
+                "pg_stat_activity lists the open transactions.");
+    }
+
+    /** What a statement reads that needs no other table. */
+    ReadPoint read(ProjectEdits.EditableTable table) {
+        String name = table.descriptor().name();
+        TableMoment present = table.present();
+        return session.transaction().keepsMoment()
+                ? session.read(List.of(new Token(Token.Kind.QUOTED_NAME, name, -1)))
+                : new ReadPoint(Map.of(name, present), List.of());
+    }
+
+    TableView view(TableRules rules, ReadPoint point) {
+        TableDescriptor table = rules.descriptor();
         TableMoment moment = point.moments().get(table.name());
         PendingWrites.requireSame(table, moment == null ? null : moment.descriptor());
         SqlTable.requireReadable(table.name(), Objects.requireNonNull(moment).state(), moment.isSettled());
-        return moment;
+        return new TableView(rules, moment, pending);
     }
 
     /**
@@ -74,31 +126,34 @@ final class Writes {
      *
      * @return false if one of them has changed since, so that the statement has to start again
      */
-    boolean lock(WriteSet changes, TableMoment moment, ProjectEdits.EditableTable table) {
+    boolean lock(WriteSet changes, TableView view, ProjectEdits.EditableTable table) {
         pending.lock(changes, waiting());
         TableMoment present = table.present();
-        PendingWrites.requireSame(moment.descriptor(), present.descriptor());
-        boolean isOutdated = changes.isOutdated(moment, present);
-        if (isOutdated && session.transaction().keepsMoment()) {
-            throw conflict(
-                    "due to concurrent update of \"" + moment.descriptor().name() + "\"");
-        }
-        session.checkCanceled();
-        return !isOutdated;
+        PendingWrites.requireSame(view.rules(), table.rules());
+        return !mustRepeat(changes.isOutdated(view, present), present.descriptor());
     }
 
-    private Runnable waiting() {
-        long timeoutMillis = session.settings().lockMillis();
+    /** Whether a statement has to start again. Fails if its transaction would read the same again. */
+    boolean mustRepeat(boolean isOutdated, TableDescriptor table) {
+        if (isOutdated && session.transaction().keepsMoment()) {
+            throw conflict("due to concurrent update of \"" + table.name() + "\"");
+        }
+        session.checkCanceled();
+        return isOutdated;
+    }
+
+    Runnable waiting() {
         AtomicLong sinceNanos = new AtomicLong();
         return () -> {
             session.cancellation().checkWaiting();
+            long timeoutMillis = session.settings().lockMillis();
             sinceNanos.compareAndSet(0, System.nanoTime());
             if (timeoutMillis > 0
                     && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos.get()) >= timeoutMillis) {
                 throw new SqlFailure(
                         SqlState.LOCK_TIMEOUT,
                         "canceling statement due to lock timeout",
-                        "Another transaction has written the same row, and has not ended.");
+                        "Another transaction holds the lock, and has not ended. pg_stat_activity lists it.");
             }
         };
     }
@@ -117,10 +172,16 @@ final class Writes {
         keepsDefinitions = true;
     }
 
-    /** Has something that was created removed if the transaction rolls back. */
-    void onRollback(Runnable removal) {
+    /** Has a change that took effect at once undone if the transaction rolls back. */
+    void undoOnRollback(Runnable undo) {
         if (!keepsDefinitions || session.transaction().isOpen()) {
-            pending.onRollback(removal);
+            pending.onRollback(() -> {
+                try {
+                    undo.run();
+                } catch (RuntimeException e) {
+                    session.warn("The rollback has not undone a change of a definition or sequence: " + e.getMessage());
+                }
+            });
         }
     }
 
@@ -140,6 +201,9 @@ final class Writes {
     }
 
     private void requireUnchanged(String name, TableMoment moment) {
+        if (!session.transaction().hasReadOnePoint()) {
+            throw conflict("because a view that the transaction has read was behind its tables");
+        }
         if (editor.isEditable(name) && editor.project().table(name).present().sequence() != moment.sequence()) {
             throw conflict("because \"" + name + "\" has changed since the transaction read it");
         }

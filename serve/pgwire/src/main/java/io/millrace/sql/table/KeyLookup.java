@@ -2,7 +2,6 @@ package io.millrace.sql.table;
 
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.ReadPoint;
-import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.text.SqlFailure;
@@ -18,7 +17,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,30 @@ public final class KeyLookup {
             tokens.next();
         }
         return fits && tokens.isAtEnd() ? lookup : null;
+    }
+
+    /** For {@link #select}. Null unless the query is {@code SELECT columns FROM table AS t}. */
+    public static @Nullable KeyLookup ofItems(List<Token> query, SqlTables tables) {
+        Tokens tokens = new Tokens(query.subList(1, query.size()));
+        Tokens items = new Tokens(tokens.until(Set.of("from")));
+        SqlTable table = tokens.take("from") ? tables.read(tokens) : null;
+        if (table == null || !tokens.take("as")) {
+            return null;
+        }
+        KeyLookup lookup = new KeyLookup(table);
+        lookup.alias = tokens.name();
+        return tokens.isAtEnd() && lookup.readItems(items) ? lookup : null;
+    }
+
+    /** The selected values of a row's JSON. */
+    public @Nullable Object[] select(byte[] row) {
+        return table.values(row, selected);
+    }
+
+    /** Whether one of these moments is of its table, with the same columns. */
+    public boolean isOf(Map<String, TableMoment> moments) {
+        TableMoment moment = moments.get(table.served().descriptor().name());
+        return moment != null && moment.descriptor().equals(table.served().descriptor());
     }
 
     private boolean readConditions(Tokens tokens) {
@@ -146,7 +171,12 @@ public final class KeyLookup {
     }
 
     /** The row or none; null if the index cannot tell, and the table has to be searched. */
-    public @Nullable Rows run(ReadPoint point, List<SqlType> types, List<@Nullable Object> arguments, ZoneId zone) {
+    public @Nullable Rows run(
+            ReadPoint point,
+            List<SqlType> types,
+            List<@Nullable Object> arguments,
+            ZoneId zone,
+            BiFunction<TableMoment, List<String>, byte @Nullable []> rowOf) {
         List<String> texts = new ArrayList<>();
         boolean hasOneSpelling = true;
         for (int part = 0; part < keyValues.length; part++) {
@@ -180,16 +210,16 @@ public final class KeyLookup {
         }
         table.requireAllowed();
         SqlTable.requireReadable(descriptor.name(), moment.state(), moment.isSettled());
-        StoredRow row;
+        byte[] row;
         try {
-            row = moment.get(texts);
+            row = rowOf.apply(moment, texts);
         } catch (UnreadableRowsException e) {
             throw SqlTable.unreadable(e);
         }
         if (row == null) {
             return hasOneSpelling ? Rows.of(columns, List.of()) : null;
         }
-        return Rows.of(columns, Collections.singletonList(table.values(row.json(), selected)));
+        return Rows.of(columns, Collections.singletonList(select(row)));
     }
 
     private static boolean isComparable(SqlType given, BaseType column) {

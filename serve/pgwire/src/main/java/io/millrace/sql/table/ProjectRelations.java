@@ -4,8 +4,11 @@ import io.millrace.planner.ReadDefinitions;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.TableDescriptor;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +68,18 @@ public interface ProjectRelations {
             String name, Kind kind, String query, @Nullable TableDescriptor descriptor) {}
 
     /** @param warn tells the client something about the result; it is called on the session's thread */
-    record Reader(UserRights rights, Cancellation cancellation, Consumer<String> warn) {}
+    record Reader(
+            UserRights rights,
+            Cancellation cancellation,
+            Consumer<String> warn,
+            @Nullable TransactionRows transaction) {}
+
+    /**
+     * The served tables as a transaction sees them, where that differs from what is committed now.
+     *
+     * @param ofTopic gives the JSON of a table's rows
+     */
+    record TransactionRows(boolean isRepeatable, Function<String, Optional<Stream<byte[]>>> ofTopic) {}
 
     List<Relation> list();
 
@@ -90,6 +104,11 @@ public interface ProjectRelations {
      * @param isRead false if only the catalog is going to show them
      */
     void describe(String name, boolean isRead);
+
+    /** The relations that the plain views among these names read, at any depth. */
+    default Set<String> inputsOf(List<String> names, boolean alsoOfMaterialized) {
+        return Set.of();
+    }
 
     boolean mayRead(String name, UserRights rights);
 

@@ -3,6 +3,7 @@ package io.millrace.sql.table;
 import io.millrace.data.MillraceException;
 import io.millrace.data.NearestName;
 import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.serve.table.HeldPoint;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
@@ -16,6 +17,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,19 +69,30 @@ public final class SqlTables {
 
     /**
      * The moments of the tables that a statement names, once they are loaded.
-     *
-     * @param withAll whether to read the other tables at the same point, for later statements of a transaction
      */
-    public ReadPoint read(List<Token> statement, boolean withAll, boolean includeAcknowledged) {
+    public ReadPoint read(List<Token> statement, boolean includeAcknowledged) {
+        return available(() -> served.read(loaded(statement), includeAcknowledged));
+    }
+
+    /** The point of a transaction that begins with this statement. */
+    public HeldPoint hold(List<Token> statement, boolean includeAcknowledged) {
+        return available(() -> served.hold(loaded(statement), includeAcknowledged));
+    }
+
+    public ReadPoint read(HeldPoint point, List<Token> statement) {
+        return available(() -> served.read(point, named(statement)));
+    }
+
+    private List<ServedTable> loaded(List<Token> statement) {
         boolean asksForEpoch = statement.stream().anyMatch(token -> token.is("millrace_epoch"));
         SqlTable.awaitLoaded(asksForEpoch ? served.all() : named(statement));
         // A table may have been replaced during the wait.
-        return read(withAll ? served.all() : named(statement), includeAcknowledged);
+        return named(statement);
     }
 
-    private ReadPoint read(List<ServedTable> wanted, boolean includeAcknowledged) {
+    private static <T> T available(Supplier<T> read) {
         try {
-            return served.read(wanted, includeAcknowledged);
+            return read.get();
         } catch (MillraceException e) {
             throw new SqlFailure(SqlState.SQL_UNAVAILABLE, e.getMessage(), e.hint());
         }

@@ -7,6 +7,7 @@ public final class SqlFailure extends RuntimeException {
     private final SqlState state;
     private final @Nullable String hint;
     private final int offset;
+    private @Nullable String constraint;
 
     public SqlFailure(SqlState state, String message) {
         this(state, message, null);
@@ -41,5 +42,15 @@ public final class SqlFailure extends RuntimeException {
     /** How many characters of the client's text are before the mistake; -1 if that is not known. */
     public int offset() {
         return offset;
+    }
+
+    /** Names the constraint that is violated, by which drivers tell such errors apart. */
+    public SqlFailure ofConstraint(String name) {
+        constraint = name;
+        return this;
+    }
+
+    public @Nullable String constraint() {
+        return constraint;
     }
 }

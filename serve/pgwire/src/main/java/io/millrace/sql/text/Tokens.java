@@ -1,5 +1,6 @@
 package io.millrace.sql.text;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -70,6 +71,15 @@ public final class Tokens {
             throw unexpected();
         }
         return next().text();
+    }
+
+    /** Reads a name with its qualifiers. */
+    public List<String> path() {
+        List<String> names = new ArrayList<>();
+        do {
+            names.add(name());
+        } while (take("."));
+        return names;
     }
 
     /** Reads {@code public.} or {@code millrace.public.} if it comes next: there is one schema, in one database. */

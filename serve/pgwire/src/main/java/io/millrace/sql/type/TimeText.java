@@ -1,21 +1,35 @@
 package io.millrace.sql.type;
 
+import io.millrace.plan.postgres.DateKernels;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Dates and times as PostgreSQL writes them in the style ISO, to the microsecond. ISO 8601 is read too. */
 final class TimeText {
-    private static final Pattern PARTS =
-            Pattern.compile("(\\d{4}-\\d\\d-\\d\\d)?[ T]?(\\d\\d:\\d\\d[\\d:.]*)? ?([Z+-][\\d:]*|[A-Za-z/_]{3,})?");
+    private static final Pattern PARTS = Pattern.compile(
+            "(\\d{4}[-/]\\d\\d?[-/]\\d\\d?|\\d{8}|\\d\\d?[ -][A-Za-z]{3,9}[ -]\\d{4}|[A-Za-z]{3,9} \\d\\d?,? \\d{4})?[ T]?(\\d\\d?:\\d\\d[\\d:.]*)? ?([Z+-][\\d:]*|[A-Za-z/_]{3,})?");
+
+    /** Those in which day and month cannot be confused. */
+    private static final DateTimeFormatter DATES = new DateTimeFormatterBuilder()
+            .parseCaseInsensitive()
+            .appendPattern(
+                    "[uuuu-M-d][uuuu/M/d][uuuuMMdd][d-MMM-uuuu][d MMMM uuuu][d MMM uuuu][MMMM d[,] uuuu][MMM d[,] uuuu]")
+            .toFormatter(Locale.ENGLISH)
+            .withResolverStyle(ResolverStyle.STRICT);
 
     /** DuckDB's infinite values arrive as its first and last days. */
     private static final int INFINITE_YEAR = 290_000;
@@ -67,18 +81,29 @@ final class TimeText {
         }
         LocalTime time = parts.group(2) == null
                 ? LocalTime.MIDNIGHT
-                : LocalTime.parse(parts.group(2)).truncatedTo(ChronoUnit.MICROS);
+                : LocalTime.parse((parts.group(2).charAt(1) == ':' ? "0" : "") + parts.group(2))
+                        .truncatedTo(ChronoUnit.MICROS);
         if (type == BaseType.TIME) {
             return time;
         }
-        LocalDate date = LocalDate.parse(parts.group(1));
+        LocalDate date = LocalDate.parse(parts.group(1), DATES);
         return switch (type) {
             case DATE -> date;
             case TIMESTAMP -> date.atTime(time);
-            default ->
-                date.atTime(time)
-                        .atZone(parts.group(3) == null ? zone : ZoneId.of(parts.group(3)))
-                        .toOffsetDateTime();
+            default -> instant(date.atTime(time), parts.group(3), zone);
         };
+    }
+
+    /** As in PostgreSQL, a time that occurs twice is the later one, and an abbreviation is a fixed offset. */
+    private static OffsetDateTime instant(LocalDateTime local, @Nullable String written, ZoneId zone) {
+        if (written == null) {
+            return local.atZone(zone).withLaterOffsetAtOverlap().toOffsetDateTime();
+        } else if (written.equals("Z") || !Character.isLetter(written.charAt(0))) {
+            return local.atOffset(ZoneOffset.of(written));
+        }
+        OffsetDateTime epoch = Instant.EPOCH.atOffset(ZoneOffset.UTC);
+        return epoch.plus(
+                DateKernels.toInstant(ChronoUnit.MICROS.between(epoch.toLocalDateTime(), local), written),
+                ChronoUnit.MICROS);
     }
 }

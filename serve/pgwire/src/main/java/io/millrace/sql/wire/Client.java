@@ -1,10 +1,12 @@
 package io.millrace.sql.wire;
 
 import io.millrace.access.Access;
+import io.millrace.access.Role;
 import io.millrace.access.User;
 import io.millrace.serve.rights.BrokerAcls;
 import io.millrace.sql.edit.Editor;
 import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.session.Activity;
 import io.millrace.sql.session.Session;
 import io.millrace.sql.session.Settings;
 import io.millrace.sql.table.Cancellation;
@@ -13,9 +15,11 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.security.SecureRandom;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +34,17 @@ final class Client implements Runnable {
     private final int id;
     private final int secret = new SecureRandom().nextInt();
     private final Cancellation cancellation = new Cancellation(this::requireThere);
+    private final Activity activity;
     private @Nullable User user;
+    private volatile boolean isTerminated;
 
     Client(WireServer server, Socket socket, int id) throws IOException {
         this.server = server;
         this.socket = socket;
         this.wire = new Wire(socket);
         this.id = id;
+        this.activity = new Activity(
+                id, (InetSocketAddress) socket.getRemoteSocketAddress(), cancellation::cancel, this::terminate);
     }
 
     @Override
@@ -59,7 +67,9 @@ final class Client implements Runnable {
             sayLast(new SqlFailure(
                     SqlState.IDLE_TOO_LONG, "the connection has passed its idle_in_transaction_session_timeout"));
         } catch (IOException e) {
-            // The client has gone.
+            if (isTerminated) {
+                sayLast(terminated());
+            } // otherwise the client has gone
         } finally {
             loggedIn.complete(null);
             server.ended(id);
@@ -69,7 +79,10 @@ final class Client implements Runnable {
 
     private void converse(Settings settings) throws IOException {
         try (Session session = server.admit(settings, rights(), id, cancellation);
-                Conversation conversation = new Conversation(wire, session)) {
+                Conversation conversation = new Conversation(wire, session, activity)) {
+            session.attach(server::activities, () -> Optional.ofNullable(currentUser())
+                    .map(known -> known.role().includes(Role.OPERATE))
+                    .orElse(true));
             ProjectEdits edits = server.edits();
             if (edits != null) {
                 String address = socket.getInetAddress().getHostAddress();
@@ -108,6 +121,9 @@ final class Client implements Runnable {
     }
 
     private void requireUser() {
+        if (isTerminated) {
+            throw terminated();
+        }
         Access access = server.access();
         if (user != null
                 && access != null
@@ -148,6 +164,28 @@ final class Client implements Runnable {
             socket.close();
         } catch (IOException e) {
             // It is gone either way.
+        }
+    }
+
+    Activity activity() {
+        return activity;
+    }
+
+    private static SqlFailure terminated() {
+        return new SqlFailure(SqlState.TERMINATED, "terminating connection due to administrator command");
+    }
+
+    /** From any thread. The connection has a moment to tell its client why it ends. */
+    private void terminate() {
+        isTerminated = true;
+        cancellation.cancel();
+        var unused = new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, 1, TimeUnit.SECONDS)
+                .thenRun(this::close);
+        try {
+            socket.shutdownInput();
+        } catch (IOException e) {
+            close();
         }
     }
 }

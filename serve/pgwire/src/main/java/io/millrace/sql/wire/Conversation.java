@@ -1,5 +1,6 @@
 package io.millrace.sql.wire;
 
+import io.millrace.sql.session.Activity;
 import io.millrace.sql.session.NamedStatements;
 import io.millrace.sql.session.Prepared;
 import io.millrace.sql.session.Session;
@@ -45,13 +46,15 @@ final class Conversation implements AutoCloseable {
 
     private final Wire wire;
     private final Session session;
+    private final Activity activity;
     private final Map<String, Portal> portals = new HashMap<>();
     private @Nullable Settings reported;
 
     /** After an error in the extended protocol, until the next Sync. */
     private boolean isSkipping;
 
-    Conversation(Wire wire, Session session) {
+    Conversation(Wire wire, Session session, Activity activity) {
+        this.activity = activity;
         this.wire = wire;
         this.session = session;
         session.cursors()
@@ -124,7 +127,9 @@ final class Conversation implements AutoCloseable {
                 }
             }
             reported = settings;
+            wire.encodeIn(settings.encoding());
         }
+        activity.idle(session);
         wire.begin('Z')
                 .int8(transaction.hasFailed() ? 'E' : transaction.isOpen() ? 'T' : 'I')
                 .end();
@@ -133,6 +138,7 @@ final class Conversation implements AutoCloseable {
     }
 
     private void query(String text) throws IOException {
+        activity.running(session, text);
         List<List<Token>> statements = Lexer.statements(text);
         if (statements.isEmpty()) {
             wire.begin('I').end();
@@ -165,13 +171,14 @@ final class Conversation implements AutoCloseable {
             throw new SqlFailure(SqlState.SYNTAX, "a prepared statement cannot have several statements");
         }
         session.statements()
-                .put(name, statements.isEmpty() ? Portal.EMPTY : session.prepare(text, statements, 0, types));
+                .put(name, statements.isEmpty() ? Portal.EMPTY : session.prepare(text, statements, 0, types), text);
         wire.begin('1').end();
     }
 
     private void bind(Message message) throws IOException {
         String name = message.string();
         NamedStatements.Named named = session.statements().get(message.string());
+        activity.running(session, named.text());
         Formats formats = Formats.read(message);
         Session.requireArguments(named.statement(), message.int16());
         List<@Nullable Object> arguments = new ArrayList<>();
@@ -179,11 +186,11 @@ final class Conversation implements AutoCloseable {
             int length = message.int32();
             if (length == -1) {
                 arguments.add(null);
-            } else if (formats.isBinary(arguments.size())) {
+            } else if (formats.isBinary(arguments.size()) && !wire.encoding().converts(type)) {
                 arguments.add(BinaryValues.read(message.take(length), type));
             } else {
                 arguments.add(TextValues.read(
-                        BinaryValues.utf8(message.take(length)),
+                        wire.encoding().decode(message.take(length)),
                         type,
                         session.settings().zone()));
             }

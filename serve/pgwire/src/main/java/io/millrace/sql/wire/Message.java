@@ -2,11 +2,10 @@ package io.millrace.sql.wire;
 
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
-import io.millrace.sql.type.BinaryValues;
 import java.nio.ByteBuffer;
 
 /** What a client has sent, read from left to right. */
-record Message(char type, ByteBuffer body) {
+record Message(char type, ByteBuffer body, ClientEncoding encoding) {
 
     int int8() {
         return take(1).get();
@@ -26,7 +25,7 @@ record Message(char type, ByteBuffer body) {
         while (length < body.remaining() && body.get(body.position() + length) != 0) {
             length++;
         }
-        return BinaryValues.utf8(take(length + 1).limit(length));
+        return encoding.decode(take(length + 1).limit(length));
     }
 
     ByteBuffer take(int length) {

@@ -15,7 +15,6 @@ import io.millrace.sql.type.TextValues;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -143,8 +142,9 @@ final class Portal implements AutoCloseable {
                 wire.int32(-1);
             } else {
                 byte[] value = formats.isBinary(i)
+                                && !wire.encoding().converts(columns.get(i).type())
                         ? BinaryValues.write(row[i], columns.get(i).type())
-                        : text(row[i], columns.get(i)).getBytes(StandardCharsets.UTF_8);
+                        : wire.encoding().encode(text(row[i], columns.get(i)));
                 wire.int32(value.length).bytes(value);
             }
         }

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.Charset;
 import javax.net.ssl.SSLSocket;
 
 /** The socket of a client, as messages: a letter, a length that counts itself, and a body. For one thread. */
@@ -25,6 +25,7 @@ final class Wire {
     private DataInputStream in;
     private ByteBuffer out = ByteBuffer.allocate(BUFFER_BYTES);
     private int begun = -1;
+    private ClientEncoding encoding = ClientEncoding.UTF8;
 
     /** Reads no byte ahead at first: what was sent before TLS began must never count as sent within it. */
     Wire(Socket socket) throws IOException {
@@ -41,6 +42,14 @@ final class Wire {
 
     boolean isEncrypted() {
         return socket instanceof SSLSocket;
+    }
+
+    ClientEncoding encoding() {
+        return encoding;
+    }
+
+    void encodeIn(Charset charset) {
+        encoding = new ClientEncoding(charset);
     }
 
     void readAhead() {
@@ -73,7 +82,7 @@ final class Wire {
         if (body.length < length) {
             throw new EOFException();
         }
-        return new Message(type, ByteBuffer.wrap(body));
+        return new Message(type, ByteBuffer.wrap(body), encoding);
     }
 
     /** Fails if the client has hung up, behind whatever it has sent. */
@@ -118,7 +127,7 @@ final class Wire {
     }
 
     Wire text(String value) {
-        return bytes(value.getBytes(StandardCharsets.UTF_8));
+        return bytes(value.getBytes(encoding.charset()));
     }
 
     /** With a zero byte at its end, and nowhere else. */
@@ -149,6 +158,9 @@ final class Wire {
                 .string("M" + failure.getMessage());
         if (failure.hint() != null) {
             string("H" + failure.hint());
+        }
+        if (failure.constraint() != null) {
+            string("n" + failure.constraint());
         }
         if (failure.offset() >= 0) {
             string("P" + (failure.offset() + 1));

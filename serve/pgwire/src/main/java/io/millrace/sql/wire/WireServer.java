@@ -10,6 +10,7 @@ import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.RowLocks;
+import io.millrace.sql.session.Activity;
 import io.millrace.sql.session.Session;
 import io.millrace.sql.session.Settings;
 import io.millrace.sql.table.Cancellation;
@@ -21,6 +22,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -134,6 +136,10 @@ public final class WireServer implements AutoCloseable {
     @Nullable
     BrokerAcls acls() {
         return acls;
+    }
+
+    List<Activity> activities() {
+        return clients.values().stream().map(Client::activity).toList();
     }
 
     RowLocks locks() {

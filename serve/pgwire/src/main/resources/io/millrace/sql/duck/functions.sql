@@ -111,7 +111,6 @@ CREATE MACRO has_database_privilege
   (who, id, wanted) AS has_rights(who, ['connect'], wanted);
 
 -- About what there is none of: locks, defaults, comments, sequences, statistics, stored functions, triggers, partitions, files.
-CREATE MACRO pg_advisory_unlock_all() AS '';
 CREATE MACRO pg_get_expr(tree, id, pretty := false) AS NULL::TEXT;
 CREATE MACRO obj_description(id, kind := '') AS NULL::TEXT;
 CREATE MACRO shobj_description(id, kind) AS NULL::TEXT;
@@ -120,7 +119,6 @@ CREATE MACRO pg_get_ruledef(id, pretty := false) AS NULL::TEXT;
 CREATE MACRO pg_get_triggerdef(id, pretty := false) AS NULL::TEXT;
 CREATE MACRO pg_get_partkeydef(id) AS NULL::TEXT;
 CREATE MACRO pg_get_partition_constraintdef(id) AS NULL::TEXT;
-CREATE MACRO pg_get_serial_sequence(of_table, of_column) AS NULL::TEXT;
 CREATE MACRO pg_get_statisticsobjdef_columns(id) AS NULL::TEXT;
 CREATE MACRO pg_get_functiondef(id) AS NULL::TEXT;
 CREATE MACRO pg_get_function_result(id) AS NULL::TEXT;

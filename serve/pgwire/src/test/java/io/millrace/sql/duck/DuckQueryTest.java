@@ -11,6 +11,7 @@ import io.millrace.sql.text.Lexer;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -35,7 +36,9 @@ class DuckQueryTest {
                     ZoneOffset.UTC,
                     1,
                     cancellation,
-                    warning -> {}),
+                    warning -> {},
+                    Instant.EPOCH,
+                    null),
             () -> {});
 
     @AfterEach

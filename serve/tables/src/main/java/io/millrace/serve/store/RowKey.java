@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -70,6 +71,21 @@ public final class RowKey {
 
     static int finish(long state) {
         return (int) (((state ^ (state >>> 32)) * 0x9E3779B97F4A7C15L) >>> 32);
+    }
+
+    /** The inverse of {@link #of}. */
+    public List<@Nullable String> parts() {
+        List<@Nullable String> parts = new ArrayList<>();
+        int at = 0;
+        while (at < bytes.length) {
+            int length = 0;
+            for (; bytes[at] != ':' && bytes[at] != '-'; at++) {
+                length = 10 * length + bytes[at] - '0';
+            }
+            parts.add(bytes[at] == '-' ? null : new String(bytes, at + 1, length, UTF_8));
+            at += length + 1;
+        }
+        return parts;
     }
 
     /** They must not be changed. */

@@ -2,6 +2,7 @@ package io.millrace.serve.table;
 
 import io.millrace.data.MillraceException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Chooses the moments at which a statement reads its tables. {@link ServedTables#present} is the default. */
@@ -9,7 +10,7 @@ import java.util.Optional;
 public interface ReadPoints {
 
     /**
-     * Called once for a statement, or for a transaction with repeatable reads, on the reader's thread and outside any lock. It may
+     * Called once for a statement,  on the reader's thread and outside any lock. It may
      * block.
      *
      * @param tables not empty; the result has a moment for each
@@ -26,5 +27,15 @@ public interface ReadPoints {
     /** The pipeline that writes a table, if it has not delivered a result in this process. It does not block. */
     default Optional<String> pendingWriter(TableDescriptor table) {
         return Optional.empty();
+    }
+
+    /**
+     * The point for a transaction with repeatable reads.
+     *
+     * @param first the tables of its first statement
+     */
+    default HeldPoint hold(List<ServedTable> all, List<ServedTable> first, boolean includeAcknowledged) {
+        ReadPoint point = all.isEmpty() ? new ReadPoint(Map.of(), List.of()) : read(all, includeAcknowledged);
+        return names -> point;
     }
 }

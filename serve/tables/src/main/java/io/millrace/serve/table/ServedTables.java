@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,17 @@ public final class ServedTables {
             return new ReadPoint(Map.of(), List.of());
         }
         ReadPoint point = readPoints.read(wanted, includeAcknowledged);
+        return new ReadPoint(point.moments(), withLagWarnings(point.warnings(), wanted));
+    }
+
+    /** See {@link ReadPoints#hold}. */
+    public HeldPoint hold(List<ServedTable> first, boolean includeAcknowledged) {
+        return readPoints.hold(all(), first, includeAcknowledged);
+    }
+
+    public ReadPoint read(HeldPoint held, List<ServedTable> wanted) {
+        ReadPoint point = held.read(
+                wanted.stream().map(table -> table.descriptor().name()).collect(Collectors.toSet()));
         return new ReadPoint(point.moments(), withLagWarnings(point.warnings(), wanted));
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.serve.table;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.serve.log.ExactJson;
 import io.millrace.serve.store.Row;
 import io.millrace.serve.store.RowKey;
 import io.millrace.serve.store.RowSnapshot;
@@ -12,6 +14,8 @@ import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +61,32 @@ public final class TableMoment {
                 return (int) Math.min(rows.size(), Integer.MAX_VALUE);
             }
         };
+    }
+
+    /**
+     * The JSON of rows with the hidden columns of their keys, whose values are strings.
+     *
+     * @param isWanted gets the parts of each key; none in an append-only table
+     */
+    public Stream<byte[]> storedRows(Predicate<List<@Nullable String>> isWanted) {
+        List<String> names = descriptor().primaryKey();
+        boolean hasHiddenKey = descriptor().hasHiddenKey();
+        return StreamSupport.stream(rows.spliterator(), false)
+                .filter(row ->
+                        isWanted.test(names.isEmpty() ? List.of() : row.key().parts()))
+                .map(row -> {
+                    if (!hasHiddenKey) {
+                        return row.json();
+                    }
+                    ObjectNode json = (ObjectNode) ExactJson.tree(row.json());
+                    List<@Nullable String> parts = row.key().parts();
+                    for (int i = 0; i < parts.size(); i++) {
+                        if (!json.has(names.get(i))) {
+                            json.put(names.get(i), parts.get(i));
+                        }
+                    }
+                    return ExactJson.bytes(json);
+                });
     }
 
     /** All rows of a keyed table, and the {@linkplain TableDescriptor#retainedRows newest} of an append-only one. */

@@ -43,6 +43,11 @@ public record Clause(List<Token> tokens) {
                 : '"' + name.replace("\"", "\"\"") + '"';
     }
 
+    /** One of the project's names, with its schema. */
+    public static String path(String name) {
+        return Stream.of(name.split("\\.", 2)).map(Clause::quoted).collect(Collectors.joining("."));
+    }
+
     static Clause joined(List<Clause> items) {
         return items.stream()
                 .reduce((left, right) -> left.then(",").then(right))

@@ -84,7 +84,8 @@ public final class ColumnDefinition {
                 inFlink);
     }
 
-    Clause clause() {
+    /** @param usualSequence the name that its sequence has unless another is written */
+    Clause clause(String usualSequence) {
         Clause all =
                 Clause.of(Clause.quoted(name), at).then(type).then(metadata).then(isNotNull ? "not null" : "");
         if (!computed.isEmpty()) {
@@ -92,8 +93,12 @@ public final class ColumnDefinition {
                     .then(computed)
                     .then(")");
         } else if (sequence != null) {
-            return all.then("generated " + (isAlwaysGenerated ? "always" : "by default") + " as identity ("
-                    + sequence.sql() + ")");
+            String options = (usualSequence.equals(sequence.name())
+                            ? new SequenceOptions(null, sequence.numbers(), null)
+                            : sequence)
+                    .sql();
+            return all.then("generated " + (isAlwaysGenerated ? "always" : "by default") + " as identity"
+                    + (options.isEmpty() ? "" : " (" + options + ")"));
         }
         return defaultValue.isEmpty() ? all : all.then("default").then(defaultValue);
     }

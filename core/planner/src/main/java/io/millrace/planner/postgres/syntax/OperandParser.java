@@ -9,8 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses literals, names, calls and the forms with keywords, and the subscripts and casts that follow them. */
 final class OperandParser {
-    private static final Set<String> CLOCKS =
-            Set.of("current_date", "current_timestamp", "localtimestamp", "current_time", "localtime");
+    private static final Set<String> SESSION_VALUES = Set.of(
+            "current_date",
+            "current_timestamp",
+            "localtimestamp",
+            "current_time",
+            "localtime",
+            "current_user",
+            "session_user");
     private static final Set<String> UNITS = Set.of("year", "month", "day", "hour", "minute", "second");
 
     /** Those whose names can have several words or a precision before the string of a literal. */
@@ -78,8 +84,21 @@ final class OperandParser {
             return listUntil("]", "array", start);
         } else if (in.accept("row", "(")) {
             return listUntil(")", "row", start);
-        } else if (token.kind() == Token.Kind.WORD && CLOCKS.contains(token.text())) {
-            return expressions.call(start, in.take().text());
+        } else if (token.kind() == Token.Kind.WORD && SESSION_VALUES.contains(token.text())) {
+            Expr call = expressions.call(start, in.take().text());
+            if (!in.is("(") || !token.text().endsWith("timestamp")) {
+                return call;
+            }
+            List<Integer> digits = List.of(in.inParentheses(in::integer));
+            return new Expr.Cast(
+                    in.since(start),
+                    call,
+                    new TypeName(
+                            start,
+                            token.is("localtimestamp") ? "timestamp" : "timestamptz",
+                            digits,
+                            List.of(),
+                            List.of()));
         } else if (queries.isInMatch() && isMatchCall()) {
             boolean isFinal = in.take().is("final");
             Expr.Call call = call(in.peek().at(), in.path());

@@ -3,6 +3,7 @@ package io.millrace.planner.postgres.syntax;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
@@ -134,6 +135,11 @@ public record SequenceOptions(
                 : Optional.of(TableDefinition.nameOf(owner.subList(0, owner.size() - 1)));
     }
 
+    /** It needs an {@link #owningTable}. */
+    public String owningColumn() {
+        return Objects.requireNonNull(owner).get(owner.size() - 1);
+    }
+
     /** @throws Refusal if the options contradict each other */
     public SequenceOptions checked(Span at) {
         if (increment() == 0 || min() >= max() || start() < min() || start() > max() || max() > maxOfType()) {
@@ -148,19 +154,28 @@ public record SequenceOptions(
     public String sql() {
         StringJoiner text = new StringJoiner(" ");
         if (name != null) {
-            text.add("sequence name " + Clause.quoted(name));
+            text.add("sequence name " + Clause.path(name));
         }
         new TreeMap<>(numbers)
-                .forEach((option, value) -> value.ifPresent(number -> {
-                    switch (option) {
-                        case BYTES -> text.add("as int" + number);
-                        case CYCLE -> text.add("cycle");
-                        case RESTART -> {}
-                        default -> text.add(option.name().toLowerCase(Locale.ROOT) + " " + number);
-                    }
-                }));
-        if (owner != null && !owner.isEmpty()) {
-            text.add(owner.stream().map(Clause::quoted).collect(Collectors.joining(".", "owned by ", "")));
+                .forEach((option, value) -> value.ifPresentOrElse(
+                        number -> {
+                            switch (option) {
+                                case BYTES -> text.add("as int" + number);
+                                case CYCLE -> text.add("cycle");
+                                case RESTART -> {}
+                                default -> text.add(option.name().toLowerCase(Locale.ROOT) + " " + number);
+                            }
+                        },
+                        () -> {
+                            if (option != Option.RESTART) {
+                                text.add("no " + option.name().toLowerCase(Locale.ROOT));
+                            }
+                        }));
+        if (owner != null) {
+            text.add(
+                    owner.isEmpty()
+                            ? "owned by none"
+                            : owner.stream().map(Clause::quoted).collect(Collectors.joining(".", "owned by ", "")));
         }
         return text.toString();
     }

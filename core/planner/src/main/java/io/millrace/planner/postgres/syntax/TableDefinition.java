@@ -56,6 +56,10 @@ public final class TableDefinition {
         return nameOf(path);
     }
 
+    public boolean hasSchema() {
+        return path.size() > 1;
+    }
+
     public List<ColumnDefinition> columns() {
         return List.copyOf(columns);
     }
@@ -125,10 +129,35 @@ public final class TableDefinition {
         nameSequence(column);
     }
 
+    private String usualSequence(ColumnDefinition column) {
+        return name() + "_" + column.name + "_seq";
+    }
+
+    /** The names of those that its columns take values from, as they are written. */
+    public Stream<String> sequences() {
+        return columns.stream()
+                .flatMap(column -> column.sequence != null
+                        ? Stream.ofNullable(column.sequence.name())
+                        : column.defaultValue.isEmpty()
+                                ? Stream.of()
+                                : sequencesIn(column.defaultValue.expression(), false));
+    }
+
+    private static Stream<String> sequencesIn(Expr expr, boolean isArgument) {
+        if (expr instanceof Expr.Literal name && isArgument) {
+            return Stream.of(SchemaParser.nameIn(name.text()));
+        }
+        return expr.children().stream()
+                .flatMap(child -> sequencesIn(
+                        child,
+                        isArgument
+                                || (expr instanceof Expr.Call call
+                                        && call.name().equals("nextval"))));
+    }
+
     void nameSequence(ColumnDefinition column) {
         if (column.sequence != null) {
-            column.sequence =
-                    new SequenceOptions(name() + "_" + column.name + "_seq", Map.of(), null).with(column.sequence);
+            column.sequence = new SequenceOptions(usualSequence(column), Map.of(), null).with(column.sequence);
         }
     }
 
@@ -212,7 +241,7 @@ public final class TableDefinition {
 
     private List<Clause> elements() {
         return Stream.of(
-                        columns.stream().map(ColumnDefinition::clause),
+                        columns.stream().map(column -> column.clause(usualSequence(column))),
                         Stream.of(watermark),
                         constraints.stream().map(TableConstraint::clause))
                 .flatMap(part -> part)

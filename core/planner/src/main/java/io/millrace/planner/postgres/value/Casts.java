@@ -436,7 +436,7 @@ public final class Casts {
     }
 
     /** A value, or the elements of an array, as texts with their order if they {@linkplain Kind#hasSortKey need that}. */
-    Value sortKey(Value value) {
+    public Value sortKey(Value value) {
         boolean isArray = value.kind() == Kind.ARRAY;
         Type scalar = isArray ? value.type().element() : value.type();
         return scalar.kind().hasSortKey()

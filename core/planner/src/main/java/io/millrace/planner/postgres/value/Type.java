@@ -38,7 +38,7 @@ public record Type(Kind kind, LogicalType logical) {
     /** The comment of each field. */
     private static final String RECORD_FIELD = "of a record";
 
-    static final Type UNKNOWN = new Type(Kind.UNKNOWN, new NullType());
+    public static final Type UNKNOWN = new Type(Kind.UNKNOWN, new NullType());
     public static final Type BOOL = of(Kind.BOOL);
     public static final Type INT4 = of(Kind.INT4);
     public static final Type INT8 = of(Kind.INT8);

@@ -1,0 +1,53 @@
+package io.millrace.planner.catalog;
+
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.StatementKind;
+import io.millrace.planner.text.StatementNames;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Which tables and views each view or filled table of a project reads. Names are found in any case. Immutable. */
+public final class RelationInputs {
+    private final Map<String, Set<String>> ofViews = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private final Map<String, Set<String>> ofAll = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+    public RelationInputs(ProjectCatalog catalog) {
+        for (Definitions.Definition view : catalog.definitions().relations()) {
+            if (view.create().kind() == StatementKind.CREATE_VIEW) {
+                add(ofViews, view.place());
+                add(ofAll, view.place());
+            }
+        }
+        catalog.pipelines().stream()
+                .flatMap(pipeline -> pipeline.statements().stream())
+                .flatMap(statement -> StatementNames.written(statement).stream())
+                .forEach(table -> add(ofAll, table));
+    }
+
+    private static void add(Map<String, Set<String>> inputs, StatementNames.Mention result) {
+        Set<String> names = inputs.computeIfAbsent(result.name().text(), first -> new HashSet<>());
+        StatementNames.used(result.statement()).stream()
+                .map(StatementNames.Mention::name)
+                .filter(name -> name.kind() == StatementNames.Kind.RELATION)
+                .forEach(name -> names.add(name.text()));
+    }
+
+    /** At any depth. */
+    public Set<String> of(List<String> names, boolean alsoOfTables) {
+        Set<String> found = new HashSet<>();
+        Deque<String> pending = new ArrayDeque<>(names);
+        while (!pending.isEmpty()) {
+            for (String input : (alsoOfTables ? ofAll : ofViews).getOrDefault(pending.pop(), Set.of())) {
+                if (found.add(input)) {
+                    pending.add(input);
+                }
+            }
+        }
+        return found;
+    }
+}

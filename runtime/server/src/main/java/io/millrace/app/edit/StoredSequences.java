@@ -1,0 +1,281 @@
+package io.millrace.app.edit;
+
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.app.rules.ProjectSchema;
+import io.millrace.backbone.BrokerException;
+import io.millrace.backbone.TopicSpec;
+import io.millrace.backbone.Topics;
+import io.millrace.base.Causes;
+import io.millrace.data.NearestName;
+import io.millrace.kafka.CompactedTopic;
+import io.millrace.kafka.InternalTopics;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.LocalLog;
+import io.millrace.kafka.ProducerProfile;
+import io.millrace.planner.postgres.syntax.SequenceOptions;
+import io.millrace.serve.log.ExactJson;
+import io.millrace.sql.edit.Sequences;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InterruptException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sequences of a project. The compacted topic {@value InternalTopics#SEQUENCES} has, by name, a position that no given value has passed:
+ * {@code {"value":32,"used":true}}. Values are reserved in blocks, which the broker flushes, so a crash only leaves a gap. Thread-safe.
+ */
+public final class StoredSequences implements Sequences, AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final int MIN_BLOCK = 32;
+    private static final int MAX_BLOCK = 8_192;
+
+    private final KafkaClients clients;
+    private final Map<String, SequenceOptions> defined = new HashMap<>();
+    private final Map<String, Counter> counters = new HashMap<>();
+    private @Nullable Producer<byte[], byte[]> producer;
+    private boolean isClosed;
+
+    /** @param isUsed false if the value is the next one */
+    record Position(long value, boolean isUsed) {
+        static Position read(byte[] json) {
+            JsonNode stored = ExactJson.tree(json);
+            return new Position(
+                    stored.required("value").asLong(), stored.required("used").asBoolean());
+        }
+
+        byte[] json() {
+            return ("{\"value\":" + value + ",\"used\":" + isUsed + "}").getBytes(StandardCharsets.UTF_8);
+        }
+
+        /** Empty at the end of a sequence that does not cycle. */
+        Optional<Position> next(SequenceOptions options) {
+            long step = isUsed ? options.increment() : 0;
+            long sum = value + step;
+            if (sum < value == step < 0 && sum >= options.min() && sum <= options.max()) {
+                return Optional.of(new Position(sum, true));
+            }
+            return options.cycles()
+                    ? Optional.of(new Position(options.increment() > 0 ? options.min() : options.max(), true))
+                    : Optional.empty();
+        }
+    }
+
+    private static final class Counter {
+        Position position;
+        int reserved;
+        int block = MIN_BLOCK / 2;
+        long reservedNanos = System.nanoTime();
+
+        Counter(Position position) {
+            this.position = position;
+        }
+    }
+
+    public StoredSequences(String bootstrapServers) {
+        this.clients = KafkaClients.of(bootstrapServers, "millrace-sequences");
+    }
+
+    /** @param keepsOthers whether those that the project lacks stay defined, as for a table whose old definition is still in effect */
+    public synchronized void define(ProjectSchema project, boolean keepsOthers) {
+        defined.keySet().removeIf(name -> !keepsOthers && !project.sequences().containsKey(name));
+        project.sequences().forEach((name, sequence) -> {
+            Counter counter = counters.get(name);
+            if (!sequence.options().equals(defined.put(name, sequence.options())) && counter != null) {
+                counter.reserved = 0;
+            }
+        });
+    }
+
+    @Override
+    public synchronized boolean exists(String name) {
+        return defined.containsKey(name);
+    }
+
+    private SequenceOptions options(String name) {
+        SequenceOptions options = defined.get(name);
+        if (options == null) {
+            throw new SqlFailure(
+                    SqlState.UNKNOWN_TABLE,
+                    "sequence \"" + name + "\" does not exist",
+                    NearestName.hint(name, defined.keySet(), "CREATE SEQUENCE defines one."));
+        }
+        return options;
+    }
+
+    @Override
+    public synchronized long next(String name) {
+        SequenceOptions options = options(name);
+        Counter counter = loaded().computeIfAbsent(name, first -> new Counter(new Position(options.start(), false)));
+        Position next = counter.position
+                .next(options)
+                .orElseThrow(() -> new SqlFailure(
+                        SqlState.SEQUENCE_EXHAUSTED,
+                        "sequence \"" + name + "\" has reached its last value",
+                        "Give it or its column a wider range."));
+        if (counter.reserved == 0) {
+            boolean isBusy = System.nanoTime() - counter.reservedNanos < TimeUnit.SECONDS.toNanos(1);
+            counter.block = isBusy ? Math.min(MAX_BLOCK, 2 * counter.block) : MIN_BLOCK;
+            Position last = next;
+            for (int i = 1; i < counter.block; i++) {
+                last = last.next(options).orElse(last);
+            }
+            store(name, last);
+            counter.reserved = counter.block;
+            counter.reservedNanos = System.nanoTime();
+        }
+        counter.reserved--;
+        counter.position = next;
+        return next.value;
+    }
+
+    @Override
+    public synchronized void set(String name, long value, boolean isUsed) {
+        SequenceOptions options = options(name);
+        if (value < options.min() || value > options.max()) {
+            throw new SqlFailure(
+                    SqlState.OUT_OF_RANGE,
+                    "value " + value + " is out of bounds for sequence \"" + name + "\" (" + options.min() + ".."
+                            + options.max() + ")");
+        }
+        move(name, new Position(value, isUsed));
+    }
+
+    /** Has a sequence that was never used continue behind a value that its column already has. */
+    public synchronized void startAfter(String name, LongSummaryStatistics stored) {
+        SequenceOptions options = options(name);
+        long last = options.increment() > 0 ? stored.getMax() : stored.getMin();
+        if (stored.getCount() > 0
+                && (options.increment() > 0 ? last >= options.start() : last <= options.start())
+                && position(name) == null) {
+            move(name, new Position(last, true));
+        }
+    }
+
+    /** Returns what undoes it. */
+    public synchronized Runnable restart(String name, long value) {
+        Position before = position(name);
+        move(name, new Position(value, false));
+        return () -> move(name, before);
+    }
+
+    @Override
+    public synchronized Runnable restartOwnedBy(String table) {
+        List<Runnable> undo =
+                owned(table).map(name -> restart(name, options(name).start())).toList();
+        return () -> undo.forEach(Runnable::run);
+    }
+
+    @Override
+    public synchronized Optional<String> ownedBy(String table, String column) {
+        return owned(table)
+                .filter(name -> options(name).owningColumn().equals(column))
+                .findFirst();
+    }
+
+    private Stream<String> owned(String table) {
+        return defined.keySet().stream()
+                .filter(name -> options(name).owningTable().equals(Optional.of(table)));
+    }
+
+    public synchronized void copy(String from, String to) {
+        move(to, position(from));
+    }
+
+    /** Deletes the positions of the sequences that a client's statement has removed. */
+    public synchronized void forgetRemoved(ProjectSchema before, ProjectSchema after) {
+        before.sequences().keySet().stream()
+                .filter(name -> !after.sequences().containsKey(name))
+                .forEach(name -> move(name, null));
+    }
+
+    private @Nullable Position position(String name) {
+        Counter counter = loaded().get(name);
+        return counter == null ? null : counter.position;
+    }
+
+    private synchronized void move(String name, @Nullable Position position) {
+        Optional.ofNullable(loaded().get(name)).ifPresent(counter -> counter.reserved = 0);
+        store(name, position);
+        counters.compute(name, (same, old) -> position == null ? null : new Counter(position));
+    }
+
+    private Map<String, Counter> loaded() {
+        if (isClosed) {
+            throw new SqlFailure(SqlState.SQL_UNAVAILABLE, "the server is stopping");
+        } else if (producer == null) {
+            try (Topics topics = new Topics(clients, TIMEOUT)) {
+                Map<String, String> config = new HashMap<>(
+                        CompactedTopic.newMarkerTopic(InternalTopics.SEQUENCES).configs());
+                if (LocalLog.at(clients.bootstrapServers()).isPresent()) {
+                    config.put(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG, "1");
+                }
+                topics.create(new TopicSpec(InternalTopics.SEQUENCES, 1, config));
+                CompactedTopic.readAll(clients, InternalTopics.SEQUENCES, record -> Position.read(record.value()))
+                        .forEach((name, position) ->
+                                counters.put(new String(name.array(), StandardCharsets.UTF_8), new Counter(position)));
+                producer = clients.producer(ProducerProfile.INTERACTIVE);
+            } catch (KafkaException | BrokerException e) {
+                throw unavailable(e);
+            }
+        }
+        return counters;
+    }
+
+    private Future<?> send(String name, @Nullable Position position) {
+        return requireNonNull(producer)
+                .send(new ProducerRecord<>(
+                        InternalTopics.SEQUENCES,
+                        0,
+                        name.getBytes(StandardCharsets.UTF_8),
+                        position == null ? null : position.json()));
+    }
+
+    private void store(String name, @Nullable Position position) {
+        try {
+            send(name, position).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | java.util.concurrent.TimeoutException | KafkaException e) {
+            throw unavailable(e);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+
+    private static SqlFailure unavailable(Exception cause) {
+        return new SqlFailure(
+                SqlState.SQL_UNAVAILABLE,
+                "topic " + InternalTopics.SEQUENCES + " is not available: " + Causes.root(cause),
+                "Try again.");
+    }
+
+    /** Gives the reserved values back, if the broker answers soon. */
+    @Override
+    public synchronized void close() {
+        if (producer != null && !isClosed) {
+            counters.forEach((name, counter) -> {
+                if (counter.reserved > 0) {
+                    var unused = send(name, counter.position);
+                }
+            });
+            producer.close(CLOSE_TIMEOUT);
+        }
+        isClosed = true;
+    }
+}

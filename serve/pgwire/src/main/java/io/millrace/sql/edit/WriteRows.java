@@ -1,0 +1,25 @@
+package io.millrace.sql.edit;
+
+import io.millrace.sql.table.Rows;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Computes the expressions of a write. Each row has a value for each visible column; that of a column with {@code DEFAULT} is ignored. */
+public interface WriteRows {
+    /** A row that an INSERT proposes, and the one that is in its way. */
+    record Conflict(@Nullable Object[] existing, @Nullable Object[] proposed) {
+        @Nullable
+        Object[] both() {
+            @Nullable Object[] both = Arrays.copyOf(existing, existing.length + proposed.length);
+            System.arraycopy(proposed, 0, both, existing.length, proposed.length);
+            return both;
+        }
+    }
+
+    /** For INSERT, the proposed rows. For DELETE, the keys. For UPDATE, each old key followed by the new row. */
+    Rows rows();
+
+    /** The same as for UPDATE, of the conflicts to which {@code DO UPDATE} applies. */
+    Rows updates(List<Conflict> conflicts);
+}

@@ -1,0 +1,256 @@
+package io.millrace.sql.session;
+
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.edit.ProjectEdits;
+import io.millrace.sql.edit.TableView;
+import io.millrace.sql.edit.WriteSet;
+import io.millrace.sql.table.Rows;
+import io.millrace.sql.text.Lexer;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Token;
+import io.millrace.sql.text.Tokens;
+import io.millrace.sql.type.ResultColumn;
+import io.millrace.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code SELECT … FOR UPDATE}. The query also selects the keys of its tables, and their rows are locked as a write would lock them. The weaker
+ * forms, such as {@code FOR SHARE}, take the same lock.
+ */
+final class LockingQuery implements Prepared {
+    private static final String VERB = "SELECT FOR UPDATE";
+    private static final Set<String> STRENGTHS = Set.of("update", "share", "no", "key");
+    private static final Set<String> GROUPING = Set.of("group", "having", "union", "intersect", "except");
+    private static final Set<String> AFTER_FROM = Set.of("where", "order", "limit", "offset", "fetch");
+    private static final Set<String> JOINS =
+            Set.of("join", "inner", "left", "right", "full", "cross", "natural", "on", "using");
+
+    private final Session session;
+    private final Writes writes;
+    private final List<Locked> tables = new ArrayList<>();
+    private final boolean waits;
+    private final boolean skips;
+    private final Prepared query;
+    /** With SKIP LOCKED, the limit counts only rows that get their lock, so it is the last selected value. */
+    private boolean selectsLimit;
+
+    private int addedColumns;
+
+    private record Locked(String alias, TableDescriptor descriptor) {}
+
+    private enum Outcome {
+        LOCKED,
+        SKIPPED,
+        OUTDATED
+    }
+
+    LockingQuery(Session session, List<Token> statement, List<@Nullable SqlType> declared) {
+        this.session = session;
+        this.writes = session.writes(VERB);
+        Tokens in = new Tokens(statement);
+        List<Token> plain = new ArrayList<>(in.until(Set.of("for")));
+        in.expect("for");
+        if (!(in.takeAny("update", "share") || in.take("no", "key", "update") || in.take("key", "share"))) {
+            throw in.unexpected();
+        }
+        List<String> only = new ArrayList<>();
+        for (boolean hasMore = in.take("of"); hasMore; hasMore = in.take(",")) {
+            only.add(in.name());
+        }
+        this.skips = in.take("skip", "locked");
+        this.waits = !skips && !in.take("nowait");
+        plain.addAll(in.rest());
+        this.query = new PreparedQuery(session, withKeys(plain, only), declared, true);
+    }
+
+    /** The index of the first locking clause; -1 if there is none. */
+    static int clauseIn(List<Token> statement) {
+        for (int i = 1; i < statement.size(); i++) {
+            if (statement.get(i - 1).is("for") && statement.get(i).isOneOf(STRENGTHS)) {
+                return i - 1;
+            }
+        }
+        return -1;
+    }
+
+    private static SqlFailure unsupported(String where) {
+        return new SqlFailure(
+                SqlState.NOT_SUPPORTED,
+                "FOR UPDATE is not supported " + where,
+                "In a transaction, first lock the rows with a plain SELECT from tables that have primary keys.");
+    }
+
+    private List<Token> withKeys(List<Token> plain, List<String> only) {
+        Tokens in = new Tokens(plain);
+        if (!in.peek().is("select")
+                || in.peek(1).is("distinct")
+                || new Tokens(plain).until(GROUPING).size() < plain.size()) {
+            throw unsupported("with WITH, DISTINCT, GROUP BY or a set operation");
+        }
+        List<Token> all = new ArrayList<>(in.until(Set.of("from")));
+        findTables(new Tokens(new Tokens(in.rest()).until(AFTER_FROM)), only);
+        for (Locked table : tables) {
+            table.descriptor
+                    .primaryKey()
+                    .forEach(column -> select(all, words(Token.name(table.alias) + "." + Token.name(column))));
+        }
+        List<Token> rest = in.until(skips ? Set.of("limit", "offset", "fetch") : Set.of());
+        if (in.take("limit") || in.take("fetch", "first") || in.take("fetch", "next")) {
+            List<Token> limit = in.until(Set.of("offset", "row", "rows"));
+            var unused = in.take("row", "only") || in.take("rows", "only");
+            select(
+                    all,
+                    Stream.of(
+                                    words("cast"),
+                                    List.of(symbol("(")),
+                                    limit.isEmpty() ? words("1") : limit,
+                                    words("as bigint"),
+                                    List.of(symbol(")")))
+                            .flatMap(List::stream)
+                            .toList());
+            selectsLimit = true;
+        }
+        if (!in.isAtEnd()) {
+            throw unsupported("with both SKIP LOCKED and " + in.peek().text().toUpperCase(Locale.ROOT));
+        }
+        all.addAll(rest);
+        return all;
+    }
+
+    private void select(List<Token> items, List<Token> value) {
+        items.add(symbol(","));
+        items.addAll(value);
+        items.addAll(words("as \"lock " + addedColumns++ + "\""));
+    }
+
+    private static Token symbol(String text) {
+        return new Token(Token.Kind.SYMBOL, text, -1);
+    }
+
+    static List<Token> words(String text) {
+        return Lexer.statements(text).get(0).stream()
+                .map(token -> new Token(token.kind(), token.text(), -1))
+                .toList();
+    }
+
+    private void findTables(Tokens from, List<String> only) {
+        while (from.takeAny("from", ",", "join")) {
+            from.skipSchema();
+            if (from.peek().isName() && !from.peek(1).is("(")) {
+                String name = from.name();
+                String alias =
+                        from.take("as") || (from.peek().isName() && !from.peek().isOneOf(JOINS)) ? from.name() : name;
+                if (only.isEmpty() || only.contains(alias)) {
+                    tables.add(new Locked(alias, writes.table(VERB, name).descriptor()));
+                }
+            } else if (only.isEmpty()) {
+                throw unsupported("for a subquery or function in FROM");
+            }
+            from.until(Set.of(",", "join"));
+        }
+        if (tables.size() < only.size()) {
+            throw new SqlFailure(
+                    SqlState.UNKNOWN_TABLE, "a name after FOR UPDATE OF is not a table of the FROM clause");
+        } else if (tables.stream().anyMatch(table -> table.descriptor.hasHiddenKey())) {
+            throw unsupported("for a table without a primary key");
+        }
+    }
+
+    @Override
+    public List<SqlType> parameterTypes() {
+        return query.parameterTypes();
+    }
+
+    @Override
+    public boolean givesRows() {
+        return true;
+    }
+
+    @Override
+    public List<ResultColumn> columns() {
+        List<ResultColumn> all = query.columns();
+        return all.subList(0, all.size() - addedColumns);
+    }
+
+    @Override
+    public Rows run(List<@Nullable Object> arguments) {
+        List<ResultColumn> columns = columns();
+        return Rows.later(columns, () -> {
+            session.requireWritable(VERB);
+            List<@Nullable Object[]> rows;
+            do {
+                rows = tryToLock(arguments, columns.size());
+            } while (rows == null);
+            return Rows.of(columns, rows);
+        });
+    }
+
+    /** Null if a row has changed before it was locked. */
+    private @Nullable List<@Nullable Object[]> tryToLock(List<@Nullable Object> arguments, int width) {
+        List<ProjectEdits.EditableTable> editable = tables.stream()
+                .map(table -> writes.table(VERB, table.descriptor.name()))
+                .toList();
+        editable.forEach(table -> writes.pending()
+                .enter(
+                        table,
+                        waits || skips
+                                ? writes.waiting()
+                                : () -> {
+                                    throw Writes.busy("\"" + table.descriptor().name() + "\"");
+                                }));
+        // These are no newer than what the query reads, so a row that is still the same is the one that it has read.
+        List<TableView> views = editable.stream()
+                .map(table -> writes.view(table.rules(), writes.read(table)))
+                .toList();
+        List<@Nullable Object[]> found = new ArrayList<>();
+        try (Rows rows = query.run(arguments)) {
+            for (@Nullable Object[] row = rows.next(); row != null; row = rows.next()) {
+                if (selectsLimit && row[row.length - 1] instanceof Number limit && found.size() >= limit.longValue()) {
+                    break;
+                }
+                Outcome outcome = lock(row, width, editable, views);
+                if (outcome == Outcome.OUTDATED) {
+                    return null;
+                } else if (outcome == Outcome.LOCKED) {
+                    found.add(Arrays.copyOf(row, width));
+                }
+            }
+        }
+        return found;
+    }
+
+    private Outcome lock(
+            @Nullable Object[] row, int width, List<ProjectEdits.EditableTable> editable, List<TableView> views) {
+        int at = width;
+        for (int i = 0; i < tables.size(); i++) {
+            TableView view = views.get(i);
+            TableDescriptor table = view.rules().descriptor();
+            if (!table.primaryKey().equals(tables.get(i).descriptor.primaryKey())) {
+                throw new SqlFailure(
+                        SqlState.STALE_STATEMENT,
+                        "\"" + table.name() + "\" has another key now",
+                        "Prepare the statement again.");
+            } else if (row[at] != null) { // an outer join may have found no row
+                WriteSet.Key key = view.rules().encoding().key(row, at);
+                if (!writes.pending().lockRow(table.name(), key, waits ? writes.waiting() : null)) {
+                    if (skips) {
+                        return Outcome.SKIPPED;
+                    }
+                    throw Writes.busy("a row of \"" + table.name() + "\"");
+                } else if (writes.mustRepeat(
+                        key.hasChanged(view.moment(), editable.get(i).present()), table)) {
+                    return Outcome.OUTDATED;
+                }
+            }
+            at += table.primaryKey().size();
+        }
+        return Outcome.LOCKED;
+    }
+}

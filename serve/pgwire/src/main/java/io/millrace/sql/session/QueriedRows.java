@@ -1,0 +1,103 @@
+package io.millrace.sql.session;
+
+import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.serve.table.ReadPoint;
+import io.millrace.sql.duck.Arguments;
+import io.millrace.sql.edit.Operands;
+import io.millrace.sql.edit.PlainQuery;
+import io.millrace.sql.edit.WritePlan;
+import io.millrace.sql.edit.WriteRows;
+import io.millrace.sql.table.Rows;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.Token;
+import io.millrace.sql.type.SqlType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Has DuckDB compute a write. Like a query, it is bound as a view would be where that is possible, and otherwise runs as DuckDB reads its text. */
+record QueriedRows(Session session, WritePlan plan, ReadPoint point, Operands operands) implements WriteRows {
+    /** Fills in the types of the parameters that the binder can tell. */
+    static void inferTypes(Session session, WritePlan plan, List<@Nullable SqlType> known) {
+        ClientTypes clients = session.tables().clientTypes();
+        for (PlainQuery query : Stream.concat(Stream.of(PlainQuery.of(plan)), PlainQuery.ofConflicts(plan).stream())
+                .toList()) {
+            PlannedRead planned = describe(session, query, known);
+            if (planned == null) {
+                continue;
+            }
+            BiConsumer<List<Token>, IntFunction<String>> infer = (tokens, typeOf) -> tokens.stream()
+                    .filter(token -> token.kind() == Token.Kind.PARAMETER && known.get(token.parameter()) == null)
+                    .forEach(token -> {
+                        SqlType type = SqlType.forClients(typeOf.apply(token.parameter()), clients);
+                        known.set(token.parameter(), new SqlType(type.base(), type.isArray(), 0, 0));
+                    });
+            query.rows().stream()
+                    .flatMap(List::stream)
+                    .filter(cell -> cell.position() < 0)
+                    .forEach(cell -> infer.accept(cell.expression(), parameter -> plan.rules()
+                            .descriptor()
+                            .columns()
+                            .get(cell.column())
+                            .type()));
+            infer.accept(query.tokens(), parameter -> planned.parameterType(parameter)
+                    .sql());
+        }
+    }
+
+    /** Null if it is left to DuckDB. */
+    private static @Nullable PlannedRead describe(Session session, PlainQuery query, List<@Nullable SqlType> known) {
+        QueryPlanner planner = new QueryPlanner(session, query.tokens(), known);
+        try {
+            return planner.applies() ? planner.plan(Collections.nCopies(known.size(), null)) : null;
+        } catch (SqlFailure refused) {
+            return null;
+        }
+    }
+
+    private PreparedQuery prepare(PlainQuery query) {
+        return new PreparedQuery(
+                session, query.tokens(), new ArrayList<>(operands.parameters().types()), true);
+    }
+
+    @Override
+    public Rows rows() {
+        Operands.Parameters given = operands.parameters();
+        PlainQuery query = PlainQuery.of(plan);
+        PreparedQuery prepared = prepare(query);
+        List<@Nullable String> texts = prepared.texts(given.values());
+        PlannedRead planned = prepared.planned(texts);
+        Optional<UnaryOperator<Rows>> assignment =
+                planned == null ? Optional.empty() : query.assignment(planned.types(), operands, session.functions());
+        if (planned != null && assignment.isPresent()) {
+            return assignment
+                    .get()
+                    .apply(planned.run(List.of(), planned.columns(ClientTypes.TEXT), session.context(point)));
+        }
+        return prepared.checked(run(plan.query(), given.types(), given.values()), plan.expressions(false), texts);
+    }
+
+    @Override
+    public Rows updates(List<WriteRows.Conflict> conflicts) {
+        List<SqlType> types = new ArrayList<>(operands.parameters().types());
+        List<@Nullable Object> values = new ArrayList<>(operands.parameters().values());
+        PreparedQuery prepared = prepare(PlainQuery.ofConflicts(plan).orElseThrow());
+        List<@Nullable String> texts = prepared.texts(values);
+        List<Token> query = plan.conflictQuery(conflicts, (value, type) -> {
+            types.add(type);
+            values.add(value);
+            return new Token(Token.Kind.PARAMETER, String.valueOf(values.size()), -1);
+        });
+        return prepared.checked(run(query, types, values), plan.expressions(true), texts);
+    }
+
+    private Rows run(List<Token> query, List<SqlType> types, List<@Nullable Object> values) {
+        return session.database().runStrictly(Arguments.bind(query, types, values), session.context(point));
+    }
+}

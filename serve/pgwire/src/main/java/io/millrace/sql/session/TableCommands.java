@@ -1,0 +1,109 @@
+package io.millrace.sql.session;
+
+import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.edit.Editor;
+import io.millrace.sql.text.Token;
+import io.millrace.sql.text.Tokens;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** Reads {@code TRUNCATE}, {@code LOCK}, {@code VACUUM} and {@code ANALYZE}. */
+final class TableCommands {
+    static final Set<String> VERBS = Set.of("truncate", "lock", "vacuum", "analyze");
+    private static final List<String> SHARED_MODES =
+            List.of("access share", "row share", "row exclusive", "share update exclusive");
+    private static final List<String> EXCLUSIVE_MODES =
+            List.of("share row exclusive", "share", "exclusive", "access exclusive");
+
+    private final Session session;
+    private final Writes writes;
+    private final Tokens in;
+
+    TableCommands(Session session, Writes writes, List<Token> statement) {
+        this.session = session;
+        this.writes = writes;
+        this.in = new Tokens(statement);
+    }
+
+    Prepared read() {
+        Token verb = in.next();
+        if (verb.is("vacuum") || verb.is("analyze")) {
+            return Prepared.doing(
+                    verb.text().toUpperCase(Locale.ROOT),
+                    () -> {}); // tables compact themselves, and have no statistics
+        }
+        in.take("table");
+        List<String> tables = new ArrayList<>();
+        do {
+            in.take("only");
+            List<String> path = in.path();
+            tables.add(session.names().resolve(path).orElse(String.join(".", path)));
+        } while (in.take(","));
+        Prepared command = verb.is("lock") ? lock(tables) : truncate(tables);
+        in.expectEnd();
+        return command;
+    }
+
+    private Prepared lock(List<String> tables) {
+        boolean hasMode = in.take("in");
+        boolean isShared = hasMode && takeMode(SHARED_MODES);
+        if (hasMode && !isShared && !takeMode(EXCLUSIVE_MODES)) {
+            throw in.unexpected();
+        }
+        boolean waits = !in.take("nowait");
+        return Prepared.doing("LOCK TABLE", () -> {
+            session.transaction().requireBlock("LOCK TABLE");
+            for (String table : isShared ? List.<String>of() : tables) {
+                writes.lockTable("LOCK TABLE", table, waits);
+            }
+        });
+    }
+
+    private boolean takeMode(List<String> modes) {
+        return modes.stream().anyMatch(mode -> in.take((mode + " mode").split(" ")));
+    }
+
+    private Prepared truncate(List<String> named) {
+        boolean restarts = !in.take("continue", "identity") && in.take("restart", "identity");
+        boolean cascades = !in.take("restrict") && in.take("cascade");
+        return Prepared.doing("TRUNCATE TABLE", () -> {
+            List<String> tables = new ArrayList<>(named);
+            for (int i = 0; i < tables.size(); i++) {
+                String table =
+                        writes.table("TRUNCATE", tables.get(i)).descriptor().name();
+                writes.lockTable("TRUNCATE", table, true);
+                List<Token> statement = List.of(
+                        new Token(Token.Kind.WORD, "truncate", -1), new Token(Token.Kind.QUOTED_NAME, table, -1));
+                new PreparedWrite(session, writes, statement, List.of())
+                        .run(List.of())
+                        .close();
+                if (restarts) {
+                    writes.undoOnRollback(writes.editor().project().sequences().restartOwnedBy(table));
+                }
+                for (String other : cascades ? referencing(table) : List.<String>of()) {
+                    if (!tables.contains(other)) {
+                        tables.add(other);
+                        session.warn("TRUNCATE cascades to table " + other + ".");
+                    }
+                }
+            }
+        });
+    }
+
+    private List<String> referencing(String table) {
+        Editor editor = writes.editor();
+        return session.tables()
+                .descriptors()
+                .map(TableDescriptor::name)
+                .filter(name -> editor.isEditable(name)
+                        && editor.project()
+                                .table(name)
+                                .rules()
+                                .constraints()
+                                .referenced()
+                                .contains(table))
+                .toList();
+    }
+}
