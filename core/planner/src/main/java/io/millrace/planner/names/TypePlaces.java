@@ -54,7 +54,9 @@ final class TypePlaces {
         } else if (statement.kind() == StatementKind.CREATE_TABLE) {
             return open.size() == 1 && is(at - 2, "(", ",");
         }
-        return statement.kind() == StatementKind.ALTER && is(at - 2, "ADD", "COLUMN") && !is(at - 1, "COLUMN");
+        return statement.kind() == StatementKind.ALTER
+                && (is(at - 1, "TYPE")
+                        || (is(at - 2, "ADD", "COLUMN", "EXISTS") && !is(at - 1, "COLUMN", "CONSTRAINT")));
     }
 
     private boolean is(int at, String... texts) {

@@ -312,7 +312,7 @@ public final class SqlStatement {
     }
 
     private static boolean isExistence(SqlToken token) {
-        return token.isWord("IF") || token.isWord("NOT") || token.isWord("EXISTS");
+        return token.isWord("IF") || token.isWord("NOT") || token.isWord("EXISTS") || token.isWord("ONLY");
     }
 
     private Optional<Path> pathAt(int first) {

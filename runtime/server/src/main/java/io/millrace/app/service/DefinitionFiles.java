@@ -63,8 +63,13 @@ final class DefinitionFiles {
     ProjectEdits.Defined run(String written, ProjectEdits.DdlClient client) {
         FileChanges.await(files.lock::tryLock, client::checkCanceled);
         try {
-            ClientText given =
-                    ClientText.of(written, SqlDialect.of(factory.project().variables()));
+            SqlDialect dialect = SqlDialect.of(factory.project().variables());
+            ClientText given = ClientText.of(written, dialect);
+            if (given.schemaStatement().orElse(null) instanceof SchemaStatement.AlterTable) {
+                given = ClientText.of(
+                        new SchemaDdl(factory.plans().catalog(), files, written).qualified(client.searchPath()),
+                        dialect);
+            }
             Optional<SchemaStatement> change = given.schemaStatement();
             if (change.isPresent()) {
                 return new TableDdl(factory, this, files, client).run(change.get(), given.sql());

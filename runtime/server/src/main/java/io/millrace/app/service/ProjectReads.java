@@ -45,7 +45,7 @@ final class ProjectReads implements ReadPoints {
     private static final Duration ACKNOWLEDGED_TIMEOUT_OF_JOBS = Duration.ofSeconds(30);
 
     /** How long the start of a transaction waits for acknowledged events in tables that it may never read. */
-    private static final Duration UNREAD_TIMEOUT = Duration.ofMillis(250);
+    private static final Duration UNREAD_TIMEOUT = Duration.ofMillis(500);
 
     private static final long RETRY_MILLIS = 20;
 
@@ -131,10 +131,17 @@ final class ProjectReads implements ReadPoints {
                                         || timeline.writerOf(table.descriptor().topic()) == null)
                                 .toList(),
                         true);
-                for (ServedTable table : whole.awaitAcknowledged(UNREAD_TIMEOUT) ? List.<ServedTable>of() : all) {
-                    if (!first.contains(table)
-                            && !timeline.read(Set.of(table.descriptor().topic()))
-                                    .awaitAcknowledged(Duration.ZERO)) {
+                all.stream()
+                        .filter(table -> !timeline.stoppedBehind(
+                                        table.descriptor().topic())
+                                .isEmpty())
+                        .forEach(behind::add);
+                List<ServedTable> others = all.stream()
+                        .filter(table -> !first.contains(table) && !behind.contains(table))
+                        .toList();
+                boolean areCurrent = timeline.read(ReservedPoint.topics(others)).awaitAcknowledged(UNREAD_TIMEOUT);
+                for (ServedTable table : areCurrent ? List.<ServedTable>of() : others) {
+                    if (!timeline.read(Set.of(table.descriptor().topic())).awaitAcknowledged(Duration.ZERO)) {
                         behind.add(table);
                     }
                 }
