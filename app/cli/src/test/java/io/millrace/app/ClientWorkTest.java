@@ -68,6 +68,7 @@ class ClientWorkTest {
                 read(olga, ann, walt);
                 restrict(olga, ann, walt);
                 renameAndDrop(olga, ann, walt);
+                grantSchema(olga, ann, walt);
             }
         }
     }
@@ -140,6 +141,20 @@ class ClientWorkTest {
                     .isInstanceOfSatisfying(
                             SQLException.class, e -> assertThat(e.getSQLState()).isEqualTo("42501"));
         }
+    }
+
+    private static void grantSchema(Connection olga, Connection ann, Connection walt) throws Exception {
+        assertThat(run(walt, "CREATE SCHEMA hr")).startsWith("42501");
+        for (String statement : List.of(
+                "CREATE SCHEMA hr",
+                "CREATE TABLE hr.wages (id int PRIMARY KEY)",
+                "GRANT SELECT ON ALL TABLES IN SCHEMA hr TO ann",
+                "REVOKE SELECT ON hr.wages FROM PUBLIC")) {
+            assertThat(run(olga, statement)).as(statement).isEmpty();
+        }
+        run(walt, "SET search_path = hr");
+        Await.until("the table is restricted", () -> run(walt, "TABLE wages").startsWith("42501"));
+        assertThat(run(ann, "SELECT count(*) FROM hr.wages")).isEqualTo("0");
     }
 
     private void renameAndDrop(Connection olga, Connection ann, Connection walt) throws Exception {

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public record CommandRun(int exitCode, String out, String err) {
 
     /** Runs a command line; plans are cached below the module's target folder. */
-    static synchronized CommandRun of(String... arguments) {
+    public static synchronized CommandRun of(String... arguments) {
         System.setProperty("millrace.cache", cache().toString());
         PrintStream outBefore = System.out;
         PrintStream errBefore = System.err;

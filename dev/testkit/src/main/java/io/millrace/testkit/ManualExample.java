@@ -21,7 +21,7 @@ public final class ManualExample {
 
     /** Other hosts, and default ports of this one: free ports have five digits. */
     private static final Pattern FOREIGN_ADDRESS = Pattern.compile("\\.example\\.(com|org|net)\\b"
-            + "|\\b(?!s3:|persistent:)\\w+://(?!(localhost|127\\.0\\.0\\.1):)"
+            + "|\\b(?!s3:|persistent:)\\w+://(?!(\\w+@)?(localhost|127\\.0\\.0\\.1):)"
             + "|'(host|hostname|properties\\.bootstrap\\.servers)' = '(?!localhost|127\\.0\\.0\\.1)"
             + "|(localhost|127\\.0\\.0\\.1):\\d{1,4}\\b");
 

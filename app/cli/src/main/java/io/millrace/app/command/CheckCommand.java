@@ -132,8 +132,7 @@ final class CheckCommand implements Callable<Integer> {
     /** Prints and returns what would keep the pipelines from reading the database. */
     private static List<SchemaSource.Problem> compare(DatabaseComparison comparison, OfflineProject project) {
         comparison.changes().forEach(System.out::println);
-        List<SchemaSource.Problem> problems =
-                comparison.problems(project.plans().values());
+        List<SchemaSource.Problem> problems = comparison.problems(project);
         problems.forEach(problem -> System.out.println("database: " + (problem.isError() ? "error: " : "warning: ")
                 + problem.message() + ". " + problem.fix()));
         return problems;

@@ -4,6 +4,8 @@ import static io.millrace.app.manual.ScenarioRun.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.testkit.PostgresServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -31,6 +33,13 @@ final class DatabaseScenarios {
                 "millrace",
                 "CREATE TABLE country_report (country text PRIMARY KEY, customers bigint)");
 
+        execute(shop, "CREATE VIEW names AS SELECT name FROM customers");
+        assertThat(run.shell(run.next()
+                        .replace("init shop", "init " + Files.createTempDirectory("shop"))
+                        .replace("db.example.com", "127.0.0.1:" + server.port())
+                        .replace("require", "prefer")))
+                .contains("1 table", "1 of 1 view");
+
         run.deploy(
                 "cdc_counts", run.next().replace("db.example.com", "127.0.0.1").withOption("port", server.port()));
         run.awaitRows("customer_counts", "FI|1", "NO|2");
@@ -57,6 +66,30 @@ final class DatabaseScenarios {
         run.shell(run.next());
         awaitRows(shop, "pg_replication_slots");
         awaitRows(shop, "pg_publication");
+    }
+
+    static void importReference(ScenarioRun run) throws Exception {
+        PostgresServer server = start(run, "millrace LOGIN REPLICATION");
+        Connection shop = createDatabase(
+                run,
+                server,
+                "shop",
+                "millrace",
+                CUSTOMERS + "CREATE SCHEMA sales; CREATE TABLE sales.orders (id int PRIMARY KEY)");
+        Path project = Files.createTempDirectory("imported");
+        Files.writeString(
+                project.resolve("shop.sql"),
+                run.next()
+                        .replace("db.example.com", "127.0.0.1")
+                        .withOption("port", server.port())
+                        .text());
+        assertThat(run.millrace("import", project.toString())).contains("2 tables");
+
+        execute(shop, "ALTER TABLE customers DROP city");
+        assertThat(run.shell(run.next()
+                        .replace("my-project", project.toString())
+                        .replace("ci@localhost/migrated", "millrace@127.0.0.1:" + server.port() + "/shop")))
+                .contains("- TABLE customers: city text");
     }
 
     static void jdbc(ScenarioRun run) throws Exception {

@@ -21,6 +21,7 @@ record Scenario(String page, Body body) {
             new Scenario("docs/reference/models.md", ModelScenario::run),
             new Scenario("docs/guides/change-data-capture.md", DatabaseScenarios::cdcGuide),
             new Scenario("docs/reference/connectors/cdc.md", DatabaseScenarios::cdcReference),
+            new Scenario("docs/reference/import.md", DatabaseScenarios::importReference),
             new Scenario("docs/reference/connectors/jdbc.md", DatabaseScenarios::jdbc),
             new Scenario("docs/reference/connectors/redis.md", ConnectorScenarios::redis),
             new Scenario("docs/reference/connectors/mqtt.md", ConnectorScenarios::mqtt),

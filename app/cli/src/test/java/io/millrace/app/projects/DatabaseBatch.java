@@ -16,6 +16,9 @@ final class DatabaseBatch implements AutoCloseable {
     final SourceDatabase database;
     final List<DatabaseSeed> seeds = new ArrayList<>();
 
+    /** One in PostgreSQL, and none elsewhere. */
+    final List<ImportedSchema> imported;
+
     private final Path folder;
     private final String counters;
     private final String prefix;
@@ -30,6 +33,7 @@ final class DatabaseBatch implements AutoCloseable {
         this.folder = folder;
         this.failures = failures;
         prefix = database.name + first;
+        imported = database.name.equals("postgres") ? List.of(new ImportedSchema(database, first, folder)) : List.of();
         counters = database.name + "_counters" + first;
         database.execute("CREATE TABLE " + counters + " (seed bigint PRIMARY KEY, n int)");
         for (long seed = first; seed < end; seed++) {

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <ul>
  *   <li>Every state that a pipeline commits is one that the database had at a commit, across tables, and the last is the present.
  *   <li>What the JDBC sink writes into a second set of tables equals the first.
+ *   <li>The views over an {@link ImportedSchema} equal the database's after its migrations.
  *   <li>In the end the pipelines are healthy and have no dead letters, and each database has one slot or binary log client.
  * </ul>
  *
@@ -222,12 +223,14 @@ class RandomDatabasesTest {
 
     private void live(Disturbances disturbances) throws Exception {
         eachSeed(DatabaseSeed::create);
+        eachImport(ImportedSchema::create);
         each(DatabaseBatch::startMain);
         copy(disturbances.inFirstCopy());
         eachSeed(seed -> seed.burst(true));
         awaitPresent();
         checkSinks();
 
+        eachImport(ImportedSchema::migrate);
         eachSeed(DatabaseSeed::changeColumns);
         each(DatabaseBatch::startSecond);
         copy(disturbances.inLaterCopy());
@@ -237,6 +240,7 @@ class RandomDatabasesTest {
         each(DatabaseBatch::removePipeline);
 
         eachSeed(DatabaseSeed::replaceRows);
+        eachImport(ImportedSchema::migrate);
         eachSeed(seed -> seed.burst(false));
         whileWriting(() -> disturb(disturbances.inStream()));
         eachSeed(seed -> seed.burst(false));
@@ -256,6 +260,7 @@ class RandomDatabasesTest {
                 batch -> batch.fail(batch.database.readers() + " slots or binary log clients"));
         each(batch -> batch.checkDeadLetters(server));
         assertThat(ExportCheck.difference(server, "")).isNull();
+        eachImport(ImportedSchema::removeViews);
         each(DatabaseBatch::removePipeline);
         await(
                 batch -> server.get("/api/pipelines").findValuesAsText("name").stream()
@@ -356,6 +361,18 @@ class RandomDatabasesTest {
             batch.pipelines().forEach(DatabasePipeline::failLaggards);
             batch.fail("the present does not arrive: " + problems(batch));
         });
+        eachImport(ImportedSchema::burst);
+        await(
+                batch -> importDifferences(batch).isEmpty(),
+                batch -> batch.fail(batch.imported + ": " + importDifferences(batch)));
+    }
+
+    private List<String> importDifferences(DatabaseBatch batch) throws Exception {
+        return batch.imported.isEmpty() ? List.of() : batch.imported.get(0).differences(server);
+    }
+
+    private void eachImport(Action<ImportedSchema> action) throws Exception {
+        each(batch -> join(submit(batch.imported, action)));
     }
 
     /** The tables are right, so {@code millrace verify} must not find a difference. */
@@ -424,6 +441,7 @@ class RandomDatabasesTest {
     private void whileWriting(Step step) throws Exception {
         CountDownLatch stop = new CountDownLatch(1);
         List<Future<?>> writers = submit(seeds(), seed -> seed.write(stop));
+        each(batch -> writers.addAll(submit(batch.imported, schema -> schema.write(stop))));
         try {
             step.run();
         } finally {

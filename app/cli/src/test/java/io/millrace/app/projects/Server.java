@@ -23,12 +23,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -133,6 +137,28 @@ final class Server implements AutoCloseable {
 
     Connection sql() {
         return sql;
+    }
+
+    String ask(String statement) {
+        return ask(sql, statement);
+    }
+
+    /** The rows of a statement as psql prints them without alignment, or its error. */
+    static String ask(Connection connection, String text) {
+        try (Statement statement = connection.createStatement()) {
+            StringJoiner rows = new StringJoiner("\n");
+            for (ResultSet result = statement.execute(text) ? statement.getResultSet() : null;
+                    result != null && result.next(); ) {
+                StringJoiner row = new StringJoiner("|");
+                for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                    row.add(Objects.requireNonNullElse(result.getString(i), ""));
+                }
+                rows.add(row.toString());
+            }
+            return rows.toString();
+        } catch (SQLException e) {
+            return e.getMessage();
+        }
     }
 
     String log() throws IOException {

@@ -35,6 +35,8 @@ abstract class SourceDatabase implements AutoCloseable {
     /** With autocommit. Its session reads and writes values as {@link ColumnTypes} expects. */
     abstract Connection connect() throws SQLException;
 
+    abstract int port();
+
     abstract String cdcOptions();
 
     abstract String jdbcOptions();
@@ -121,6 +123,11 @@ abstract class SourceDatabase implements AutoCloseable {
         Connection connect() throws SQLException {
             return session(
                     server.jdbcUrl() + "?preferQueryMode=simple", PostgresServer.USER, "any", "SET timezone = 'UTC'");
+        }
+
+        @Override
+        int port() {
+            return server.port();
         }
 
         @Override
@@ -236,6 +243,11 @@ abstract class SourceDatabase implements AutoCloseable {
                     MariaDbServer.USER,
                     MariaDbServer.PASSWORD,
                     "SET sql_mode = 'ALLOW_INVALID_DATES,NO_BACKSLASH_ESCAPES', time_zone = @@global.time_zone");
+        }
+
+        @Override
+        int port() {
+            return server.port();
         }
 
         @Override

@@ -14,7 +14,6 @@ import io.millrace.engine.graph.ScannedTables;
 import io.millrace.plan.json.PlanReader;
 import io.millrace.planner.result.PlannedScript;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -87,14 +86,12 @@ public final class DatabaseComparison {
         return all;
     }
 
-    /** What would keep these plans from reading their tables. The settings of a substitute do not count. */
-    public List<Problem> problems(Collection<PlannedScript> plans) {
+    /** What would keep a planned project from reading its tables. The settings of a substitute do not count. */
+    public List<Problem> problems(OfflineProject project) {
         Map<Map<String, String>, Set<TableDefinition>> byServer = new LinkedHashMap<>();
-        for (PlannedScript plan : plans) {
-            for (TableDefinition table : ScannedTables.of(
-                    PlanReader.read(plan.planJson(), plan.classLoader(runtime.userClasses())),
-                    options -> runtime.connectors().find(options.getOrDefault(ForeignServer.CONNECTOR, ""))
-                            instanceof SchemaSource)) {
+        for (PlannedScript plan : project.plans().values()) {
+            for (TableDefinition table :
+                    substitute.isEmpty() ? tablesOf(plan) : project.offline(() -> tablesOf(plan))) {
                 Map<String, String> options = Secrets.resolve(reached(table.options()));
                 Map<String, String> server = new HashMap<>(options);
                 server.keySet().removeIf(OF_TABLE.asMatchPredicate());
@@ -118,6 +115,13 @@ public final class DatabaseComparison {
             }
         });
         return problems;
+    }
+
+    private List<TableDefinition> tablesOf(PlannedScript plan) {
+        return ScannedTables.of(
+                PlanReader.read(plan.planJson(), plan.classLoader(runtime.userClasses())),
+                options -> runtime.connectors().find(options.getOrDefault(ForeignServer.CONNECTOR, ""))
+                        instanceof SchemaSource);
     }
 
     /** What would keep the imported tables from being read, whichever columns that were. */

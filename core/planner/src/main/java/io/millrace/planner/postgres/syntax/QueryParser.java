@@ -161,7 +161,7 @@ final class QueryParser {
         } else if (in.accept("values")) {
             return new Query.Values(start, in.list(() -> in.inParentheses(() -> in.list(expressions::expression))));
         } else if (in.accept("table")) {
-            Source table = new Source.Table(in.peek().at(), in.path(), null, new Source.Alias(null, List.of()));
+            Source table = new Source.Table(in.peek().at(), in.path(), null, Source.Alias.NONE);
             List<Query.Item> all = List.of(new Query.Item(new Expr.Star(start, List.of()), null));
             return new Query.Select(
                     start, false, List.of(), all, List.of(table), null, List.of(), false, null, Map.of());
