@@ -2,6 +2,7 @@ package io.millrace.access;
 
 import io.millrace.kafka.InternalTopics;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +22,22 @@ public final class Audit {
 
     /** @param to null: nothing is recorded from now on */
     public static synchronized void recordTo(@Nullable AuditSpool to) {
+        if (spool != null) {
+            spool.closeFile();
+        }
         spool = to;
     }
 
     public static synchronized void record(AuditEntry entry) {
         if (spool != null && (entry.allowed() || isNewRefusal(entry))) {
             spool.add(entry);
+        }
+    }
+
+    /** For the statements of a transaction on editable tables, of which there may be thousands a second. */
+    public static synchronized void recordWrites(List<AuditEntry> entries) {
+        if (spool != null && !entries.isEmpty()) {
+            spool.append(entries);
         }
     }
 

@@ -228,7 +228,7 @@ class PostgresComparisonTest {
             ResultSetMetaData result = statement.executeQuery(query).getMetaData();
             for (int i = 1; i <= result.getColumnCount(); i++) {
                 String type = result.getColumnTypeName(i)
-                        .replaceAll("name|varchar|pg_node_tree|aclitem", "text")
+                        .replaceAll("name|varchar|pg_node_tree|aclitem|inet", "text")
                         .replaceAll("xid|regtype", "oid")
                         .replaceAll("_char|anyarray", "_text")
                         .replaceAll("(.*)vector", "_$1");

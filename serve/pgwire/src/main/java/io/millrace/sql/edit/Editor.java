@@ -64,7 +64,11 @@ public record Editor(
 
     /** Records a change that was made. */
     public void audit(String action, String target, @Nullable String detail) {
+        Audit.record(entry(action, target, detail));
+    }
+
+    AuditEntry entry(String action, String target, @Nullable String detail) {
         User known = user.get();
-        Audit.record(new AuditEntry(known == null ? null : known.name(), address, "sql", action, target, true, detail));
+        return new AuditEntry(known == null ? null : known.name(), address, "sql", action, target, true, detail);
     }
 }

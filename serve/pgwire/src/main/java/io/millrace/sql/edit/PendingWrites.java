@@ -1,5 +1,7 @@
 package io.millrace.sql.edit;
 
+import io.millrace.access.Audit;
+import io.millrace.access.AuditEntry;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
@@ -31,7 +33,7 @@ public final class PendingWrites {
     private final Map<String, Table> tables = new TreeMap<>();
     private final List<Runnable> undo = new ArrayList<>();
     private final List<RowLocks.Key> locked = new ArrayList<>();
-    private final List<Runnable> audits = new ArrayList<>();
+    private final List<AuditEntry> audits = new ArrayList<>();
     private final List<RowLocks.Key> turns = new ArrayList<>();
     private long characters;
 
@@ -283,7 +285,7 @@ public final class PendingWrites {
         putAll(table.changes(), records);
         putAll(table.owners(), statement.owners());
         characters += added;
-        audits.add(() -> editor.audit(verb, name, tag));
+        audits.add(editor.entry(verb, name, tag));
         undo.add(() -> {
             characters -= added;
             audits.remove(audits.size() - 1);
@@ -347,7 +349,7 @@ public final class PendingWrites {
             tables.clear();
             characters = 0;
             unlockFrom(0);
-            audits.forEach(Runnable::run);
+            Audit.recordWrites(audits);
             audits.clear();
             if (isSynchronous && !all.isEmpty()) {
                 editor.project().sync();
