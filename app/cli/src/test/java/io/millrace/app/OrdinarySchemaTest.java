@@ -222,6 +222,14 @@ class OrdinarySchemaTest {
     }
 
     @Test
+    void theCommandLineSendsTransactions() throws Exception {
+        up.command("sql", "BEGIN; INSERT INTO slots (slot) VALUES (99); ROLLBACK");
+        try (PortScript ours = new PortScript(url())) {
+            assertThat(ours.run("SELECT id FROM slots WHERE slot = 99")).isEqualTo("[]");
+        }
+    }
+
+    @Test
     void aClientCanUseAnotherEncoding() throws Exception {
         assertThat(run("psql", "-XAtc", "SELECT chr(233)", up.place().sql() + "?client_encoding=WIN1252"))
                 .isEqualTo("é\n");

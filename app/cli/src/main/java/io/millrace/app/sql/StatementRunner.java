@@ -165,7 +165,7 @@ public final class StatementRunner implements AutoCloseable {
     private List<SqlStatement> read(String name, String text) {
         Map<String, String> variables = new HashMap<>(options.variables());
         variables.put(SqlDialect.KEY, dialect.toString());
-        return Script.read(List.of(new SqlFile(name, text)), variables).statements();
+        return Script.split(new SqlFile(name, text), variables);
     }
 
     /** Whether a text that is being typed can run. */

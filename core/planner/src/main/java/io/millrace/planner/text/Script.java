@@ -32,6 +32,11 @@ public record Script(List<SqlFile> files, Map<String, String> variables, List<Sq
         return new Script(files, new TreeMap<>(variables), statements);
     }
 
+    /** The statements of a text that is not a project's file, such as a session's. Unlike {@link #read}, it applies no {@link FileSchema}. */
+    public static List<SqlStatement> split(SqlFile file, Map<String, String> variables) {
+        return new StatementSplitter(VariableSubstitution.apply(file, variables), SqlDialect.of(variables)).split();
+    }
+
     /**
      * The jars that the script brings along, by {@code CREATE FUNCTION ... USING JAR} and {@code ADD JAR}: paths or
      * URIs as written, each once.

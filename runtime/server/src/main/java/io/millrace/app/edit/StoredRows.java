@@ -34,7 +34,8 @@ public record StoredRows(Map<String, byte[]> byKey) {
     public static StoredRows read(KafkaClients clients, String topic) {
         Map<String, byte[]> rows = new LinkedHashMap<>();
         CompactedTopic.readAll(clients, topic, record -> record.value())
-                .forEach((key, row) -> rows.put(new String(key.array(), StandardCharsets.UTF_8), row));
+                .forEach((key, row) ->
+                        rows.put(StandardCharsets.UTF_8.decode(key.duplicate()).toString(), row));
         return new StoredRows(rows);
     }
 

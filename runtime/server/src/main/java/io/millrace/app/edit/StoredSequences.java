@@ -229,8 +229,8 @@ public final class StoredSequences implements Sequences, AutoCloseable {
                 }
                 topics.create(new TopicSpec(InternalTopics.SEQUENCES, 1, config));
                 CompactedTopic.readAll(clients, InternalTopics.SEQUENCES, record -> Position.read(record.value()))
-                        .forEach((name, position) ->
-                                counters.put(new String(name.array(), StandardCharsets.UTF_8), new Counter(position)));
+                        .forEach((name, position) -> counters.put(
+                                StandardCharsets.UTF_8.decode(name.duplicate()).toString(), new Counter(position)));
                 producer = clients.producer(ProducerProfile.INTERACTIVE);
             } catch (KafkaException | BrokerException e) {
                 throw unavailable(e);

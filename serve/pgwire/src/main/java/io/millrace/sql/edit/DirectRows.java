@@ -72,7 +72,7 @@ public final class DirectRows implements WriteRows {
             checkCanceled.run();
             rows = Optional.empty();
         }
-        return rows.map(all -> Rows.of(List.of(), all)).orElseGet(otherwise);
+        return rows.isPresent() ? Rows.of(List.of(), rows.get()) : otherwise.get();
     }
 
     /** Nothing is computed before all is compiled, since it may advance a sequence. */

@@ -272,6 +272,8 @@ public final class Session implements AutoCloseable {
         int locking = ddlText.isEmpty() && !tokens.peek().is("explain") ? LockingQuery.clauseIn(statement) : -1;
         if (tokens.peek().isOneOf(TableCommands.VERBS)) {
             return new TableCommands(this, writes(verb), written).read();
+        } else if (writes != null && tokens.take("refresh", "materialized", "view")) {
+            return new TableCommands(this, writes, tokens.rest()).refresh();
         } else if (locking >= 0) {
             return LockingSubquery.opening(statement, locking) < 0
                     ? new LockingQuery(this, statement, declared)

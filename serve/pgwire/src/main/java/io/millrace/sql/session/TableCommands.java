@@ -2,6 +2,7 @@ package io.millrace.sql.session;
 
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.edit.Editor;
+import io.millrace.sql.table.SqlTables;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import java.util.ArrayList;
@@ -9,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Reads {@code TRUNCATE}, {@code LOCK}, {@code VACUUM} and {@code ANALYZE}. */
+/** Reads {@code TRUNCATE}, {@code LOCK}, {@code REFRESH}, {@code VACUUM} and {@code ANALYZE}. */
 final class TableCommands {
     static final Set<String> VERBS = Set.of("truncate", "lock", "vacuum", "analyze");
     private static final List<String> SHARED_MODES =
@@ -44,6 +45,23 @@ final class TableCommands {
         Prepared command = verb.is("lock") ? lock(tables) : truncate(tables);
         in.expectEnd();
         return command;
+    }
+
+    /** Reads from the name on. The view is always maintained, so this only waits until it includes what has been committed. */
+    Prepared refresh() {
+        in.take("concurrently");
+        List<String> path = in.path();
+        in.take("with", "data");
+        in.expectEnd();
+        return Prepared.doing("REFRESH MATERIALIZED VIEW", () -> {
+            String name = session.names().resolve(path).orElse(String.join(".", path));
+            if (session.tables()
+                    .read(List.of(new Token(Token.Kind.QUOTED_NAME, name, -1)), true)
+                    .moments()
+                    .isEmpty()) {
+                throw SqlTables.unknown(name, List.of(), -1);
+            }
+        });
     }
 
     private Prepared lock(List<String> tables) {

@@ -72,8 +72,10 @@ public final class TableMoment {
         List<String> names = descriptor().primaryKey();
         boolean hasHiddenKey = descriptor().hasHiddenKey();
         return StreamSupport.stream(rows.spliterator(), false)
-                .filter(row ->
-                        isWanted.test(names.isEmpty() ? List.of() : row.key().parts()))
+                .filter(row -> isWanted.test(
+                        names.isEmpty()
+                                ? List.<@Nullable String>of()
+                                : row.key().parts()))
                 .map(row -> {
                     if (!hasHiddenKey) {
                         return row.json();

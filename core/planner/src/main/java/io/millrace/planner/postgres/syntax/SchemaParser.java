@@ -84,6 +84,7 @@ public final class SchemaParser {
     private boolean hasNoEffect() {
         int size = tokens.size();
         return in.is("comment", "on")
+                || in.is("refresh", "materialized", "view")
                 || in.is("drop", "extension")
                 || (in.is("alter")
                         && size > 5

@@ -110,7 +110,8 @@ public final class StatementParser {
     private Statement rest(Span at, String verb, List<String> path, List<String> columns, Map<String, String> options) {
         in.expect("as");
         Query query = queries.query();
-        if (in.is("with", "no", "data")) {
+        // A dump fills its materialized views with a later REFRESH.
+        if (!(verb.contains("MATERIALIZED") && in.accept("with", "no", "data")) && in.is("with", "no", "data")) {
             throw in.peek().at().unsupported("WITH NO DATA", "Remove it: the view is always maintained.");
         }
         in.refuse(

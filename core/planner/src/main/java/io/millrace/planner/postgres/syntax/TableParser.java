@@ -189,7 +189,13 @@ final class TableParser {
         } else if (in.accept("generated", "always", "as", "(")) {
             column.computed = expression();
             in.expect(")");
-            var unused = in.accept("stored") || in.accept("virtual");
+            if (!in.accept("virtual") && in.accept("stored")) {
+                notices.add(
+                        new Notice(
+                                in.peek(-1).at(),
+                                "Column '" + column.name + "' is not stored",
+                                "Materialized views and constraints compute it, but a query of the table itself does not have it."));
+            }
         } else {
             column.isAlwaysGenerated = isAlways();
             column.sequence = identity();

@@ -24,7 +24,7 @@ public record TestFile(List<TestCase> tests, List<SqlError> errors) {
     public static TestFile parse(SqlFile file, Map<String, String> variables) {
         List<SqlStatement> statements;
         try {
-            statements = Script.read(List.of(file), variables).statements();
+            statements = Script.split(file, variables);
         } catch (SqlError e) {
             return new TestFile(List.of(), List.of(e));
         }
