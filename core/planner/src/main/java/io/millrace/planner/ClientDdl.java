@@ -1,5 +1,6 @@
 package io.millrace.planner;
 
+import io.millrace.base.SearchPath;
 import io.millrace.data.SecretOptions;
 import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.flinksql.InlineFunctions;
@@ -14,12 +15,15 @@ import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.StatementKind;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -182,6 +186,30 @@ public record ClientDdl(
     /** A statement in Flink's dialect whose plan gives every change of a table or view to one sink. */
     public static String readerOf(String name) {
         return collecting("SELECT * FROM " + SqlToken.quoted(name));
+    }
+
+    /**
+     * The same for a query in PostgreSQL's dialect, as a script.
+     *
+     * @throws SqlError if a client could not create a view of it
+     */
+    public static String readerOf(String query, SearchPath path, ZoneId zone) {
+        String view = parse("CREATE VIEW millrace_query AS " + query, SqlDialect.POSTGRES.asVariables())
+                .definition();
+        String schemas = path.schemas().stream()
+                .filter(NAME.asMatchPredicate())
+                .map(SqlDialect.POSTGRES::quoted)
+                .collect(Collectors.joining(", "));
+        return String.join(
+                ";\n",
+                "SET 'table.local-time-zone' = '"
+                        + (zone instanceof ZoneOffset offset ? ZoneId.ofOffset("GMT", offset) : zone) + "'",
+                "SET 'table.sql-dialect' = 'postgres'",
+                "SET search_path = " + (schemas.isEmpty() ? "public" : schemas),
+                view.replaceFirst("millrace_query", "public.millrace_query"),
+                "SET search_path = public",
+                "SET 'table.sql-dialect' = 'flink'",
+                readerOf("millrace_query"));
     }
 
     /** A statement in Flink's dialect that calls a function, so that planning it checks the function; empty for one in Java. */

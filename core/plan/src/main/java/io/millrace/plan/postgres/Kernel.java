@@ -4,6 +4,7 @@ import io.millrace.plan.expression.FunctionIdentifier;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -125,6 +126,10 @@ public record Kernel(Method method, LogicalType resultType) {
         }
         return switch (method.getName()) {
             case "repeat" -> arguments[1] instanceof Number count ? count.longValue() * text.length() : 0;
+            case "format" ->
+                arguments[1] instanceof List<?> values
+                        ? new FormatTemplate(text, Arrays.asList(values.toArray(String[]::new))).length()
+                        : 0;
             case "lpad", "rpad" -> arguments[1] instanceof Number length ? length.longValue() : 0;
             case "replace" ->
                 arguments[1] instanceof String from && !from.isEmpty() && arguments[2] instanceof String to

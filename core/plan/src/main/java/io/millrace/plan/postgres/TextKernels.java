@@ -3,17 +3,12 @@ package io.millrace.plan.postgres;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Functions of text. Positions count code points, from 1. */
 public final class TextKernels {
     /** The longest result of padding or repeating, in characters. */
     private static final int MAX_LENGTH = 1 << 26;
-
-    private static final Pattern SPECIFIER =
-            Pattern.compile("%(?:([1-9]\\d{0,5})\\$)?(-?)(\\d{0,6})(.?)", Pattern.DOTALL);
 
     private TextKernels() {}
 
@@ -213,33 +208,16 @@ public final class TextKernels {
         return between(text, 0, length);
     }
 
-    /** {@code format} with {@code %s} and {@code %L}. */
     public static String format(String template, List<@Nullable String> values) {
-        StringBuilder result = new StringBuilder();
-        Matcher specifier = SPECIFIER.matcher(template);
-        int next = 0;
-        while (specifier.find()) {
-            String text = "%";
-            if (!specifier.group().equals("%%")) {
-                next = specifier.group(1) == null ? next + 1 : Integer.parseInt(specifier.group(1));
-                if (next > values.size()) {
-                    throw new IllegalArgumentException("too few arguments for format()");
-                }
-                text = formatted(specifier.group(4), values.get(next - 1));
-                int width = Math.max(length(text), Integer.parseInt("0" + specifier.group(3)));
-                text = specifier.group(2).isEmpty() ? lpad(text, width, " ") : rpad(text, width, " ");
-            }
-            specifier.appendReplacement(result, Matcher.quoteReplacement(text));
+        FormatTemplate call = new FormatTemplate(template, values);
+        if (call.length() > MAX_LENGTH) {
+            throw new IllegalArgumentException("requested length too large");
         }
-        return specifier.appendTail(result).toString();
+        return call.result();
     }
 
-    private static String formatted(String type, @Nullable String value) {
-        return switch (type) {
-            case "s" -> value == null ? "" : value;
-            case "L" -> value == null ? "NULL" : quoteLiteral(value);
-            default -> throw new IllegalArgumentException("format() supports %s and %L, but not %" + type);
-        };
+    public static String quoteIdent(String name) {
+        return FormatTemplate.quotedName(name);
     }
 
     public static String quoteLiteral(String text) {

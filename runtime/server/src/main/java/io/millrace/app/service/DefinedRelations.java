@@ -3,6 +3,7 @@ package io.millrace.app.service;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.QueryScan;
 import io.millrace.app.pipeline.TableTraits;
+import io.millrace.base.SearchPath;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.plan.json.CompiledPlanJson;
@@ -27,6 +28,7 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.io.Reader;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class DefinedRelations implements ProjectRelations {
 
     private static final int MAX_SCANS = 16;
+    private static final int MAX_KEPT_QUERIES = 64;
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
     private static final String QUERY_FILE = "$query.sql";
 
@@ -56,6 +59,7 @@ final class DefinedRelations implements ProjectRelations {
             List<Relation> relations,
             Map<String, TableDescriptor> columns,
             Map<String, PlannedScript> plans,
+            Map<String, PlannedScript> queries,
             Map<String, SqlFailure> failures,
             RelationInputs inputs) {}
 
@@ -76,6 +80,7 @@ final class DefinedRelations implements ProjectRelations {
                         factory,
                         catalog,
                         relationsOf(catalog),
+                        new ConcurrentHashMap<>(),
                         new ConcurrentHashMap<>(),
                         new ConcurrentHashMap<>(),
                         new ConcurrentHashMap<>(),
@@ -246,6 +251,33 @@ final class DefinedRelations implements ProjectRelations {
         PlannedScript query = plan(now, name);
         TableDescriptor columns = descriptor(name, query.sinks().get(0));
         return new Scannable(columns, -1, () -> open(now.factory(), query, columns, reader));
+    }
+
+    @Override
+    public Computed compute(String query, SearchPath path, ZoneId zone, UserRights rights) {
+        Known now = known();
+        if (now == null) {
+            return ProjectRelations.super.compute(query, path, zone, rights);
+        } else if (!rights.isOperator()) {
+            throw new SqlFailure(
+                    SqlState.NOT_ALLOWED,
+                    "only operators can run a query with a Java function, a model, a pattern or a temporal join",
+                    "An operator can create a view of it.");
+        }
+        try {
+            String script = ClientDdl.readerOf(query, path, zone);
+            if (now.queries().size() > MAX_KEPT_QUERIES) {
+                now.queries().clear();
+            }
+            PlannedScript plan = Objects.requireNonNullElseGet(
+                    now.queries().get(script), () -> planStatement(now.factory().plans(), now.catalog(), script));
+            now.queries().put(script, plan);
+            TableDescriptor columns = descriptor("$query", plan.sinks().get(0));
+            return new Computed(
+                    columns, reader -> new Scannable(columns, -1, () -> open(now.factory(), plan, columns, reader)));
+        } catch (MillraceException e) {
+            throw new SqlFailure(SqlState.MALFORMED_QUERY, String.valueOf(e.getMessage()), e.hint());
+        }
     }
 
     private Scannable.Scan open(

@@ -10,10 +10,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Rewrites one call of a function that has another name, syntax or meaning in DuckDB. Most go to {@code expressions.sql}. */
 final class Calls {
+    private static final Pattern FORMAT_SPECIFIER = Pattern.compile("%[-\\d$*]*+[sIL]");
+    private static final Pattern BRACES = Pattern.compile("\\{[^{}]*+}");
+
     /** The prefix of a macro that takes the place of a function of DuckDB. */
     static final String REPLACING = "postgres_";
 
@@ -143,7 +147,7 @@ final class Calls {
 
     private @Nullable List<Token> format(List<List<Token>> arguments) {
         String template = Dialect.constantText(arguments.get(0));
-        if (template != null && arguments.size() > 1 && FormatTemplate.isDuckDbs(template)) {
+        if (template != null && arguments.size() > 1 && isDuckDbTemplate(template)) {
             return null;
         }
         List<List<Token>> values = arguments.subList(1, arguments.size());
@@ -155,6 +159,12 @@ final class Calls {
             all.addAll(Dialect.between(function, ", [", joined(values, this::output), "]"));
         }
         return call("format_template", all);
+    }
+
+    /** Whether it is written for DuckDB's {@code format}: it has braces, and PostgreSQL would not use any argument. */
+    static boolean isDuckDbTemplate(String template) {
+        return BRACES.matcher(template).find()
+                && !FORMAT_SPECIFIER.matcher(template).find();
     }
 
     private List<Token> output(List<Token> value) {
@@ -203,8 +213,8 @@ final class Calls {
     private List<Token> withTemplate(String before, List<List<Token>> arguments, String after) {
         String text = arguments.size() == 2 ? Dialect.constantText(arguments.get(1)) : null;
         Token last = arguments.get(arguments.size() - 1).get(0);
-        String format = TimeTemplate.format(
-                name, text == null ? last.as("") : new Token(Token.Kind.STRING, text, last.offset()));
+        String format =
+                StrftimeFormat.of(name, text == null ? last.as("") : new Token(Token.Kind.STRING, text, last.offset()));
         return Dialect.between(function, before, dialect.apply(arguments.get(0)), ", " + Token.string(format) + after);
     }
 

@@ -2,6 +2,7 @@ package io.millrace.sql.duck;
 
 import io.millrace.base.SearchPath;
 import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.FormatTemplate;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableColumn;

@@ -78,7 +78,7 @@ public final class DuckDatabase implements AutoCloseable {
     public PrintedQuery print(BoundRead query, ReadCatalog catalog) {
         return new PrintedQuery(
                 query,
-                catalog.context(),
+                catalog,
                 name -> TableScan.call(Objects.requireNonNull(catalog.read().get(name))),
                 ValueSizes.maxValueBytes(memoryBytes));
     }
@@ -96,7 +96,7 @@ public final class DuckDatabase implements AutoCloseable {
                 .anyMatch(i -> query.get(i - 2).is("format")
                         && query.get(i - 1).is("(")
                         && (query.get(i).kind() == Token.Kind.PARAMETER
-                                || FormatTemplate.isDuckDbs(query.get(i).text())));
+                                || Calls.isDuckDbTemplate(query.get(i).text())));
     }
 
     /** Runs the query of a write, which may convert only what PostgreSQL converts. */

@@ -200,7 +200,11 @@ final class DuckQuery implements Rows {
     }
 
     private Scannable scan(String signature) {
-        Scannable table = table(signature);
+        Scannable table = Optional.ofNullable(printed)
+                .flatMap(PrintedQuery::computed)
+                .filter(result -> TableScan.signature(result.descriptor()).equals(signature))
+                .map(result -> result.rows().apply(unserved.reader()))
+                .orElseGet(() -> table(signature));
         scanned.put(signature, table.descriptor());
         return table;
     }

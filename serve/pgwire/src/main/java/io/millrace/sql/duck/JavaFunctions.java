@@ -2,8 +2,10 @@ package io.millrace.sql.duck;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.millrace.base.Json;
+import io.millrace.plan.postgres.FormatTemplate;
 import io.millrace.sql.plan.KernelCalls;
 import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The scalar functions that macros call and that SQL cannot express. {@link QueryGuard} keeps clients from calling them directly. */
 final class JavaFunctions {
+    private static final String TOO_LARGE = "millrace: value too large";
+
     private JavaFunctions() {}
 
     static void register(Connection connection) throws SQLException {
@@ -58,12 +62,21 @@ final class JavaFunctions {
         try {
             List<@Nullable String> all = Arrays.asList(Json.mapper().readValue(request, String[].class));
             String template = all.get(0);
-            return template == null ? null : new FormatTemplate(all.subList(1, all.size()), maxLength).apply(template);
+            if (template == null) {
+                return null;
+            }
+            FormatTemplate call = new FormatTemplate(template, all.subList(1, all.size()));
+            if (call.length() <= maxLength) {
+                return call.result();
+            }
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("millrace: value too large", e);
-        } catch (SqlFailure e) {
-            throw new IllegalArgumentException(DuckText.raised(e), e);
+            throw new IllegalArgumentException(TOO_LARGE, e);
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            SqlState state = e instanceof ArithmeticException ? SqlState.OUT_OF_RANGE : SqlState.BAD_SETTING;
+            throw new IllegalArgumentException(
+                    DuckText.raised(new SqlFailure(state, String.valueOf(e.getMessage()))), e);
         }
+        throw new IllegalArgumentException(DuckText.raised(new SqlFailure(SqlState.OUT_OF_MEMORY, TOO_LARGE)));
     }
 
     /** Only the type of its result is used: see {@code as_summand}. */

@@ -71,18 +71,16 @@ final class UnservedRelations {
         for (Relation relation : all()) {
             TableDescriptor columns = relation.descriptor();
             if (columns != null && TableScan.signature(columns).equals(signature)) {
-                Scannable rows = database.relations()
-                        .rows(
-                                relation.name(),
-                                new ProjectRelations.Reader(
-                                        context.rights().now(),
-                                        context.cancellation(),
-                                        context.warn(),
-                                        context.transactionRows()));
+                Scannable rows = database.relations().rows(relation.name(), reader());
                 return rows.descriptor().equals(columns) ? rows : null;
             }
         }
         return null;
+    }
+
+    ProjectRelations.Reader reader() {
+        return new ProjectRelations.Reader(
+                context.rights().now(), context.cancellation(), context.warn(), context.transactionRows());
     }
 
     /** Why DuckDB does not know a table. The planner's message quotes the project's SQL, which only operators see. */

@@ -2,14 +2,15 @@ package io.millrace.sql.plan;
 
 import io.millrace.optimizer.Optimizer;
 import io.millrace.optimizer.logical.Column;
-import io.millrace.optimizer.logical.PlanningContext;
 import io.millrace.optimizer.type.NamedType;
 import io.millrace.planner.postgres.BoundRead;
+import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.type.SqlType;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** A bound query as DuckDB runs it. */
 public final class PrintedQuery {
     private final KernelCalls kernels;
+    private final ReadCatalog catalog;
     private final String sql;
     private final List<LogicalType> types = new ArrayList<>();
 
@@ -26,7 +28,8 @@ public final class PrintedQuery {
      * @param scans by the name of a table, gives the FROM item with its columns {@code c0}, {@code c1}, …
      * @throws UnprintableException if only the engine can run it
      */
-    public PrintedQuery(BoundRead query, PlanningContext context, UnaryOperator<String> scans, long maxValueBytes) {
+    public PrintedQuery(BoundRead query, ReadCatalog catalog, UnaryOperator<String> scans, long maxValueBytes) {
+        this.catalog = catalog;
         this.kernels = new KernelCalls(maxValueBytes);
         List<String> items = new ArrayList<>();
         for (Column column : query.columns()) {
@@ -40,12 +43,17 @@ public final class PrintedQuery {
                             ? Representation.asJson(name, type) + "::VARCHAR"
                             : type instanceof ArrayType ? kernels.transported(name, type) : name);
         }
-        this.sql =
-                new NodePrinter(kernels, scans).query(items, Optimizer.forRead(query.rows(), context), query.order());
+        this.sql = new NodePrinter(kernels, scans)
+                .query(items, Optimizer.forRead(query.rows(), catalog.context()), query.order());
     }
 
     public String sql() {
         return sql;
+    }
+
+    /** The result of the engine, if that is all that it reads. */
+    public Optional<ProjectRelations.Computed> computed() {
+        return catalog.computed();
     }
 
     public KernelCalls kernels() {

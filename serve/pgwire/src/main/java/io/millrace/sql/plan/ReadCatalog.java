@@ -18,6 +18,7 @@ import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.table.ProjectRelations;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -34,6 +35,7 @@ import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.apache.iceberg.Table;
+import org.jspecify.annotations.Nullable;
 
 /** What one binding of a client's query can name: the served tables, and the definitions of the project. */
 public final class ReadCatalog implements Catalog {
@@ -46,6 +48,7 @@ public final class ReadCatalog implements Catalog {
     private final Function<String, Optional<TableDescriptor>> tables;
     private final SearchPath path;
     private final ZonedDateTime now;
+    private ProjectRelations.@Nullable Computed computed;
 
     /** @param now the start of the transaction, in the session's time zone */
     public ReadCatalog(
@@ -62,6 +65,16 @@ public final class ReadCatalog implements Catalog {
     /** By name, the tables, views and sources that have been asked for. */
     public Map<String, TableDescriptor> read() {
         return read;
+    }
+
+    /** Lets the query read a result of the engine. */
+    public void add(ProjectRelations.Computed result) {
+        computed = result;
+        read.put(result.descriptor().name(), result.descriptor());
+    }
+
+    Optional<ProjectRelations.Computed> computed() {
+        return Optional.ofNullable(computed);
     }
 
     @Override

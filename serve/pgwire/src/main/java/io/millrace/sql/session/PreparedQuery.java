@@ -136,7 +136,7 @@ final class PreparedQuery implements Prepared {
         try {
             return planner.plan(arguments);
         } catch (SqlFailure e) {
-            if (session.settings().get(Settings.DUCKDB_DIALECT).equals("off")) {
+            if (session.settings().get(Settings.DUCKDB_DIALECT).equals("off") && !planner.readsCatalog()) {
                 throw e;
             }
             refusal = e;
@@ -245,6 +245,10 @@ final class PreparedQuery implements Prepared {
 
     /** Closes DuckDB's rows and fails if it has misread the type of a column in these expressions. */
     Rows checked(Rows rows, List<Token> expressions, List<@Nullable String> texts) {
+        if (refusal != null && planner.needsEngine()) {
+            session.warn("DuckDB has run this query with its own functions in place of the project's: "
+                    + refusal.getMessage());
+        }
         TypedColumns typed = new TypedColumns(expressions, planner.namedTables());
         try {
             typed.misread(texts.stream().filter(Objects::nonNull).toList()).forEach(this::reportMisread);

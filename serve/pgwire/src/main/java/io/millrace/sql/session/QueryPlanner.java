@@ -81,7 +81,31 @@ final class QueryPlanner {
             arguments.add(
                     new BoundRead.Argument(texts.get(i), convertsText && isText(types.get(i)) ? null : types.get(i)));
         }
-        return new PlannedRead(session, syntax, catalog(), arguments);
+        ReadCatalog catalog = catalog();
+        if (!EngineQuery.isOne(statement, catalog::needsEngine)) {
+            return new PlannedRead(session, syntax, catalog, arguments);
+        }
+        EngineQuery query = EngineQuery.of(
+                statement.subList(explain.size(), statement.size()), arguments, text -> session.database()
+                        .relations()
+                        .compute(
+                                text,
+                                session.names().path(),
+                                catalog.zone(),
+                                session.rights().now()));
+        catalog.add(query.result());
+        return new PlannedRead(session, new QuerySyntax(query.outer()), catalog, arguments);
+    }
+
+    boolean needsEngine() {
+        return EngineQuery.isOne(statement, catalog()::needsEngine);
+    }
+
+    /** Whether it names a part of PostgreSQL's catalog, which only DuckDB has. */
+    boolean readsCatalog() {
+        return statement.stream()
+                .anyMatch(token -> token.isName()
+                        && (token.text().startsWith("pg_") || token.text().equals("information_schema")));
     }
 
     private ReadCatalog catalog() {

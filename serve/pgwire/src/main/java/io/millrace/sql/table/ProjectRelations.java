@@ -1,8 +1,12 @@
 package io.millrace.sql.table;
 
+import io.millrace.base.SearchPath;
 import io.millrace.planner.ReadDefinitions;
 import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.SqlState;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -114,4 +118,12 @@ public interface ProjectRelations {
 
     /** The rows of a view or source up to the present end of its input. Fails unless the client may read all of that input. */
     Scannable rows(String name, Reader reader);
+
+    /** The result of a query, which each scan computes. */
+    record Computed(TableDescriptor descriptor, Function<Reader, Scannable> rows) {}
+
+    /** Plans a query in PostgreSQL's dialect as a plain view that a client creates, which may take seconds. */
+    default Computed compute(String query, SearchPath path, ZoneId zone, UserRights rights) {
+        throw new SqlFailure(SqlState.NOT_SUPPORTED, "this query needs the engine, and no project runs here");
+    }
 }

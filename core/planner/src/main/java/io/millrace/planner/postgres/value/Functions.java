@@ -88,6 +88,7 @@ public final class Functions {
             split_part(text, text, int4) text
             ascii(text) int4
             chr(int4) text
+            quote_ident(text) text
             quote_literal(text) text
             string_to_array(text, text) text[] = stringToArray($0, $1, null)
             string_to_array(text, text, text) text[]
@@ -421,6 +422,17 @@ public final class Functions {
 
     public static Value call(Casts casts, String name, List<Value> arguments) {
         requireCaseSensitive(name, arguments);
+        if (name.equals("split_part")
+                && arguments.size() == 3
+                && arguments.get(0).kind() == Kind.CITEXT
+                && arguments.get(1).kind() != Kind.TEXT) {
+            // That of the extension gives NULL for a missing part.
+            return Value.kernel(
+                    "arrayElement",
+                    Type.TEXT,
+                    call(casts, "string_to_array", arguments.subList(0, 2)),
+                    casts.to(arguments.get(2), Type.INT4));
+        }
         return Overload.call(overloads(name), casts, arguments)
                 .orElseThrow(() -> noSuchForm(name, arguments, overloads(name)));
     }

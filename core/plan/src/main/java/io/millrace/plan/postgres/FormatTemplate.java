@@ -1,18 +1,18 @@
-package io.millrace.sql.duck;
+package io.millrace.plan.postgres;
 
-import io.millrace.sql.text.SqlFailure;
-import io.millrace.sql.text.SqlState;
-import io.millrace.sql.text.Token;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One call of PostgreSQL's {@code format}, whose specifiers are {@code %[position$][-][width]type}. */
-final class FormatTemplate {
+public final class FormatTemplate {
     /** The words that PostgreSQL writes in quotes when they are names. */
-    static final Set<String> KEYWORDS =
+    public static final Set<String> KEYWORDS =
             Set.of(("all analyse analyze and any array as asc asymmetric authorization between"
                             + " bigint binary bit boolean both case cast char character check coalesce collate collation column"
                             + " concurrently constraint create cross current_catalog current_date current_role current_schema"
@@ -31,70 +31,69 @@ final class FormatTemplate {
     private static final Pattern SPECIFIER = Pattern.compile(
             "%(?:%|(?:(?<position>\\d++)\\$)?(?<left>-*+)(?:(?<width>\\d++)|(?<star>\\*)(?:(?<of>\\d++)\\$)?)?(?<type>.?))",
             Pattern.DOTALL);
-    private static final Pattern VALID_SPECIFIER = Pattern.compile("%[-\\d$*]*+[sIL]");
-    private static final Pattern BRACES = Pattern.compile("\\{[^{}]*+}");
     private static final Pattern PLAIN_NAME = Pattern.compile("[a-z_][a-z0-9_]*");
 
     private final List<@Nullable String> arguments;
-    private final long maxLength;
-    private final StringBuilder result = new StringBuilder();
+    private final List<Part> parts = new ArrayList<>();
+
+    /** By position and type, because a template can repeat a large argument many times. */
+    private final Map<String, String> texts = new HashMap<>();
+
     private int nextArgument;
 
+    private record Part(String text, long padding, boolean isLeft) {}
+
     /** @param arguments in their text forms */
-    FormatTemplate(List<@Nullable String> arguments, long maxLength) {
+    public FormatTemplate(String template, List<@Nullable String> arguments) {
         this.arguments = arguments;
-        this.maxLength = maxLength;
-    }
-
-    /** Whether it is written for DuckDB's {@code format}: it has braces, and PostgreSQL would not use any argument. */
-    static boolean isDuckDbs(String template) {
-        return BRACES.matcher(template).find()
-                && !VALID_SPECIFIER.matcher(template).find();
-    }
-
-    String apply(String template) {
         Matcher specifier = SPECIFIER.matcher(template);
         int end = 0;
         while (specifier.find()) {
-            result.append(template, end, specifier.start());
+            parts.add(new Part(template.substring(end, specifier.start()), 0, true));
             end = specifier.end();
-            if (specifier.group("type") == null) {
-                result.append('%');
-            } else {
-                append(specifier);
-            }
+            parts.add(specifier.group("type") == null ? new Part("%", 0, true) : part(specifier));
         }
-        return result.append(template, end, template.length()).toString();
+        parts.add(new Part(template.substring(end), 0, true));
     }
 
-    private void append(Matcher specifier) {
+    /** That of the result, without building it. */
+    public long length() {
+        return parts.stream()
+                .mapToLong(part -> part.text.length() + part.padding)
+                .sum();
+    }
+
+    public String result() {
+        StringBuilder result = new StringBuilder();
+        for (Part part : parts) {
+            String spaces = " ".repeat((int) part.padding);
+            result.append(part.isLeft ? part.text : spaces).append(part.isLeft ? spaces : part.text);
+        }
+        return result.toString();
+    }
+
+    private Part part(Matcher specifier) {
         String type = specifier.group("type");
         if (type.isEmpty() || !"sIL".contains(type)) {
-            throw new SqlFailure(
-                    SqlState.BAD_SETTING,
-                    (type.isEmpty()
-                                    ? "unterminated format() type specifier"
-                                    : "unrecognized format() type specifier \"" + type + "\"")
-                            + "; use %s, %I or %L, and %% for a percent sign");
+            throw new IllegalArgumentException((type.isEmpty()
+                            ? "unterminated format() type specifier"
+                            : "unrecognized format() type specifier \"" + type + "\"")
+                    + "; use %s, %I or %L, and %% for a percent sign");
         }
         String given = specifier.group("star") == null ? specifier.group("width") : argument(specifier.group("of"));
         long width = given == null ? 0 : number(given);
-        String text = converted(argument(specifier.group("position")), type);
+        String value = argument(specifier.group("position"));
+        String text = texts.computeIfAbsent(nextArgument + type, key -> converted(value, type));
         long padding = Math.max(0, Math.abs(width) - text.codePointCount(0, text.length()));
-        if (result.length() + text.length() + padding > maxLength) {
-            throw new SqlFailure(SqlState.OUT_OF_MEMORY, "millrace: value too large");
-        }
-        String spaces = " ".repeat((int) padding);
-        result.append(width < 0 || !specifier.group("left").isEmpty() ? text + spaces : spaces + text);
+        return new Part(text, padding, width < 0 || !specifier.group("left").isEmpty());
     }
 
     private @Nullable String argument(@Nullable String position) {
         int index = position == null ? nextArgument : number(position) - 1;
         if (index < 0) {
-            throw new SqlFailure(
-                    SqlState.BAD_SETTING, "format specifies argument 0, but arguments are numbered from 1");
+            throw new IllegalArgumentException("format specifies argument 0, but arguments are numbered from 1");
         } else if (index >= arguments.size()) {
-            throw new SqlFailure(SqlState.BAD_SETTING, "too few arguments for format()");
+            throw new IllegalArgumentException("too few arguments for format()");
         }
         nextArgument = index + 1;
         return arguments.get(index);
@@ -104,7 +103,7 @@ final class FormatTemplate {
         try {
             return Integer.parseInt(text.strip());
         } catch (NumberFormatException e) {
-            throw new SqlFailure(SqlState.OUT_OF_RANGE, "a width or position of format() is not a valid integer");
+            throw new ArithmeticException("a width or position of format() is not a valid integer");
         }
     }
 
@@ -112,12 +111,16 @@ final class FormatTemplate {
         if (type.equals("s")) {
             return value == null ? "" : value;
         } else if (type.equals("L")) {
-            return value == null
-                    ? "NULL"
-                    : (value.contains("\\") ? "E" : "") + Token.string(value.replace("\\", "\\\\"));
+            return value == null ? "NULL" : TextKernels.quoteLiteral(value);
         } else if (value == null) {
-            throw new SqlFailure(SqlState.DATA, "null values cannot be formatted as an SQL identifier");
+            throw new IllegalArgumentException("null values cannot be formatted as an SQL identifier");
         }
-        return PLAIN_NAME.matcher(value).matches() && !KEYWORDS.contains(value) ? value : Token.name(value);
+        return quotedName(value);
+    }
+
+    static String quotedName(String name) {
+        return PLAIN_NAME.matcher(name).matches() && !KEYWORDS.contains(name)
+                ? name
+                : '"' + name.replace("\"", "\"\"") + '"';
     }
 }

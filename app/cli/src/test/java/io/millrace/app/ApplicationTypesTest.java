@@ -1,0 +1,184 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.testkit.NodePackage;
+import io.millrace.testkit.PostgresServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.apache.flink.table.functions.ScalarFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** PostgreSQL's types and the views' meaning, as the clients of a running project get them. */
+class ApplicationTypesTest {
+    private static final String ID = "0a1b2c3d-0000-4000-8000-00000000000a";
+    private static final String SCHEMA = """
+            CREATE EXTENSION citext;
+            CREATE TYPE status AS ENUM ('new', 'shipped', 'done');
+            CREATE DOMAIN amount AS numeric(8, 2) CHECK (VALUE >= 0);
+            CREATE TABLE customers (id uuid PRIMARY KEY, email citext, prefs jsonb, since timestamptz, country char(2),
+              address inet, patience interval, tags text[]);
+            CREATE TABLE orders (id serial PRIMARY KEY, customer uuid, status status DEFAULT 'new', total amount);
+            CREATE VIEW open_orders AS SELECT * FROM orders WHERE status < 'done';
+            CREATE FUNCTION doubled(n int) RETURNS int RETURN 2 * n;""";
+
+    @TempDir
+    private Path folder;
+
+    /** For the test of reads that need the engine. */
+    public static final class Negated extends ScalarFunction {
+        private static final long serialVersionUID = 1L;
+
+        public Integer eval(Integer number) {
+            return -number;
+        }
+    }
+
+    private RunningFolder start(ClientTypes types, int pipelines) throws Exception {
+        Files.writeString(
+                folder.resolve("millrace.yaml"),
+                "dialect: postgres\n" + (types == ClientTypes.POSTGRES ? "client-types: postgres\n" : ""));
+        Files.writeString(folder.resolve("schema.sql"), SCHEMA);
+        RunningFolder up = new RunningFolder(folder, pipelines);
+        try (PortScript port = port(up)) {
+            RunningFolder.until("it takes writes", () -> port.run("DELETE FROM orders; DELETE FROM customers")
+                    .equals("0 0"));
+        }
+        return up;
+    }
+
+    private static PortScript port(RunningFolder up) throws SQLException {
+        return new PortScript("jdbc:" + up.place().sql());
+    }
+
+    private static String topic(String name) {
+        return " WITH (connector = 'kafka', topic = '" + name
+                + "', properties.bootstrap.servers = '${BROKER}', scan.startup.mode = 'earliest-offset', format = 'json');\n";
+    }
+
+    @Test
+    @Tag("programs")
+    void librariesOfNodeDecodeWhatTheyDoFromPostgres() throws Exception {
+        NodePackage node = NodePackage.install(
+                "applications",
+                "--legacy-peer-deps",
+                "pg@8.23.1",
+                "postgres@3.4.12",
+                "drizzle-orm@0.45.4",
+                "kysely@0.28.8");
+        String script = Files.readString(Path.of("src/test/resources/clients/application.js"));
+        try (PostgresServer postgres = PostgresServer.start();
+                RunningFolder up = start(ClientTypes.POSTGRES, 0)) {
+            postgres.execute(SCHEMA);
+            List<String> expected = node.run(
+                            script,
+                            postgres.jdbcUrl()
+                                    .replace("jdbc:postgresql://", "postgresql://" + PostgresServer.USER + "@"))
+                    .lines()
+                    .toList();
+            assertThat(expected).hasSize(29).allMatch(line -> line.startsWith("bad") == line.contains(" fails "));
+            assertThat(node.run(script, up.place().sql().replace("://", "://ann@"))
+                            .lines())
+                    .containsExactlyElementsOf(expected);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(ClientTypes.class)
+    void comparisonsAreRightEverywhereAndJsonIsNestedOnlyOnRequest(ClientTypes types) throws Exception {
+        Files.writeString(
+                folder.resolve("latest.sql"),
+                "CREATE TABLE events (id uuid, status status, doc jsonb)" + topic("events")
+                        + "CREATE MATERIALIZED VIEW latest AS SELECT DISTINCT ON (id) * FROM events ORDER BY id, status DESC;");
+        Files.writeString(
+                folder.resolve("late.sql"),
+                "CREATE MATERIALIZED VIEW late AS SELECT count(*) AS n FROM latest WHERE status > 'shipped' AND doc @> '{\"a\": 1}';");
+        Files.writeString(
+                folder.resolve("copies.sql"),
+                "CREATE TABLE copies (doc jsonb)" + topic("copies")
+                        + "INSERT INTO copies SELECT doc FROM events WHERE status = 'done';"
+                        + "CREATE TABLE lines (line text)" + topic("copies").replace("'json'", "'raw'"));
+        boolean isReal = types == ClientTypes.POSTGRES;
+        try (RunningFolder up = start(types, 3);
+                PortScript port = port(up);
+                Connection db = PortScript.connect("jdbc:" + up.place().sql(), "extended")) {
+            up.post(
+                    "/api/topics/events",
+                    List.of(
+                            Map.of("id", ID, "status", "shipped"),
+                            Map.of("id", ID.toUpperCase(Locale.ROOT), "status", "done", "doc", Map.of("a", 1))));
+            up.awaitRows("late", "1");
+            assertThat(port.run("SELECT id, status FROM latest WHERE status > 'new'"))
+                    .isEqualTo("[" + ID + "|done]");
+            assertThat(up.get("/api/tables/latest/" + ID.toUpperCase(Locale.ROOT))
+                            .get("doc")
+                            .isObject())
+                    .isEqualTo(isReal);
+            RunningFolder.until("the sink has it", () -> port.run("TABLE lines").startsWith("[{"));
+            assertThat(port.run("SELECT jsonb_typeof(line::jsonb -> 'doc') FROM lines"))
+                    .isEqualTo(isReal ? "[object]" : "[string]");
+            for (String condition : List.of("true", "id = '" + ID + "'")) {
+                try (PreparedStatement query = db.prepareStatement("SELECT id, doc FROM latest WHERE " + condition)) {
+                    ResultSetMetaData columns = query.getMetaData();
+                    assertThat(columns.getColumnTypeName(1) + " " + columns.getColumnTypeName(2))
+                            .isEqualTo(isReal ? "uuid jsonb" : "text text");
+                }
+            }
+            assertThat(port.run("SELECT * EXCLUDE (id, doc) FROM latest")).isEqualTo("[done]");
+            assertThat(port.run("SELECT * EXCLUDE (id, doc) FROM latest WHERE status > 'new'"))
+                    .contains("0A000", "takes column \"status\" for text");
+            for (String large : List.of("repeat(status::text, 500000000)", "format('%2000000000s', status)")) {
+                assertThat(port.run("SELECT " + large + " FROM latest")).contains("too much memory");
+            }
+        }
+    }
+
+    @Test
+    void whatOnlyTheEngineComputesCanBeRead() throws Exception {
+        Files.writeString(
+                folder.resolve("more.sql"),
+                "CREATE FUNCTION negated AS '" + Negated.class.getName() + "';"
+                        + "CREATE TABLE ticks (n int, ts timestamp(3), WATERMARK FOR ts AS ts)" + topic("ticks"));
+        try (RunningFolder up = start(ClientTypes.POSTGRES, 0);
+                PortScript port = port(up);
+                Connection db = PortScript.connect("jdbc:" + up.place().sql(), "extended");
+                PreparedStatement query = db.prepareStatement(
+                        "SELECT negated(id + ?), status FROM open_orders WHERE status >= ? ORDER BY status DESC, total LIMIT ?")) {
+            port.run(
+                    "INSERT INTO orders (status, total) VALUES ('new', 1), ('shipped', 3), ('shipped', 2), ('done', 0)");
+            query.setInt(1, 10);
+            query.setString(2, "new");
+            query.setInt(3, 1);
+            assertThat(PortScript.rows(query.executeQuery())).isEqualTo("[-13|shipped]");
+            assertThat(port.run(
+                            "SET TIME ZONE 'Asia/Kolkata'; SELECT negated(1), (timestamptz '2026-01-01 00:00Z')::text"))
+                    .isEqualTo("0 [-1|2026-01-01 05:30:00+05:30]");
+            assertThat(port.run("SELECT negated(1), '${HOME}'")).contains("Variables and secrets");
+            assertThat(port.run("SELECT negated(1) FROM 'schema.csv'")).contains("cannot read files");
+
+            up.post(
+                    "/api/topics/ticks",
+                    List.of(Map.of("n", 1, "ts", "2026-01-01 00:00:01"), Map.of("n", 5, "ts", "2026-01-01 00:00:02")));
+            assertThat(
+                            port.run(
+                                    "SELECT * FROM ticks MATCH_RECOGNIZE (ORDER BY ts MEASURES b.n - a.n AS rise PATTERN (a b) DEFINE b AS b.n > a.n)"))
+                    .isEqualTo("[4]");
+            assertThat(
+                            port.run(
+                                    "SELECT window_end, sum(n) FROM TUMBLE(ticks, ts, interval '1 minute') GROUP BY window_start, window_end"))
+                    .isEqualTo("[2026-01-01 00:01:00|6]");
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.millrace.sql.session;
+
+import static io.millrace.optimizer.logical.Lists.map;
+
+import io.millrace.planner.postgres.BoundRead;
+import io.millrace.serve.table.TableColumn;
+import io.millrace.sql.table.ProjectRelations;
+import io.millrace.sql.text.Token;
+import io.millrace.sql.text.Tokens;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * A query with something that only the engine has, such as a Java function or {@code MATCH_RECOGNIZE}. The engine computes it as it does a plain view.
+ * Its rows have no order, so the last {@code ORDER BY} and {@code LIMIT} are left to a query of its result.
+ *
+ * @param outer that query
+ */
+record EngineQuery(ProjectRelations.Computed result, List<Token> outer) {
+    private static final Set<String> CLAUSES = Set.of("match_recognize", "ml_predict", "proctime");
+    private static final Set<String> AFTER_BODY = Set.of("order", "limit", "offset", "fetch");
+    private static final Set<String> AFTER_KEY = Set.of(",", "asc", "desc", "nulls", "limit", "offset", "fetch");
+
+    /** @param needsEngine tells such a function of the project by its name */
+    static boolean isOne(List<Token> query, Predicate<String> needsEngine) {
+        Tokens tokens = new Tokens(query);
+        while (!tokens.isAtEnd()) {
+            String schema = tokens.peek(-1).is(".") && !tokens.peek(-2).is("public")
+                    ? tokens.peek(-2).text() + "."
+                    : "";
+            Token token = tokens.next();
+            if ((token.is("for") && tokens.peek().is("system_time"))
+                    || (token.isName()
+                            && tokens.peek().is("(")
+                            && (token.isOneOf(CLAUSES) || needsEngine.test(schema + token.text())))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** @param planner plans the text of a view's query */
+    static EngineQuery of(
+            List<Token> query,
+            List<BoundRead.Argument> arguments,
+            Function<String, ProjectRelations.Computed> planner) {
+        Tokens tokens = new Tokens(query);
+        List<Token> body = tokens.until(AFTER_BODY);
+        ProjectRelations.Computed result = planner.apply(text(body, arguments));
+        List<String> names = map(result.descriptor().columns(), TableColumn::name);
+        List<Token> outer = new ArrayList<>(List.of(sql("SELECT " + String.join(", ", map(names, Token::name))
+                + " FROM " + Token.name(result.descriptor().name()))));
+        List<Token> sortItems = new ArrayList<>();
+        for (boolean isFirst = true; isFirst ? tokens.take("order", "by") : tokens.take(","); isFirst = false) {
+            outer.add(sql(isFirst ? "ORDER BY" : ","));
+            List<Token> key = tokens.until(AFTER_KEY);
+            if (key.size() == 1
+                    && (key.get(0).kind() == Token.Kind.NUMBER
+                            || names.contains(key.get(0).text()))) {
+                outer.addAll(key);
+            } else {
+                String name = Token.name("$order" + sortItems.size());
+                sortItems.add(sql(", " + text(key, arguments) + " AS " + name));
+                outer.add(sql(name));
+            }
+            while (tokens.takeAny("asc", "desc", "nulls", "first", "last")) {
+                outer.add(tokens.peek(-1));
+            }
+        }
+        outer.addAll(tokens.rest());
+        return new EngineQuery(
+                sortItems.isEmpty() ? result : planner.apply(text(withItems(body, sortItems), arguments)), outer);
+    }
+
+    private static List<Token> withItems(List<Token> select, List<Token> items) {
+        Tokens tokens = new Tokens(select);
+        do {
+            tokens.until(Set.of("from"));
+        } while (tokens.peek(-1).is("distinct") && tokens.take("from"));
+        List<Token> all = new ArrayList<>(select);
+        all.addAll(select.size() - tokens.rest().size(), items);
+        return all;
+    }
+
+    private static Token sql(String text) {
+        return new Token(Token.Kind.SQL, text, -1);
+    }
+
+    private static String text(List<Token> tokens, List<BoundRead.Argument> arguments) {
+        return String.join(
+                " ",
+                map(
+                        tokens,
+                        token -> token.kind() == Token.Kind.PARAMETER
+                                ? literal(arguments.get(token.parameter()))
+                                : token.sql()));
+    }
+
+    private static String literal(BoundRead.Argument argument) {
+        String text = argument.text();
+        String literal = text == null ? "NULL" : Token.string(text);
+        return argument.type() == null ? literal : "CAST(" + literal + " AS " + argument.type() + ")";
+    }
+}
