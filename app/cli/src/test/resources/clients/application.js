@@ -26,6 +26,7 @@ async function withPg(db) {
   await show('jsonb', db.query('SELECT prefs || $1 AS merged, since + patience AS due FROM customers WHERE prefs @> $2', [{a: 1}, {lang: 'no'}]));
   await show('function', db.query('SELECT doubled(id) FROM open_orders ORDER BY 1'));
   await show('sorted subquery', db.query('SELECT json_agg(o) FROM (SELECT id, status FROM orders ORDER BY status DESC) o'));
+  await show('update', db.query('UPDATE orders SET total = total * $1 + $2 WHERE status > $3 RETURNING total', [10, 0.25, 'shipped']));
   await show('bad label', db.query('SELECT id FROM orders WHERE status = $1', ['lost']));
   await show('bad uuid', db.query('SELECT id FROM orders WHERE customer = $1', ['x']));
   await show('bad domain', db.query('INSERT INTO orders (id, total) VALUES (99, $1)', [-1]));

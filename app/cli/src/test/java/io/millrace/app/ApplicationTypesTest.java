@@ -88,7 +88,7 @@ class ApplicationTypesTest {
                                     .replace("jdbc:postgresql://", "postgresql://" + PostgresServer.USER + "@"))
                     .lines()
                     .toList();
-            assertThat(expected).hasSize(29).allMatch(line -> line.startsWith("bad") == line.contains(" fails "));
+            assertThat(expected).hasSize(30).allMatch(line -> line.startsWith("bad") == line.contains(" fails "));
             assertThat(node.run(script, up.place().sql().replace("://", "://ann@"))
                             .lines())
                     .containsExactlyElementsOf(expected);

@@ -190,7 +190,9 @@ final class ExpressionBinder {
     }
 
     private Value value(Expr expr) {
-        Value special = specialForms.bind(expr);
+        // A parameter comes first, so that no alias can hide it.
+        Value parameter = expr instanceof Expr.Name name ? binding.parameter(name) : null;
+        Value special = parameter != null ? parameter : specialForms.bind(expr);
         if (special != null) {
             return special;
         } else if (expr instanceof Expr.Literal literal) {
@@ -198,8 +200,7 @@ final class ExpressionBinder {
         } else if (rows().isRow(expr)) {
             return rows().record(expr);
         } else if (expr instanceof Expr.Name name) {
-            Value parameter = binding.parameter(name);
-            return parameter != null ? parameter : scope.resolve(name);
+            return scope.resolve(name);
         } else if (expr instanceof Expr.Cast cast) {
             return cast(cast);
         } else if (expr instanceof Expr.Case conditional) {

@@ -51,7 +51,7 @@ final class QueryBuilder {
 
     /** Adds an item to the select list. */
     QueryBuilder select(UnaryOperator<QueryBuilder> expression) {
-        return expression.apply(sql(items == 0 ? "select" : ",")).sql("as").name("$" + items++);
+        return expression.apply(sql(items == 0 ? "select" : ",")).sql("as").name("$item" + items++);
     }
 
     /**

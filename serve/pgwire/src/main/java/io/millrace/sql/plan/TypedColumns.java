@@ -75,6 +75,10 @@ public final class TypedColumns {
         int depth = 0;
         for (Tokens in = new Tokens(query); !in.isAtEnd(); ) {
             Token token = in.next();
+            if (token.is("exclude") && in.peek(-2).is("*") && in.isAtBracket()) {
+                in.inBrackets();
+                continue;
+            }
             depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
             TableColumn column = token.isName() ? columns.get(token.text()) : null;
             Token before = in.peek(in.peek(-2).is(".") ? -4 : -2);

@@ -62,7 +62,7 @@ record EngineQuery(ProjectRelations.Computed result, List<Token> outer) {
                             || names.contains(key.get(0).text()))) {
                 outer.addAll(key);
             } else {
-                String name = Token.name("$order" + sortItems.size());
+                String name = Token.name("millrace order " + sortItems.size());
                 sortItems.add(sql(", " + text(key, arguments) + " AS " + name));
                 outer.add(sql(name));
             }
