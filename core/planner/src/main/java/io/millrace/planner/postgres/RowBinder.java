@@ -42,6 +42,8 @@ public record RowBinder(UserTypes types, Map<String, Statement.CreateFunction> f
         NEXT_VALUE,
         RANDOM,
         UUID,
+        UUID_V1,
+        UUID_V7,
         USER
     }
 
@@ -143,6 +145,8 @@ public record RowBinder(UserTypes types, Map<String, Statement.CreateFunction> f
                         case "random" -> call(call, SessionValue.RANDOM, Kind.FLOAT8);
                         case "gen_random_uuid", "uuid_generate_v4", "uuidv4" ->
                             call(call, SessionValue.UUID, Kind.UUID);
+                        case "uuid_generate_v1", "uuid_generate_v1mc" -> call(call, SessionValue.UUID_V1, Kind.UUID);
+                        case "uuidv7" -> call(call, SessionValue.UUID_V7, Kind.UUID);
                         case "current_user", "session_user" -> call(call, SessionValue.USER, Kind.TEXT);
                         default -> null;
                     };

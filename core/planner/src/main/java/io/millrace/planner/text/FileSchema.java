@@ -159,7 +159,14 @@ public final class FileSchema {
 
     private void alter(SqlStatement statement, SchemaStatement.AlterTable alter) {
         Table table = tables.get(found(alter.table(), tables));
-        if (table == null) {
+        if (table == null
+                && alter.isIndex()
+                && statements.stream()
+                        .filter(SqlStatement::isMaterialized)
+                        .flatMap(view -> view.definedPath().stream())
+                        .anyMatch(name -> TableDefinition.nameOf(name.names()).equals(alter.table()))) {
+            warn(statement, List.of(alter.asIndexOfView()));
+        } else if (table == null) {
             altersOthers = true;
             statements.add(statement); // the planner says why
         } else {

@@ -18,6 +18,7 @@ import io.millrace.planner.postgres.RowBinder;
 import io.millrace.sql.edit.RowExpression;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -41,7 +42,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An expression as the code that a view would run for it, on batches of one row. It is compiled once for each time zone. Thread-safe. */
 final class CompiledFormula implements RowExpression {
-    private static final EvaluationContext CONTEXT = EvaluationContext.of(0, EvaluationContext.NO_WATERMARK);
 
     private final RowBinder binder;
     private final RowBinder.Formula formula;
@@ -91,19 +91,19 @@ final class CompiledFormula implements RowExpression {
 
     @Override
     public @Nullable Object evaluate(@Nullable Object[] inputs, RowExpression.Environment environment) {
-        return evaluate(inputs, environment.zone(), call -> value(call, environment));
+        return evaluate(inputs, environment.zone(), environment.transactionStart(), call -> value(call, environment));
     }
 
     /** For an expression without {@link #calls}, whose value must not depend on the session. */
     @Nullable
     Object evaluate(@Nullable Object[] inputs) {
-        return evaluate(inputs, ZoneOffset.UTC, call -> {
+        return evaluate(inputs, ZoneOffset.UTC, Instant.EPOCH, call -> {
             throw new IllegalStateException(call + " needs a session");
         });
     }
 
     private @Nullable Object evaluate(
-            @Nullable Object[] inputs, ZoneId zone, Function<RowBinder.SessionCall, Object> session) {
+            @Nullable Object[] inputs, ZoneId zone, Instant now, Function<RowBinder.SessionCall, Object> session) {
         try {
             Code code = byZone.computeIfAbsent(zone, this::compile);
             int given = formula.inputs().size();
@@ -120,7 +120,9 @@ final class CompiledFormula implements RowExpression {
             }
             row.endRow(Batch.INSERT);
             CompiledCalc calc = Objects.requireNonNullElseGet(code.idle.poll(), code.compiled::newInstance);
-            Column result = requireNonNull(calc.apply(row.build(), CONTEXT)).column(0);
+            // The body of a function reads the clock as a view does.
+            EvaluationContext context = EvaluationContext.of(now.toEpochMilli(), EvaluationContext.NO_WATERMARK);
+            Column result = requireNonNull(calc.apply(row.build(), context)).column(0);
             LogicalType type = code.bound.expression().type();
             Object value = PortValues.fromInternal(Values.get(result, type, 0), type);
             code.idle.add(calc);
@@ -149,6 +151,8 @@ final class CompiledFormula implements RowExpression {
             case NEXT_VALUE -> session.nextValue(sequences.apply(session, call.sequence()));
             case RANDOM -> ThreadLocalRandom.current().nextDouble();
             case UUID -> java.util.UUID.randomUUID().toString();
+            case UUID_V1 -> TimeUuids.version1(Instant.now()).toString();
+            case UUID_V7 -> TimeUuids.version7(Instant.now()).toString();
             case USER -> session.user();
         };
     }

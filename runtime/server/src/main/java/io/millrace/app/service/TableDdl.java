@@ -9,6 +9,7 @@ import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.ColumnDefinition;
+import io.millrace.planner.postgres.syntax.Notice;
 import io.millrace.planner.postgres.syntax.SchemaStatement;
 import io.millrace.planner.postgres.syntax.SequenceOptions;
 import io.millrace.planner.postgres.syntax.TableDefinition;
@@ -59,13 +60,15 @@ final class TableDdl {
 
     /** @param text the statement, without comments */
     ProjectEdits.Defined run(SchemaStatement statement, String text) throws IOException {
-        statement.notices().forEach(notice -> warnings.add(notice.message() + ". " + notice.hint()));
+        statement.notices().forEach(this::warn);
         String name = "project";
         if (statement instanceof SchemaStatement.AlterTable alter) {
             name = resolve(alter.table(), each -> find(project.catalog(), each) != null);
             Definition table = find(project.catalog(), name);
             if (table == null) {
                 skip(alter.isConditional(), SqlState.UNKNOWN_TABLE, "table \"" + name + "\" does not exist");
+            } else if (alter.isIndex() && table.isMaintained()) {
+                warn(alter.asIndexOfView());
             } else {
                 alter(table, alter.change(), text);
             }
@@ -90,6 +93,10 @@ final class TableDdl {
                     .toList());
         }
         return new ProjectEdits.Defined(name, warnings, null);
+    }
+
+    private void warn(Notice notice) {
+        warnings.add(notice.message() + ". " + notice.hint());
     }
 
     private String resolve(String written, Predicate<String> exists) {

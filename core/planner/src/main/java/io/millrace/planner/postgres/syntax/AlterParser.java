@@ -43,6 +43,7 @@ final class AlterParser {
                         at,
                         table,
                         isConditional,
+                        false,
                         changed -> actions.forEach(each -> each.accept(changed)),
                         parts.notices);
     }

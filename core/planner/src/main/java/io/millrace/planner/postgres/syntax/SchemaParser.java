@@ -66,6 +66,10 @@ public final class SchemaParser {
                     at,
                     "These privileges are not applied",
                     "Send GRANT SELECT to the SQL port of the running server."));
+        } else if (in.is("alter", "index")) {
+            throw at.unsupported(
+                    "Renaming an index",
+                    "For a unique one, write ALTER TABLE … RENAME CONSTRAINT. Others are not built.");
         } else if (in.accept("alter", "sequence")) {
             boolean isConditional = in.accept("if", "exists");
             return new SchemaStatement.AlterSequence(in.peek().at(), name(), isConditional, SequenceOptions.parse(in));
@@ -86,6 +90,7 @@ public final class SchemaParser {
         return in.is("comment", "on")
                 || in.is("refresh", "materialized", "view")
                 || in.is("drop", "extension")
+                || (in.is("alter", "index") && tokens.stream().noneMatch(token -> token.is("rename")))
                 || (in.is("alter")
                         && size > 5
                         && tokens.get(size - 3).is("owner")
@@ -182,6 +187,7 @@ public final class SchemaParser {
                 at,
                 tableName,
                 false,
+                true,
                 table -> {
                     if (!isConditional || table.findConstraint(name).isEmpty()) {
                         table.add(name.isEmpty() ? index.named(table.freeName(index, "idx")) : index);

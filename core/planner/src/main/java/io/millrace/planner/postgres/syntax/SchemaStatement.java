@@ -15,8 +15,21 @@ public sealed interface SchemaStatement {
      * @param change throws a {@link Refusal} if it does not fit the table
      */
     record AlterTable(
-            Span at, String table, boolean isConditional, Consumer<TableDefinition> change, List<Notice> notices)
-            implements SchemaStatement {}
+            Span at,
+            String table,
+            boolean isConditional,
+            boolean isIndex,
+            Consumer<TableDefinition> change,
+            List<Notice> notices)
+            implements SchemaStatement {
+        /** PostgreSQL needs such an index to refresh a materialized view concurrently. */
+        public Notice asIndexOfView() {
+            return new Notice(
+                    at,
+                    "A unique index on a materialized view is neither built nor enforced",
+                    "The view is maintained without it.");
+        }
+    }
 
     record CreateSequence(Span at, String name, boolean isConditional, SequenceOptions options)
             implements SchemaStatement {}
