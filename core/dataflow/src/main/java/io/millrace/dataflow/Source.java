@@ -270,4 +270,9 @@ public interface Source extends AutoCloseable {
     default List<String> caveats() {
         return List.of();
     }
+
+    /** Why a reader that only {@linkplain #follow follows} would get wrong values, in whole sentences; null if it would not. */
+    default @Nullable String whyOutdated() throws InterruptedException {
+        return null;
+    }
 }

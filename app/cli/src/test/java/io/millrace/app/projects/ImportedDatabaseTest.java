@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -117,6 +118,12 @@ class ImportedDatabaseTest {
         database.execute("UPDATE sales.orders SET rate = 0.5");
         assertThat(server.ask("SELECT fee FROM sales.fees")).isEqualTo("5001");
         assertThat(server.log()).doesNotContain("copied again", "error");
+        Await.until("the added column is known", () -> !server.ask("SELECT added FROM sales.orders")
+                .startsWith("ERROR"));
+        try (Statement scan = server.sql().createStatement()) {
+            scan.execute("SELECT added FROM sales.orders");
+            assertThat(scan.getWarnings().getMessage()).contains("lacks the current values of added");
+        }
         database.execute("INSERT INTO \"Odd, (name)\" VALUES (2, 1 / 3.0)");
         Await.until("rounding is reported", () -> server.get("/api/tables/others")
                 .path("warnings")

@@ -9,8 +9,6 @@ import io.millrace.connect.feed.FeedTable;
 import io.millrace.connect.feed.SchemaSource;
 import io.millrace.connect.kafka.FedConnector;
 import io.millrace.connect.kafka.StreamSharing;
-import io.millrace.data.ErrorCode;
-import io.millrace.data.MillraceException;
 import io.millrace.dataflow.TableDefinition;
 import java.net.URI;
 import java.util.HashMap;
@@ -121,21 +119,13 @@ abstract class DatabaseConnector extends FedConnector implements SchemaSource {
     }
 
     @Override
-    protected final void requireCopied(String stored, String topic, TableDefinition asRead) {
+    protected final List<String> outdatedColumns(String stored, String topic, TableDefinition asRead) {
         StreamTable.Stored table = StreamState.tablesOf(new FeedStream.Stored(null, stored))
                 .tables()
                 .get(topic);
-        List<String> lacking = table == null || table.schema() == null
+        return table == null || table.schema() == null
                 ? List.of()
                 : table.schema().lacking(asRead.physicalType().getFieldNames());
-        if (!lacking.isEmpty()) {
-            throw new MillraceException(
-                    ErrorCode.NOT_FOUND,
-                    "the copy of table " + asRead.name() + " lacks the current values of " + String.join(", ", lacking)
-                            + ", which no running pipeline reads",
-                    "Leave these columns out, or read them in a materialized view.",
-                    null);
-        }
     }
 
     @Override

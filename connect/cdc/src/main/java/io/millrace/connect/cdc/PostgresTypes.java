@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 /** Writes the types of a PostgreSQL database as a project declares them, and collects the definitions that this takes. */
 final class PostgresTypes {
     private static final String TYPES = """
-            SELECT t.oid, n.nspname AS schema, t.typname AS name, quote_ident(t.typname) AS sql_name, t.typtype AS kind, t.typbasetype AS base,
+            SELECT t.oid, n.nspname AS schema, quote_ident(n.nspname) AS sql_schema,
+              t.typname AS name, quote_ident(t.typname) AS sql_name, t.typtype AS kind, t.typbasetype AS base,
               format_type(t.typbasetype, t.typtypmod) AS base_text, CASE WHEN e.typarray = t.oid THEN e.oid END AS element,
               t.oid IN (SELECT objid FROM pg_depend WHERE classid = 'pg_type'::regclass AND deptype = 'e') AS is_of_extension,
               (SELECT string_agg(quote_literal(l.enumlabel), ', ' ORDER BY l.enumsortorder) FROM pg_enum l WHERE l.enumtypid = t.oid) AS labels
@@ -84,8 +85,9 @@ final class PostgresTypes {
     private String define(Row type) {
         boolean isGlobal = type.text("schema").matches("pg_catalog|information_schema") || type.is("is_of_extension");
         String schema = isGlobal ? SearchPath.PUBLIC : schemas.getOrDefault(type.text("schema"), type.text("schema"));
-        String name = (schema.equals(SearchPath.PUBLIC) ? "" : SqlDialect.POSTGRES.quoted(schema) + ".")
-                + type.text("sql_name");
+        String prefix =
+                schema.equals(type.text("schema")) ? type.text("sql_schema") : SqlDialect.POSTGRES.quoted(schema);
+        String name = (schema.equals(SearchPath.PUBLIC) ? "" : prefix + ".") + type.text("sql_name");
         if (!definitions.containsKey(name)) {
             String statement =
                     switch (type.text("kind")) {

@@ -130,11 +130,13 @@ public abstract class FedConnector implements KafkaBackedConnector {
     }
 
     /**
-     * Fails if a topic whose stream runs in another process lacks values that a query reads.
+     * Those of a table's columns whose current values its topic lacks.
      *
      * @param stored see {@link FeedStream.Stored#tables}
      */
-    protected void requireCopied(String stored, String topic, TableDefinition asRead) {}
+    protected List<String> outdatedColumns(String stored, String topic, TableDefinition asRead) {
+        return List.of();
+    }
 
     /** Whether its feed writes through a {@link io.millrace.connect.feed.PartitionMerger}. */
     protected boolean mergesPartitions() {
@@ -328,7 +330,8 @@ public abstract class FedConnector implements KafkaBackedConnector {
                 new FeedSubscription(table, asRead, tableOfFeed, topic, setup),
                 new FeedPresence(properties, feed.writer()),
                 () -> StreamLog.storedTables(properties, feed.writer())
-                        .ifPresent(stored -> requireCopied(stored, feed.topic(), asRead)));
+                        .map(stored -> outdatedColumns(stored, feed.topic(), asRead))
+                        .orElse(List.of()));
     }
 
     private static List<ConfigOption<?>> optionsOfTopic(FeedTable fed) {

@@ -27,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,9 +69,13 @@ final class FedSource implements DecodingSource {
 
     /**
      * @param writer see {@link FeedDirectory.Entry#writer}
-     * @param requireCopied see {@link FedConnector#requireCopied}
+     * @param outdatedColumns see {@link FedConnector#outdatedColumns}
      */
-    record Part(String writer, FeedSubscription subscription, FeedPresence presence, Runnable requireCopied) {}
+    record Part(
+            String writer,
+            FeedSubscription subscription,
+            FeedPresence presence,
+            Supplier<List<String>> outdatedColumns) {}
 
     interface Lookup {
         /**
@@ -114,8 +119,9 @@ final class FedSource implements DecodingSource {
     @Override
     public List<SourceReader> createReaders(Map<String, Long> positions) throws Exception {
         if (leavesFeedToAnother()) {
-            if (isStreamed && restriction == null) {
-                find(false).parts().forEach(part -> part.requireCopied().run());
+            String outdated = restriction == null ? whyOutdated() : null;
+            if (outdated != null) {
+                throw new MillraceException(ErrorCode.NOT_FOUND, outdated);
             }
             return find(false).topic().createReaders(positions);
         }
@@ -184,6 +190,19 @@ final class FedSource implements DecodingSource {
                                 + ", which has the events of another source");
             }
         }
+    }
+
+    @Override
+    public @Nullable String whyOutdated() throws InterruptedException {
+        for (Part part : isStreamed ? find(false).parts() : List.<Part>of()) {
+            List<String> columns = part.outdatedColumns().get();
+            if (!columns.isEmpty()) {
+                return "The copy of table " + part.subscription().table().name() + " lacks the current values of "
+                        + String.join(", ", columns)
+                        + ". A column that has changed in the database is copied when a materialized view reads it.";
+            }
+        }
+        return null;
     }
 
     @Override

@@ -29,6 +29,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -139,10 +140,11 @@ public final class QueryScan implements Scannable.Scan {
     }
 
     /** A table with a feed is read from the feed's topic, as a standby does. */
-    private static Graph withoutFeeds(Graph graph, PlannedScript query, TableTraits traits) {
+    private Graph withoutFeeds(Graph graph, PlannedScript query, TableTraits traits) {
         List<GraphNode> nodes = new ArrayList<>(graph.nodes());
         for (GraphNode.SourceNode node : graph.sources()) {
             if (query.sources().stream().anyMatch(table -> table.name().equals(node.table()) && traits.isFed(table))) {
+                warnIfOutdated(node.source());
                 nodes.set(
                         node.index(),
                         new GraphNode.SourceNode(
@@ -156,6 +158,14 @@ public final class QueryScan implements Scannable.Scan {
             }
         }
         return nodes.equals(graph.nodes()) ? graph : new Graph(nodes, graph.onError());
+    }
+
+    private void warnIfOutdated(Source source) {
+        try {
+            Optional.ofNullable(source.whyOutdated()).ifPresent(reader.warn());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // the first read fails
+        }
     }
 
     private record Followed(Source source) implements Source {
