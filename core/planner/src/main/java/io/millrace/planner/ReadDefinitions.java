@@ -4,6 +4,7 @@ import io.millrace.planner.flinksql.InlineFunctions;
 import io.millrace.planner.postgres.Translator;
 import io.millrace.planner.postgres.catalog.Catalog;
 import io.millrace.planner.postgres.catalog.InlineFunction;
+import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.Statement;
 import io.millrace.planner.postgres.value.UserTypes;
 import io.millrace.planner.text.Definitions;
@@ -16,7 +17,9 @@ import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
 import io.millrace.planner.text.StatementNames.Name;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -67,6 +70,31 @@ public final class ReadDefinitions {
     /** Empty unless its query can take its place: one in PostgreSQL's dialect that reads only served tables. */
     public Optional<Statement.CreateAs> view(String name) {
         return parsed(Name.of(StatementNames.Kind.RELATION, name), Statement.CreateAs.class);
+    }
+
+    /** The columns of a table in PostgreSQL's dialect, with their types in Flink SQL; none unless it declares the type of each. */
+    public List<Map.Entry<String, String>> declaredColumns(String name) {
+        Definition table = byName.get(Name.of(StatementNames.Kind.RELATION, name));
+        if (table == null || table.statements().size() > 1 || table.create().dialect() != SqlDialect.POSTGRES) {
+            return List.of();
+        }
+        try {
+            if (PostgresStatements.parse(table.create()) instanceof Statement.CreateTable create
+                    && create.columns().stream().allMatch(column -> column.type() != null)) {
+                return create.columns().stream()
+                        .map(column -> Map.entry(
+                                column.name(),
+                                types.resolve(Objects.requireNonNull(column.type()))
+                                                .sql()
+                                        + (column.isNotNull() || create.key().contains(column.name())
+                                                ? " NOT NULL"
+                                                : "")))
+                        .toList();
+            }
+        } catch (SqlError | Refusal e) {
+            // The planner reports it.
+        }
+        return List.of();
     }
 
     private <T> Optional<T> parsed(Name name, Class<T> kind) {

@@ -33,7 +33,7 @@ final class Conversions {
     /** Values are kept, and compare differently. */
     final List<Finding> reinterpreted = new ArrayList<>();
 
-    /** Values get the lower precision that the declaration asks for, as an event time has to. */
+    /** Values get the lower precision or range that the declaration asks for, as an event time has to. */
     final List<Finding> coarsened = new ArrayList<>();
 
     /** @param places by column, the most decimal places that a value has had */
@@ -80,6 +80,11 @@ final class Conversions {
                                         : "Declare more digits unless it is an event time")
                                 + OR_IGNORE));
             }
+        } else if (declared.is(LogicalTypeFamily.INTEGER_NUMERIC)
+                && !declared.is(LogicalTypeRoot.BIGINT)
+                && column.type().startsWith("bigint")) {
+            coarsened.add(Finding.inDeclaration(
+                    subject + ", so rows with values beyond the declared type become dead letters", fix));
         } else if (column.comparison() != null
                 && declared.is(LogicalTypeFamily.CHARACTER_STRING)
                 && TextType.of(declared)

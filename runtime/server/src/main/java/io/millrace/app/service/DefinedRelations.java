@@ -151,6 +151,15 @@ final class DefinedRelations implements ProjectRelations {
                     .findFirst()
                     .ifPresent(table -> now.columns().putIfAbsent(name, descriptor(name, table)));
         }
+        if (!isRead && !now.columns().containsKey(name)) {
+            // An import can have thousands of tables that no pipeline reads.
+            List<TableColumn> declared = definitions().declaredColumns(name).stream()
+                    .map(column -> new TableColumn(column.getKey(), column.getValue()))
+                    .toList();
+            if (!declared.isEmpty()) {
+                now.columns().putIfAbsent(name, TableDescriptor.appendOnly(name, declared, name));
+            }
+        }
         if (isRead || !now.columns().containsKey(name)) {
             var unused = plan(now, name);
         }
