@@ -2,12 +2,19 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.backbone.TopicSpec;
+import io.millrace.backbone.Topics;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.SQLException;
 import java.util.List;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,6 +120,21 @@ class AlteredTablesTest {
                 PortScript db = connect(up)) {
             assertThat(db.run("INSERT INTO accounts DEFAULT VALUES RETURNING n"))
                     .isEqualTo("[34]");
+            // What a crash leaves between the two steps of an ALTER TABLE that renames the key.
+            db.run("INSERT INTO notes VALUES (1)");
+            try (Topics topics = new Topics(up.place().broker(), RunningFolder.LIMIT);
+                    Producer<byte[], byte[]> producer =
+                            KafkaClients.of(up.place().broker(), "test").producer(ProducerProfile.BULK)) {
+                String staged = "millrace.version.rename-fc1529cc.millrace.served.notes";
+                byte[] row = "{\"code\":1}".getBytes(StandardCharsets.UTF_8);
+                topics.create(TopicSpec.of(staged).withPartitions(1).compacted());
+                producer.send(new ProducerRecord<>(staged, row, row)).get();
+            }
+        }
+        Files.writeString(folder.resolve("views.sql"), VIEWS.replace("notes (id", "notes (code"));
+        try (RunningFolder up = new RunningFolder(folder, 1);
+                PortScript db = connect(up)) {
+            assertThat(db.run("DELETE FROM notes RETURNING code")).isEqualTo("[1]");
         }
     }
 }

@@ -199,6 +199,22 @@ class OrdinarySchemaTest {
     }
 
     @Test
+    void randomWritesWithParametersAgree() throws Exception {
+        compare(List.of(RandomWrite.TABLE));
+        Random random = new Random(Long.getLong("writes.seed", 1));
+        try (Connection ours = PortScript.connect(url(), "extended");
+                Connection theirs = PortScript.connect(postgres.jdbcUrl(), "extended")) {
+            for (int i = 0; i < Integer.getInteger("writes", 80); i++) {
+                RandomWrite write = RandomWrite.of(random);
+                assertThat(write.run(ours)).as("%d: %s", i, write).isEqualTo(write.run(theirs));
+            }
+            compare(List.of("TABLE parts"));
+        } finally {
+            postgres.execute("DROP TABLE parts");
+        }
+    }
+
+    @Test
     void parametersHaveTheTypesOfTheirColumns() throws Exception {
         try (Connection db = PortScript.connect(url(), "extended");
                 PreparedStatement upsert = db.prepareStatement(

@@ -126,6 +126,7 @@ final class EditableTables implements AutoCloseable {
         writers.forEach((name, writer) -> {
             if (!names.contains(name) && !newest.mayBeInUnreadableFile(name) && !renames.isHeld(name, names)) {
                 writers.remove(name);
+                served.showAgain(name);
                 log.remove(writer);
                 factory.release(OWNER_PREFIX + name);
             }
@@ -185,6 +186,7 @@ final class EditableTables implements AutoCloseable {
                 rules,
                 () -> prepareRows(definition, writer, rules, project),
                 () -> factory.showEditable(owner, TableWriter.written(table)));
+        served.showAgain(name);
         fingerprints.put(name, fingerprint);
         renames.accepted(rules.descriptor());
     }
@@ -194,8 +196,15 @@ final class EditableTables implements AutoCloseable {
         TableDescriptor table = rules.descriptor();
         KafkaClients clients = KafkaClients.of(factory.project().bootstrapServers(), "millrace-edits");
         boolean isPrepared = expected.remove(table);
-        if (isPrepared || !writer.isFrozen()) {
-            new TableCopy(clients.bootstrapServers()).finish(List.of(table.topic()), versionOf(table));
+        TableCopy copies = new TableCopy(clients.bootstrapServers());
+        if ((isPrepared || !writer.isFrozen()) && copies.isStaged(table.topic())) {
+            served.withhold(table.name());
+            try {
+                copies.finish(List.of(table.topic()), versionOf(table));
+            } catch (RuntimeException e) {
+                writer.close(); // the next attempt would replace what clients write until then
+                throw e;
+            }
         }
         if (isPrepared) {
             return;

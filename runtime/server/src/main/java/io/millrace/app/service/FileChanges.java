@@ -98,9 +98,14 @@ final class FileChanges {
         return path;
     }
 
+    boolean isSaved(ProjectFile file) throws IOException {
+        return Files.readString(folder.resolve(file.path()))
+                .equals(file.source().text());
+    }
+
     /** Fails if the file has been edited since the server read it. */
     void requireUnchanged(ProjectFile file) throws IOException {
-        if (!Files.readString(folder.resolve(file.path())).equals(file.source().text())) {
+        if (!isSaved(file)) {
             throw new SqlFailure(
                     SqlState.TABLE_CHANGED, file.path() + " has just been edited", "Run the statement again.");
         }

@@ -116,6 +116,11 @@ final class TableAlteration {
             tables.requireInEffect(table.name());
             var unused = writer.present();
             return stored;
+        } catch (IOException | RuntimeException e) {
+            if (!files.isSaved(file)) { // a later edit to the same definition must not find staged rows
+                new TableCopy(clients.bootstrapServers()).finish(List.of(table.topic()), EditableTables.versionOf(old));
+            }
+            throw e;
         } finally {
             tables.expect(table, false);
             writer.thaw();

@@ -14,6 +14,7 @@ import io.millrace.sql.table.KeyLookup;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.text.Token;
+import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.ResultColumn;
 import io.millrace.sql.type.SqlType;
 import java.nio.charset.StandardCharsets;
@@ -54,13 +55,27 @@ final class PreparedWrite implements Prepared {
 
     private List<SqlType> inferTypes(TableRules rules) {
         List<@Nullable SqlType> known = new ArrayList<>(declared);
+        PreparedQuery.addParameters(tokens, known);
         WritePlan first = newPlan(rules, declared);
-        PreparedQuery.addParameters(first.describingQuery(), known);
         QueriedRows.inferTypes(session, first, known);
-        List<SqlType> found = new PreparedQuery(session, first.describingQuery(), known).parameterTypes();
-        return syntax.returnsRows()
-                ? new PreparedQuery(session, first.returning(), new ArrayList<>(found), true).parameterTypes()
-                : found;
+        inferTypes(first.describingQuery(), false, known);
+        inferTypes(first.returning(), true, known);
+        return known.stream()
+                .map(type -> Objects.requireNonNullElse(type, BaseType.TEXT.single()))
+                .toList();
+    }
+
+    /** Fills in those of the parameters that a query has. */
+    private void inferTypes(List<Token> query, boolean mayBeBound, List<@Nullable SqlType> known) {
+        List<Integer> open = query.stream()
+                .filter(token -> token.kind() == Token.Kind.PARAMETER)
+                .map(Token::parameter)
+                .filter(at -> known.get(at) == null)
+                .toList();
+        if (!open.isEmpty()) {
+            List<SqlType> found = new PreparedQuery(session, query, known, mayBeBound).parameterTypes();
+            open.forEach(at -> known.set(at, found.get(at)));
+        }
     }
 
     private ProjectEdits.EditableTable table() {

@@ -84,6 +84,7 @@ public final class SqlTables {
     }
 
     private List<ServedTable> loaded(List<Token> statement) {
+        served.awaitShown(name -> isNamed(name, statement));
         boolean asksForEpoch = statement.stream().anyMatch(token -> token.is("millrace_epoch"));
         SqlTable.awaitLoaded(asksForEpoch ? served.all() : named(statement));
         // A table may have been replaced during the wait.

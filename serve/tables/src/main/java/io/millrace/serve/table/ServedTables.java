@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,7 @@ public final class ServedTables {
     private static final Duration BACK_PRESSURE_LAG = Duration.ofSeconds(1);
 
     private final ConcurrentSkipListMap<String, ServedTable> tables = new ConcurrentSkipListMap<>();
+    private final Map<String, CompletableFuture<Void>> withheld = new ConcurrentHashMap<>();
     private final TableTopics topics;
     private final Object rowsLock = new Object();
     private final DiskPause pause = new DiskPause();
@@ -50,13 +53,47 @@ public final class ServedTables {
         if (wanted.isEmpty()) {
             return new ReadPoint(Map.of(), List.of());
         }
+        wanted.forEach(this::requireShown);
         ReadPoint point = readPoints.read(wanted, includeAcknowledged);
+        wanted.forEach(this::requireShown);
         return new ReadPoint(point.moments(), withLagWarnings(point.warnings(), wanted));
+    }
+
+    /** Refuses reads of a table until {@link #showAgain}, because its topic is being replaced. */
+    public void withhold(String name) {
+        withheld.putIfAbsent(name, new CompletableFuture<>());
+    }
+
+    public void showAgain(String name) {
+        Optional.ofNullable(withheld.remove(name)).ifPresent(shown -> shown.complete(null));
+    }
+
+    /** Waits a while for those of some tables that are withheld. */
+    public void awaitShown(Predicate<String> isWanted) {
+        withheld.forEach((name, shown) -> {
+            var unused = isWanted.test(name) && ServedTable.await(shown, CURRENT_TIMEOUT);
+        });
+    }
+
+    private void requireShown(ServedTable table) {
+        if (withheld.containsKey(table.descriptor().name())) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "Table " + table.descriptor().name() + " is being rewritten by ALTER TABLE.",
+                    "Try again.",
+                    null);
+        }
     }
 
     /** See {@link ReadPoints#hold}. */
     public HeldPoint hold(List<ServedTable> first, boolean includeAcknowledged) {
-        return readPoints.hold(all(), first, includeAcknowledged);
+        return readPoints.hold(
+                all().stream()
+                        .filter(table ->
+                                !withheld.containsKey(table.descriptor().name()))
+                        .toList(),
+                first,
+                includeAcknowledged);
     }
 
     public ReadPoint read(HeldPoint held, List<ServedTable> wanted) {
