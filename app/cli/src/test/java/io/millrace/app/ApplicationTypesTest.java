@@ -166,7 +166,8 @@ class ApplicationTypesTest {
                             "SET TIME ZONE 'Asia/Kolkata'; SELECT negated(1), (timestamptz '2026-01-01 00:00Z')::text"))
                     .isEqualTo("0 [-1|2026-01-01 05:30:00+05:30]");
             assertThat(port.run("SELECT negated(1), '${HOME}'")).contains("Variables and secrets");
-            assertThat(port.run("SELECT negated(1) FROM 'schema.csv'")).contains("cannot read files");
+            assertThat(port.run("SET millrace.duckdb_dialect = off; SELECT negated(1) FROM 'schema.csv'"))
+                    .contains("cannot read files");
 
             up.post(
                     "/api/topics/ticks",

@@ -138,7 +138,7 @@ public final class ConversionKernels {
         boolean matches = text.length() == 36;
         for (int i = 0; matches && i < text.length(); i++) {
             char c = text.charAt(i);
-            matches = i == 8 || i == 13 || i == 18 || i == 23
+            matches = (i == 8 || i == 13 || i == 18 || i == 23)
                     ? c == '-'
                     : (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
         }

@@ -91,7 +91,7 @@ record JsonPath(Items root, boolean isLax) {
                 items.find(context, found::add);
                 return !found.isEmpty();
             } catch (MismatchException e) {
-                return context.isLax && !found.isEmpty() ? Boolean.valueOf(true) : null;
+                return (context.isLax && !found.isEmpty()) ? Boolean.valueOf(true) : null;
             }
         };
     }
@@ -203,7 +203,7 @@ record JsonPath(Items root, boolean isLax) {
                         .flatMap(one -> others.stream().map(other -> test.apply(one, other)))
                         .collect(Collectors.toSet());
                 Boolean holds = results.contains(Optional.of(true));
-                return results.contains(Optional.<Boolean>empty()) && !(holds && context.isLax) ? null : holds;
+                return (results.contains(Optional.<Boolean>empty()) && !(holds && context.isLax)) ? null : holds;
             } catch (MismatchException e) {
                 return null;
             }
@@ -231,7 +231,7 @@ record JsonPath(Items root, boolean isLax) {
                 return first;
             }
             Boolean second = right.test(context);
-            return second != null && second != decisive ? first : second;
+            return (second != null && second != decisive) ? first : second;
         };
     }
 }

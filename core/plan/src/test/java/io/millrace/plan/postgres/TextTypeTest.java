@@ -27,6 +27,6 @@ class TextTypeTest {
         assertThat(TypeKernels.sortKey("done", EnumLabels.code(List.of("new", "done"))))
                 .isEqualTo("0000000a");
         assertThat(TypeKernels.sortKey("1 day", "interval")).isEqualTo("800000141dd76000");
-        assertThat(TypeKernels.sortKey("10.0.0.9/8", "inet")).isEqualTo("?");
+        assertThat(TypeKernels.sortKey("10.0.0.9/8", "inet")).isEqualTo("400001010/10a000009");
     }
 }

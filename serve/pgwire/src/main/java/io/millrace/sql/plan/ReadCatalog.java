@@ -34,7 +34,6 @@ import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.connector.source.DynamicTableSource;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
-import org.apache.iceberg.Table;
 import org.jspecify.annotations.Nullable;
 
 /** What one binding of a client's query can name: the served tables, and the definitions of the project. */
