@@ -28,3 +28,4 @@ SELECT id, r.* FROM t, jsonb_to_recordset(jsonb_build_array(coalesce(doc, '{}'),
 SELECT id, r.a, s.b, q.tags FROM t, jsonb_to_record(doc) r(a numeric(5, 1)), json_to_record(doc::json) AS s(b text), json_to_recordset(json_build_array(coalesce(doc, '{}'))) AS q(tags json)
 SELECT id, jsonb_path_query(doc, '$.tags[*] ? (@ != "y")') FROM t
 SELECT id, (SELECT coalesce(jsonb_agg(x), '[]') FROM (SELECT u.id, u.name FROM u WHERE u.k = t.k ORDER BY u.id DESC LIMIT 2) x) FROM t WHERE id < 8
+SELECT id, pg_typeof(status)::text AS a, pg_typeof(email)::text AS b, pg_typeof(ARRAY['2026-01-01'::timestamptz])::text AS c, array_position(enum_range(NULL::stage), status) FROM typed

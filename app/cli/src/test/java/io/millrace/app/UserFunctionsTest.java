@@ -79,6 +79,8 @@ class UserFunctionsTest {
                   SELECT `EXPR$0` FROM numbered(fruit => TABLE twice PARTITION BY name, mark => '-');
                 """;
         assertThat(run(script)).containsExactlyInAnyOrder("+I[apple-1]", "+I[apple-2]", "+I[pear-1]", "+I[pear-2]");
+        assertThat(run(script.replace("INSERT INTO printed", "CREATE TABLE shown WITH ('connector' = 'print') AS")))
+                .containsExactlyInAnyOrder("+I[apple-1]", "+I[apple-2]", "+I[pear-1]", "+I[pear-2]");
     }
 
     private String[] run(String script) throws Exception {

@@ -83,7 +83,7 @@ final class FailingRows {
         String reason =
                 (expression == null
                                 ? "An expression"
-                                : ExpressionText.of(expression, text.type().getFieldNames())) + " failed: " + cause;
+                                : ExpressionText.brief(expression, text.type().getFieldNames())) + " failed: " + cause;
         return new FailedRow(batch, row, reason, text.of(batch, row), failure);
     }
 }

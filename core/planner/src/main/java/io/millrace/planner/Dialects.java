@@ -65,6 +65,10 @@ final class Dialects {
                         .orElse(false);
     }
 
+    UserTypes types() {
+        return types;
+    }
+
     void dropType(String name) {
         types = types.without(name);
     }

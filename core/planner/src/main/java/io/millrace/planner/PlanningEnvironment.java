@@ -8,6 +8,7 @@ import io.millrace.plan.PlanCorrection;
 import io.millrace.plan.changelog.KeyedChangelogs;
 import io.millrace.plan.json.CompiledPlanJson;
 import io.millrace.plan.postgres.ClientTypes;
+import io.millrace.plan.postgres.TextType;
 import io.millrace.planner.analysis.PlanAnalysis;
 import io.millrace.planner.analysis.PlanWarnings;
 import io.millrace.planner.analysis.PlannedTables;
@@ -268,6 +269,11 @@ final class PlanningEnvironment {
                 .flatMap(path -> served.table(TableDeclarations.identifier(environment, path)))
                 .flatMap(PostgresView::of)
                 .map(PostgresView::definition);
+    }
+
+    /** Names PostgreSQL's own types in a text that Flink has written. */
+    String withTypeNames(String text) {
+        return TextType.named(text, dialects.types()::name);
     }
 
     /** Defines an editable table as the served table that queries read. */

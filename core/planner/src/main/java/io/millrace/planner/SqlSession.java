@@ -149,6 +149,15 @@ public final class SqlSession {
                         .viewDefinition(statement)
                         .map(SqlSession::withoutSecrets)
                         .orElseGet(() -> show(environment.execute(statement)));
+                if (statement.kind() == StatementKind.DESCRIBE && result instanceof SqlResult.Rows rows) {
+                    result = new SqlResult.Rows(
+                            rows.columns(),
+                            rows.rows().stream()
+                                    .map(row -> row.stream()
+                                            .map(cell -> cell == null ? cell : environment.withTypeNames(cell))
+                                            .toList())
+                                    .toList());
+                }
                 return files.size() == 1 && result instanceof SqlResult.Rows rows
                         ? new SqlResult.Rows(
                                 rows.columns(),

@@ -45,11 +45,13 @@ import org.apache.flink.table.api.Table;
 import org.apache.flink.table.catalog.CatalogTable;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.catalog.QueryOperationCatalogView;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.expressions.Expression;
 import org.apache.flink.table.operations.CreateTableASOperation;
 import org.apache.flink.table.operations.ModifyOperation;
 import org.apache.flink.table.operations.Operation;
+import org.apache.flink.table.operations.QueryOperation;
 import org.apache.flink.table.operations.ddl.CreateTableOperation;
 import org.apache.flink.table.types.DataType;
 import org.apache.flink.table.types.logical.BigIntType;
@@ -101,8 +103,7 @@ final class TableAsQuery {
     /** @param order the clause that was taken out of the statement; null if none was */
     private Insert create(SqlStatement given, @Nullable ViewOrder order) throws Exception {
         SqlStatement statement = given.isMaterialized() ? new MaterializedSyntax(given).asCreateTable() : given;
-        Operation operation =
-                flink.getParser().parse(StatementText.of(flink, statement)).get(0);
+        Operation operation = parse(statement);
         if (!(operation instanceof CreateTableASOperation both)) {
             throw SqlError.in(
                     statement,
@@ -115,6 +116,46 @@ final class TableAsQuery {
                 TransactionPrefix.addTo(both.getCreateTableOperation()),
                 flink.createTable(both.getChild()),
                 order);
+    }
+
+    /** Flink validates the query twice, which a partitioned argument of a process table function does not survive. Such a query is validated alone. */
+    private Operation parse(SqlStatement statement) {
+        String text = StatementText.of(flink, statement);
+        Optional<String> query = StatementText.queryInPlace(statement)
+                .filter(any -> hasPartitionedArgument(statement.tokens()) && text.equals(statement.text()));
+        if (query.isEmpty()) {
+            return flink.getParser().parse(text).get(0);
+        }
+        String header = text.substring(
+                0, query.get().length() - query.get().stripLeading().length());
+        flink.getCatalogManager()
+                .createTemporaryTable(
+                        new QueryOperationCatalogView((QueryOperation)
+                                flink.getParser().parse(query.get()).get(0)),
+                        TRIAL,
+                        false);
+        try {
+            return flink.getParser()
+                    .parse(header + "SELECT * FROM " + TRIAL.asSerializableString())
+                    .get(0);
+        } finally {
+            flink.getCatalogManager().dropTemporaryView(TRIAL, true);
+        }
+    }
+
+    private static boolean hasPartitionedArgument(List<SqlToken> tokens) {
+        for (int i = 2; i + 2 < tokens.size(); i++) {
+            if (tokens.get(i).isWord("TABLE") && !tokens.get(i - 2).isWord("SESSION")) {
+                int after = i + 2;
+                while (after + 2 < tokens.size() && tokens.get(after).isSymbol(".")) {
+                    after += 2;
+                }
+                if (tokens.get(after).isWord("PARTITION")) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private Insert create(SqlStatement statement, CreateTableOperation create, Table query, @Nullable ViewOrder order)

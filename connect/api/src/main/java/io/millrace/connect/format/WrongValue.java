@@ -1,5 +1,6 @@
 package io.millrace.connect.format;
 
+import io.millrace.plan.postgres.TextType;
 import java.math.BigDecimal;
 import java.util.regex.Pattern;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -34,7 +35,14 @@ public final class WrongValue {
         this.type = type;
         this.isCsv = isCsv;
         this.kind = "is not a valid "
-                + LogicalTypeUtils.removeTimeAttributes(type).copy(true).asSummaryString() + ": ";
+                + (type.is(LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE)
+                        ? "timestamp with time zone"
+                        : TextType.named(
+                                LogicalTypeUtils.removeTimeAttributes(type)
+                                        .copy(true)
+                                        .asSummaryString(),
+                                TextType::toString))
+                + ": ";
     }
 
     /** What to throw when a value cannot be read. */
@@ -87,6 +95,8 @@ public final class WrongValue {
         if (hasOffset == wantsOffset) {
             return "";
         }
-        return wantsOffset ? " (an offset such as Z or +02:00 is missing)" : " (TIMESTAMP_LTZ takes an offset)";
+        return wantsOffset
+                ? " (an offset such as Z or +02:00 is missing)"
+                : " (TIMESTAMP_LTZ or timestamptz takes an offset)";
     }
 }

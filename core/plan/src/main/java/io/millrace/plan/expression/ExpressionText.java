@@ -15,14 +15,21 @@ public final class ExpressionText {
             Set.of("CURRENT_TIMESTAMP", "CURRENT_DATE", "LOCALTIMESTAMP", "LOCALTIME");
 
     private final List<String> columns;
+    private final boolean isBrief;
 
-    private ExpressionText(List<String> columns) {
+    private ExpressionText(List<String> columns, boolean isBrief) {
+        this.isBrief = isBrief;
         this.columns = columns;
     }
 
     /** @param columns names of the columns that the expression reads */
     public static String of(Expression expression, List<String> columns) {
-        return new ExpressionText(columns).write(expression);
+        return new ExpressionText(columns, false).write(expression);
+    }
+
+    /** The same without the details of kernels, for an error. */
+    public static String brief(Expression expression, List<String> columns) {
+        return new ExpressionText(columns, true).write(expression);
     }
 
     private String write(Expression expression) {
@@ -47,6 +54,9 @@ public final class ExpressionText {
     private String call(Call call) {
         List<Expression> operands = call.operands();
         String name = call.function().displayName();
+        if (isBrief && name.startsWith("pg$")) {
+            return kernel(name.split("\\$")[1], operands);
+        }
         String syntax = call.function() instanceof FunctionIdentifier.BuiltIn builtIn ? builtIn.syntax() : "FUNCTION";
         if (name.equals("CAST") || name.equals("TRY_CAST")) {
             return name + "(" + write(operands.get(0)) + " AS "
@@ -71,6 +81,13 @@ public final class ExpressionText {
             return name;
         }
         return operands.stream().map(this::write).collect(Collectors.joining(", ", name + "(", ")"));
+    }
+
+    /** A function of PostgreSQL's dialect. Those that the planner adds around a value show only that value. */
+    private String kernel(String name, List<Expression> operands) {
+        return name.matches("eventvalues?|(with|without)?sortkeys?")
+                ? write(operands.get(0))
+                : operands.stream().map(this::write).collect(Collectors.joining(", ", name + "(", ")"));
     }
 
     /** An operand of an operator: in brackets if it is one itself. */

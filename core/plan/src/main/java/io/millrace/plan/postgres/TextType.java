@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
@@ -85,6 +86,14 @@ public record TextType(int tag) {
                 declaration.startsWith("ARRAY<")
                         ? declaration.substring("ARRAY<".length(), declaration.lastIndexOf('>'))
                         : declaration);
+    }
+
+    /** A type as Flink SQL writes it, with the names of these types in place of their lengths. */
+    public static String named(String declaration, Function<TextType, String> name) {
+        return DECLARATION
+                .matcher(declaration)
+                .replaceAll(varchar -> Matcher.quoteReplacement(
+                        parse(varchar.group()).map(name).orElse(varchar.group())));
     }
 
     private static Optional<TextType> ofLength(int length) {

@@ -4,6 +4,7 @@ import io.millrace.data.NearestName;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.planner.postgres.syntax.TypeName;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,7 +24,15 @@ final class BuiltInTypes {
     private static final Set<Type> OPAQUE_TYPES =
             OPAQUE.stream().map(name -> Type.of(TextType.opaque(name))).collect(Collectors.toUnmodifiableSet());
 
+    private static final Set<String> WITH_OWN_JSON = Set.of("hstore", "geometry", "geography");
+
     private BuiltInTypes() {}
+
+    static Optional<String> opaqueName(TextType type) {
+        return Stream.concat(OPAQUE.stream(), WITH_OWN_JSON.stream())
+                .filter(name -> TextType.opaque(name).equals(type))
+                .findFirst();
+    }
 
     /** Whether JSON has the values of an opaque type as strings. Composite types and some extensions have forms of their own. */
     static boolean isStringInJson(Type opaque) {
@@ -59,7 +68,7 @@ final class BuiltInTypes {
         }
         // An extension can be installed in any schema.
         String own = name.name().substring(name.name().lastIndexOf('.') + 1);
-        if (OPAQUE.contains(own) || Set.of("hstore", "geometry", "geography").contains(own)) {
+        if (OPAQUE.contains(own) || WITH_OWN_JSON.contains(own)) {
             return Type.of(TextType.opaque(own));
         } else if (own.equals("citext") && modifiers.isEmpty()) {
             return Type.of(Kind.CITEXT);

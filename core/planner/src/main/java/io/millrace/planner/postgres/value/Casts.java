@@ -51,6 +51,10 @@ public final class Casts {
                 : type.kind() == Kind.TIMESTAMPTZ ? zone : Literals.text("");
     }
 
+    UserTypes types() {
+        return types;
+    }
+
     public Type type(TypeName name) {
         return types.resolve(name);
     }

@@ -46,6 +46,8 @@ public final class GenericFunctions {
         for (Kind kind : List.of(Kind.DATE, Kind.INT2, Kind.INT4, Kind.INT8, Kind.FLOAT4, Kind.FLOAT8, Kind.TEXT)) {
             add(kind.code(), 1, 1, a -> casts.to(a.get(0), kind));
         }
+        add("pg_typeof", 1, 1, a -> Literals.text(typeName(a.get(0).type())));
+        add("enum_range", 1, 1, this::enumRange);
         add("row_to_json", 1, 1, a -> a.get(0)); // RowValues has converted the argument
         add("array_to_json", 1, 1, a -> call("to_json", List.of(Operators.array(a.get(0)))));
         addArrays();
@@ -248,5 +250,23 @@ public final class GenericFunctions {
     private Value concat(List<Value> arguments) {
         return BuiltIns.strict(
                 "CONCAT", Type.TEXT, map(arguments, each -> coalesce(List.of(casts.printed(each), Literals.text("")))));
+    }
+
+    private String typeName(Type type) {
+        return switch (type.kind()) {
+            case ARRAY -> typeName(type.element()) + "[]";
+            case ENUM, OPAQUE -> casts.types().name(type.stored());
+            case TIME, TIMESTAMP -> type + " without time zone";
+            case TIMESTAMPTZ -> "timestamp with time zone";
+            default -> type.toString();
+        };
+    }
+
+    private Value enumRange(List<Value> arguments) {
+        Type type = arguments.get(0).type();
+        if (type.kind() != Kind.ENUM) {
+            throw new Invalid("enum_range takes an enum, not " + type, "Write enum_range(NULL::name).");
+        }
+        return Literals.of(casts.types().labels(type), type.array());
     }
 }

@@ -111,6 +111,14 @@ public record UserTypes(Map<String, TypeDefinition> byName, List<String> searchP
                 .findFirst();
     }
 
+    /** For people. */
+    public String name(TextType type) {
+        return definition(type)
+                .map(TypeDefinition::name)
+                .or(() -> BuiltInTypes.opaqueName(type))
+                .orElse(type.toString());
+    }
+
     public List<String> labels(Type enumeration) {
         return labels(enumeration.stored())
                 .orElseThrow(() -> new Invalid(

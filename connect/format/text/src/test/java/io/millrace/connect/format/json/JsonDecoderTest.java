@@ -184,15 +184,15 @@ class JsonDecoderTest {
         assertRefused(
                 type,
                 "'t':'2023-01-01T00:00:00Z'",
-                "'t' is not a valid TIMESTAMP(3): '2023-01-01T00:00:00Z' (TIMESTAMP_LTZ takes an offset)");
+                "'t' is not a valid TIMESTAMP(3): '2023-01-01T00:00:00Z' (TIMESTAMP_LTZ or timestamptz takes an offset)");
         assertRefused(
                 type,
                 "'z':'2023-01-01 00:00:00'",
-                "'z' is not a valid TIMESTAMP_LTZ(3): '2023-01-01 00:00:00' (an offset such as Z or +02:00 is missing)");
+                "'z' is not a valid timestamp with time zone: '2023-01-01 00:00:00' (an offset such as Z or +02:00 is missing)");
         assertRefused(
                 type,
                 "'z':1700000000123",
-                "'z' is not a valid TIMESTAMP_LTZ(3): '1700000000123'"
+                "'z' is not a valid timestamp with time zone: '1700000000123'"
                         + " (declare a column of such numbers as BIGINT, and use TO_TIMESTAMP_LTZ, or to_timestamp in PostgreSQL's dialect)");
         assertRefused(type, "'list':{'a':1}", "'list' is not a valid ARRAY<INT>: '{\"a\":1}'");
         assertRefused(type, "'list':[1,'x']", "'list' is not a valid INT: 'x'");
