@@ -95,6 +95,52 @@ class ApplicationTypesTest {
         }
     }
 
+    @Test
+    @Tag("programs")
+    void aDatabaseSinkGetsTheTypes() throws Exception {
+        String columns =
+                "(id uuid %s, status status, doc jsonb, took interval, code char(3), email citext, address inet, past status[], words tsvector)";
+        try (PostgresServer postgres = PostgresServer.start()) {
+            postgres.execute(SCHEMA + "CREATE TABLE copies " + columns.formatted("PRIMARY KEY"));
+            Files.writeString(
+                    folder.resolve("copies.sql"),
+                    "CREATE TABLE events " + columns.formatted("") + topic("events") + "CREATE TABLE copies "
+                            + columns.formatted("PRIMARY KEY")
+                            + " WITH (connector = 'jdbc', url = '" + postgres.jdbcUrl() + "', username = '"
+                            + PostgresServer.USER + "', password = 'none', table-name = 'copies');"
+                            + "INSERT INTO copies SELECT * FROM events ON CONFLICT DO DEDUPLICATE;");
+            try (RunningFolder up = start(ClientTypes.POSTGRES, 1)) {
+                up.post(
+                        "/api/topics/events",
+                        List.of(
+                                Map.of("id", ID),
+                                Map.of(
+                                        "id",
+                                        ID.toUpperCase(Locale.ROOT),
+                                        "status",
+                                        "done",
+                                        "doc",
+                                        List.of(1),
+                                        "took",
+                                        "P1DT2H",
+                                        "code",
+                                        "x",
+                                        "email",
+                                        "Ab",
+                                        "address",
+                                        "10.0.0.1/32",
+                                        "past",
+                                        List.of("new"),
+                                        "words",
+                                        "a b")));
+                RunningFolder.until("the sink has it", () -> postgres.execute("TABLE copies")
+                        .contains("done"));
+                assertThat(postgres.execute("TABLE copies"))
+                        .isEqualTo(ID + "|done|[1]|1 day 02:00:00|x  |Ab|10.0.0.1|{new}|'a' 'b'");
+            }
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(ClientTypes.class)
     void comparisonsAreRightEverywhereAndJsonIsNestedOnlyOnRequest(ClientTypes types) throws Exception {

@@ -24,6 +24,7 @@ import io.millrace.rewrite.PlanBuilder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.apache.flink.table.api.InsertConflictStrategy;
 import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.operations.ModifyOperation;
@@ -121,7 +122,15 @@ final class PostgresQuery {
                             table.getResolvedSchema().getColumnNames().indexOf(column)
                         })
                         .toArray(int[][]::new);
-        return new SinkModifyOperation(table, rows(), targets, ModifyType.INSERT);
+        InsertConflictStrategy onConflict =
+                switch (((Statement.Insert) syntax).onConflict()) {
+                    case "deduplicate" -> InsertConflictStrategy.deduplicate();
+                    case "nothing" -> InsertConflictStrategy.nothing();
+                    case "error" -> InsertConflictStrategy.error();
+                    default -> null;
+                };
+        return new SinkModifyOperation(
+                table, rows(), Map.of(), targets, false, Map.of(), ModifyType.INSERT, onConflict);
     }
 
     /** The table of a materialized view or a {@code CREATE TABLE … AS}, without a key. */

@@ -60,7 +60,9 @@ public sealed interface Statement {
             String verb, List<String> path, List<Column> input, List<Column> output, Map<String, String> options)
             implements Statement {}
 
-    record Insert(Span at, List<String> path, List<String> columns, Query query) implements WithQuery {}
+    /** @param onConflict the word after {@code ON CONFLICT DO}; empty without that clause */
+    record Insert(Span at, List<String> path, List<String> columns, Query query, String onConflict)
+            implements WithQuery {}
 
     /** @param prefix empty, or {@code EXPLAIN} */
     record Select(String prefix, Query query) implements WithQuery {}

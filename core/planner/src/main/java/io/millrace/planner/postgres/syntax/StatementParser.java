@@ -148,8 +148,18 @@ public final class StatementParser {
         List<String> columns =
                 Tokens.isIdentifier(in.peek(1)) && !in.peek(1).is("values") ? in.optionalNames() : List.of();
         Query query = queries.query();
-        in.refuse("on", "ON CONFLICT in a pipeline", "A table with a primary key takes the newest row of each key.");
-        return new Statement.Insert(at, path, columns, query);
+        String onConflict = "";
+        if (in.accept("on", "conflict")) {
+            if (!in.accept("do") || !in.isAny("deduplicate", "nothing", "error")) {
+                throw in.peek()
+                        .at()
+                        .unsupported(
+                                "This ON CONFLICT in a pipeline",
+                                "Write ON CONFLICT DO DEDUPLICATE to keep the newest row of each key.");
+            }
+            onConflict = in.take().text();
+        }
+        return new Statement.Insert(at, path, columns, query, onConflict);
     }
 
     private Statement function(boolean replaces) {
