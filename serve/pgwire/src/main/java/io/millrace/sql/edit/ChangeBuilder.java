@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns the {@link WriteRows} of one statement into changes: it fills in defaults, checks constraints, and resolves {@code ON CONFLICT}. */
 public final class ChangeBuilder {
-    private static final int CONFLICTS_AT_ONCE = 1_000;
+    private static final int CONFLICTS_AT_ONCE = 200;
 
     private final WritePlan plan;
     private final WriteSyntax syntax;

@@ -1,6 +1,8 @@
 package io.millrace.sql.edit;
 
 import io.millrace.serve.table.TableDescriptor;
+import io.millrace.sql.duck.Arguments;
+import io.millrace.sql.table.GeneratedKey;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.ResultColumn;
@@ -11,6 +13,7 @@ import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +34,7 @@ public record PlainQuery(List<Token> tokens, List<List<Cell>> rows) {
     public static PlainQuery of(WritePlan plan) {
         WriteSyntax syntax = plan.syntax();
         if (syntax.verb != WriteSyntax.Verb.INSERT) {
-            return ofChange(plan, syntax.source);
+            return ofChange(plan, syntax.source, List.of());
         }
         QueryBuilder query = new QueryBuilder().add(syntax.with);
         List<List<Cell>> rows = new ArrayList<>();
@@ -48,17 +51,36 @@ public record PlainQuery(List<Token> tokens, List<List<Cell>> rows) {
         return new PlainQuery(query.select(item -> item.sql("true")).tokens(), rows);
     }
 
-    /** That of {@code DO UPDATE}, with the table in place of the proposed rows. It serves to find types. */
-    public static Optional<PlainQuery> ofConflicts(WritePlan plan) {
-        return plan.syntax().onConflict != WriteSyntax.OnConflict.UPDATE
-                ? Optional.empty()
-                : Optional.of(ofChange(
-                        plan,
-                        new QueryBuilder()
-                                .name(plan.rules().descriptor().name())
-                                .sql("as")
-                                .name(WritePlan.PROPOSED)
-                                .tokens()));
+    /**
+     * See {@link WriteRows#updates}; empty without {@code DO UPDATE}. The proposed values are strings, which get the types of their columns from a union with the table.
+     */
+    public static Optional<PlainQuery> ofConflicts(WritePlan plan, List<WriteRows.Conflict> conflicts) {
+        if (plan.syntax().onConflict != WriteSyntax.OnConflict.UPDATE) {
+            return Optional.empty();
+        }
+        TableDescriptor table = plan.rules().descriptor();
+        RowEncoding encoding = plan.rules().encoding();
+        int width = table.columns().size();
+        List<Integer> columns = Stream.concat(IntStream.range(0, width).boxed(), encoding.keyColumns().stream())
+                .toList();
+        QueryBuilder rows = new QueryBuilder();
+        columns.forEach(column ->
+                rows.select(item -> item.name(table.storedColumns().get(column).name())));
+        rows.sql("from").add(plan.target(GeneratedKey.relation(table))).sql("where false");
+        for (WriteRows.Conflict conflict : conflicts) {
+            for (int i = 0; i < columns.size(); i++) {
+                int column = columns.get(i);
+                Object value = i < width ? conflict.proposed()[column] : conflict.existing()[column];
+                rows.sql(i == 0 ? "union all select" : ",")
+                        .add(
+                                value == null
+                                        ? NULL
+                                        : List.of(new Token(
+                                                Token.Kind.STRING, Arguments.text(value, encoding.type(column)), -1)));
+            }
+        }
+        return Optional.of(
+                plan.withProposed(rows.tokens(), table.primaryKey(), (source, join) -> ofChange(plan, source, join)));
     }
 
     private static List<Cell> row(WritePlan plan, BiFunction<Integer, Integer, Cell> given) {
@@ -69,7 +91,7 @@ public record PlainQuery(List<Token> tokens, List<List<Cell>> rows) {
                 .toList();
     }
 
-    private static PlainQuery ofChange(WritePlan plan, List<Token> others) {
+    private static PlainQuery ofChange(WritePlan plan, List<Token> others, List<Token> join) {
         WriteSyntax syntax = plan.syntax();
         TableDescriptor table = plan.rules().descriptor();
         IntFunction<List<Token>> stored = column -> new QueryBuilder()
@@ -82,7 +104,7 @@ public record PlainQuery(List<Token> tokens, List<List<Cell>> rows) {
             cells.add(select(
                     query, column, plan.assigned(column).isEmpty() ? stored.apply(column) : plan.assigned(column)));
         }
-        return new PlainQuery(plan.withFrom(query, others, List.of()), List.of(cells));
+        return new PlainQuery(plan.withFrom(query, others, join), List.of(cells));
     }
 
     private static Cell select(QueryBuilder query, int column, List<Token> value) {

@@ -188,6 +188,14 @@ public final class WritePlan {
 
     /** @param key the columns of the existing row that follow each proposed one */
     private List<Token> withProposed(List<Token> rows, List<String> key) {
+        return withProposed(rows, key, (source, join) -> new QueryBuilder()
+                .add(syntax.with)
+                .add(changeQuery(source, join))
+                .tokens());
+    }
+
+    /** @param query is made of the proposed rows as a table, and of their ON clause */
+    <T> T withProposed(List<Token> rows, List<String> key, BiFunction<List<Token>, List<Token>, T> query) {
         QueryBuilder source = new QueryBuilder().sql("(").add(rows).sql(") as").name(PROPOSED);
         QueryBuilder join = new QueryBuilder();
         for (int i = 0; i < columns.size(); i++) {
@@ -200,10 +208,7 @@ public final class WritePlan {
                     .sql("=")
                     .column(PROPOSED, "$key" + i);
         }
-        return new QueryBuilder()
-                .add(syntax.with)
-                .add(changeQuery(source.sql(")").tokens(), join.tokens()))
-                .tokens();
+        return query.apply(source.sql(")").tokens(), join.tokens());
     }
 
     /** The query of RETURNING. It has to run on the rows that were written, in place of the table's. */
@@ -217,7 +222,7 @@ public final class WritePlan {
     }
 
     /** With its schema if a common table could hide it. */
-    private List<Token> target(String name) {
+    List<Token> target(String name) {
         QueryBuilder target = syntax.with.isEmpty() ? new QueryBuilder() : new QueryBuilder().sql("public .");
         return target.name(name).sql("as").name(syntax.alias).tokens();
     }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,8 @@ record QueriedRows(Session session, WritePlan plan, ReadPoint point, Operands op
     /** Fills in the types of the parameters that the binder can tell. */
     static void inferTypes(Session session, WritePlan plan, List<@Nullable SqlType> known) {
         ClientTypes clients = session.tables().clientTypes();
-        for (PlainQuery query : Stream.concat(Stream.of(PlainQuery.of(plan)), PlainQuery.ofConflicts(plan).stream())
+        for (PlainQuery query : Stream.concat(
+                        Stream.of(PlainQuery.of(plan)), PlainQuery.ofConflicts(plan, List.of()).stream())
                 .toList()) {
             PlannedRead planned = describe(session, query, known);
             if (planned == null) {
@@ -68,8 +70,17 @@ record QueriedRows(Session session, WritePlan plan, ReadPoint point, Operands op
 
     @Override
     public Rows rows() {
+        return compute(
+                PlainQuery.of(plan),
+                false,
+                () -> run(
+                        plan.query(),
+                        operands.parameters().types(),
+                        operands.parameters().values()));
+    }
+
+    private Rows compute(PlainQuery query, boolean isOfConflicts, Supplier<Rows> asText) {
         Operands.Parameters given = operands.parameters();
-        PlainQuery query = PlainQuery.of(plan);
         PreparedQuery prepared = prepare(query);
         List<@Nullable String> texts = prepared.texts(given.values());
         PlannedRead planned = prepared.planned(texts);
@@ -80,21 +91,24 @@ record QueriedRows(Session session, WritePlan plan, ReadPoint point, Operands op
                     .get()
                     .apply(planned.run(List.of(), planned.columns(ClientTypes.TEXT), session.context(point)));
         }
-        return prepared.checked(run(plan.query(), given.types(), given.values()), plan.expressions(false), texts);
+        return prepared.checked(asText.get(), plan.expressions(isOfConflicts), texts);
     }
 
     @Override
     public Rows updates(List<WriteRows.Conflict> conflicts) {
+        return compute(PlainQuery.ofConflicts(plan, conflicts).orElseThrow(), true, () -> updatesAsText(conflicts));
+    }
+
+    private Rows updatesAsText(List<WriteRows.Conflict> conflicts) {
         List<SqlType> types = new ArrayList<>(operands.parameters().types());
         List<@Nullable Object> values = new ArrayList<>(operands.parameters().values());
-        PreparedQuery prepared = prepare(PlainQuery.ofConflicts(plan).orElseThrow());
-        List<@Nullable String> texts = prepared.texts(values);
+
         List<Token> query = plan.conflictQuery(conflicts, (value, type) -> {
             types.add(type);
             values.add(value);
             return new Token(Token.Kind.PARAMETER, String.valueOf(values.size()), -1);
         });
-        return prepared.checked(run(query, types, values), plan.expressions(true), texts);
+        return run(query, types, values);
     }
 
     private Rows run(List<Token> query, List<SqlType> types, List<@Nullable Object> values) {
