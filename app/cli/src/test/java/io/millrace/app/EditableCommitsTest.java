@@ -52,6 +52,7 @@ class EditableCommitsTest {
                 }
             });
             sql.execute("INSERT INTO stock VALUES (2, 7)");
+            sql.execute("SET millrace.read_your_writes = on");
 
             try (ResultSet total = sql.executeQuery("SELECT qty FROM total")) {
                 assertThat(total.next()).isTrue();
