@@ -63,6 +63,7 @@ public final class DirectRows implements WriteRows {
     }
 
     /** After a failure DuckDB has its turn, since it accepts more, and gives errors a place and an exact SQLSTATE. */
+    @SuppressWarnings("NullAway") // it cannot see in a class file that the elements of an array are nullable
     private Rows computed(Supplier<Optional<List<@Nullable Object[]>>> direct, Supplier<Rows> otherwise) {
         Optional<List<@Nullable Object[]>> rows;
         try {

@@ -158,6 +158,7 @@ public record PlainQuery(List<Token> tokens, List<List<Cell>> rows) {
         }
 
         @Override
+        @SuppressWarnings("NullAway") // it cannot see in a class file that the elements of an array are nullable
         public @Nullable Object @Nullable [] next() {
             @Nullable Object[] input = next == 0 ? found.next() : current;
             current = input;

@@ -116,6 +116,7 @@ public final class KernelCalls implements AutoCloseable {
         return type instanceof ArrayType ? "within_result_limit(" + text + ", " + maxValueBytes + ")" : text;
     }
 
+    @SuppressWarnings("NullAway") // it cannot see in a class file that the elements of an array are nullable
     private Term term(Expression value, List<Expression> inputs) {
         if (value instanceof Literal literal) {
             Object constant = KernelValues.fromInternal(literal.value(), literal.type());
