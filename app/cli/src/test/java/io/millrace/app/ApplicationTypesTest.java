@@ -2,9 +2,12 @@ package io.millrace.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.testkit.NodePackage;
 import io.millrace.testkit.PostgresServer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -15,6 +18,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.flink.table.functions.ScalarFunction;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** PostgreSQL's types and the views' meaning, as the clients of a running project get them. */
+@Tag("slow")
 class ApplicationTypesTest {
     private static final String ID = "0a1b2c3d-0000-4000-8000-00000000000a";
     private static final String SCHEMA = """
@@ -97,6 +103,7 @@ class ApplicationTypesTest {
 
     @Test
     @Tag("programs")
+    @Tag("extended")
     void aDatabaseSinkGetsTheTypes() throws Exception {
         String columns =
                 "(id uuid %s, status status, doc jsonb, took interval, code char(3), email citext, address inet, past status[], words tsvector)";
@@ -192,12 +199,14 @@ class ApplicationTypesTest {
     }
 
     @Test
+    @Tag("extended")
     void whatOnlyTheEngineComputesCanBeRead() throws Exception {
         Files.writeString(
                 folder.resolve("more.sql"),
                 "CREATE FUNCTION negated AS '" + Negated.class.getName() + "';"
-                        + "CREATE TABLE ticks (n int, ts timestamp(3), WATERMARK FOR ts AS ts)" + topic("ticks"));
-        try (RunningFolder up = start(ClientTypes.POSTGRES, 0);
+                        + "CREATE TABLE ticks (n int, ts timestamp(3), WATERMARK FOR ts AS ts)" + topic("ticks")
+                        + "CREATE MATERIALIZED VIEW kept AS SELECT n FROM ticks;");
+        try (RunningFolder up = start(ClientTypes.POSTGRES, 1);
                 PortScript port = port(up);
                 Connection db = PortScript.connect("jdbc:" + up.place().sql(), "extended");
                 PreparedStatement query = db.prepareStatement(
@@ -226,6 +235,30 @@ class ApplicationTypesTest {
                             port.run(
                                     "SELECT window_end, sum(n) FROM TUMBLE(ticks, ts, interval '1 minute') GROUP BY window_start, window_end"))
                     .isEqualTo("[2026-01-01 00:01:00|6]");
+        }
+    }
+
+    @Test
+    void uuidsThatAnEarlierReleaseStoredAreCorrected() throws Exception {
+        Files.writeString(
+                folder.resolve("old.sql"),
+                "CREATE TABLE valid (id uuid PRIMARY KEY); CREATE TABLE mixed (id uuid PRIMARY KEY);");
+        String upper = ID.toUpperCase(Locale.ROOT);
+        try (RunningFolder up = start(ClientTypes.TEXT, 0);
+                Producer<byte[], byte[]> producer =
+                        KafkaClients.of(up.place().broker(), "test").producer(ProducerProfile.BULK)) {
+            for (var stored :
+                    List.of(Map.entry("valid", upper), Map.entry("mixed", upper), Map.entry("mixed", "none"))) {
+                byte[] row = ("{\"id\":\"" + stored.getValue() + "\"}").getBytes(StandardCharsets.UTF_8);
+                producer.send(new ProducerRecord<>("millrace.served." + stored.getKey(), row, row))
+                        .get();
+            }
+        }
+        try (RunningFolder up = start(ClientTypes.TEXT, 0);
+                PortScript port = port(up)) {
+            up.awaitRows("valid", ID);
+            assertThat(port.run("DELETE FROM mixed WHERE id::text = 'none'; DELETE FROM mixed RETURNING id"))
+                    .isEqualTo("1 [" + upper + "]");
         }
     }
 }

@@ -219,10 +219,10 @@ public class TestCommandTest {
     }
 
     @Test
-    void anErrorInTheProjectRunsNoTest() throws IOException {
+    void aBrokenViewIsAnErrorButOtherTestsRun() throws IOException {
         CommandRun run = project.with("wrong.sql", "CREATE TABLE w AS SELECT nothing FROM flights;")
                 .test("TEST 'a'; EXPECT totals EMPTY;");
-        assertThat(run.out()).startsWith("wrong.sql:1:26: error: ").endsWith("0 passed, 0 failed, 1 error\n");
+        assertThat(run.out()).startsWith("wrong.sql:1:26: error: ").endsWith("1 passed, 0 failed, 1 error\n");
         assertThat(run.exitCode()).isEqualTo(2);
     }
 }

@@ -149,6 +149,7 @@ class SharedMechanismsTest {
                         "CatalogOutline", // shows the option on the page, for SQL that may have no plan
                         "ClusterJar", // looks up any connector's factory
                         "FlinkDeployer", // stores the option
+                        "ForeignServer", // looks up any connector of a server
                         "FlinkPlan", // replaces Flink's own kafka and filesystem factories
                         "KafkaScan", // wraps Flink's Kafka factories
                         "MovedTables", // identifies a served table by its topic

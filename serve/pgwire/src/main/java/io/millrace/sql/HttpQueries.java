@@ -14,9 +14,9 @@ import io.millrace.sql.session.Settings;
 import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.TableRights;
-import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.JsonValues;
@@ -77,7 +77,7 @@ final class HttpQueries implements SqlQueries {
 
     private <T> T run(Query query, BiFunction<Session, Rows, T> reader) {
         NamedParameters parameters = new NamedParameters(query.parameters());
-        List<List<Token>> statements = Lexer.statements(query.sql(), parameters);
+        List<List<Token>> statements = Statements.of(query.sql(), parameters);
         if (statements.size() != 1) {
             throw new SqlFailure(SqlState.SYNTAX, "a request has one statement, not " + statements.size());
         }

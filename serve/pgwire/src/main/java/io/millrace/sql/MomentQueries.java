@@ -9,9 +9,9 @@ import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.Rows;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.TableRights;
-import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.type.JsonValues;
 import io.millrace.sql.wire.WireServer;
 import java.math.BigDecimal;
@@ -69,7 +69,7 @@ public final class MomentQueries {
     }
 
     private void read(String query, QueryContext context, List<String> names, Consumer<byte[]> rows) {
-        try (Rows result = database.run(Lexer.statements(query).get(0), context)) {
+        try (Rows result = database.run(Statements.of(query).get(0), context)) {
             if (result.columns().size() != names.size()) {
                 throw new SqlFailure(SqlState.NOT_SUPPORTED, "the query does not have the columns " + names);
             }

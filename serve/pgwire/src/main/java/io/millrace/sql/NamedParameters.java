@@ -2,9 +2,9 @@ package io.millrace.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.data.NearestName;
-import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.SqlType;
 import io.millrace.sql.type.TextValues;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * The {@code parameters} of an HTTP request, as the numbered parameters of a prepared statement. Values that the statement does not use
  * are ignored, so that a dashboard can send the same values with all its queries.
  */
-final class NamedParameters implements Lexer.ParameterNames {
+final class NamedParameters implements Statements.ParameterNames {
     private static final Map<String, BaseType> TYPES = Map.of(
             "text", BaseType.TEXT,
             "boolean", BaseType.BOOL,

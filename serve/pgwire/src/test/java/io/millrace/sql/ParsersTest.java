@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.sql.table.JsonFields;
-import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.SqlFailure;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BaseType;
 import io.millrace.sql.type.BinaryValues;
@@ -43,18 +43,18 @@ class ParsersTest {
     void aTextIsRefusedOrMeansTheSameWhenWrittenAgain() {
         for (int i = 0; i < ROUNDS; i++) {
             String text = text();
-            assertThat(Lexer.statements(Token.string(text)).get(0))
+            assertThat(Statements.of(Token.string(text)).get(0))
                     .extracting(Token::text)
                     .containsExactly(text);
             List<List<Token>> statements;
             try {
-                statements = Lexer.statements(text);
+                statements = Statements.of(text);
             } catch (SqlFailure refused) {
                 continue;
             }
             for (List<Token> tokens : statements) {
                 List<String> written = tokens.stream().map(Token::sql).toList();
-                assertThat(Lexer.statements(String.join(" ", written)).get(0))
+                assertThat(Statements.of(String.join(" ", written)).get(0))
                         .as(text)
                         .extracting(Token::sql)
                         .isEqualTo(written);

@@ -184,13 +184,11 @@ class PostgresDialectTest {
             2147483647 + 1 | does not fit integer                      | SELECT 2147483647 + 1
             to_char(ts, 'RM') | pattern RM is not supported            | SELECT to_char(ts, 'RM') FROM t
             "Name" !~* '(' | regular expression                        | SELECT "Name" !~* '(' FROM t
-            char(3)      | Use text or varchar(n)                      | SELECT id::char(3) FROM t
-            numeric(50)  | from 1 to 38                                | SELECT id::numeric(50) FROM t
+            numeric(5000)  | from 1 to 1000                                | SELECT id::numeric(5000) FROM t
             minutes      | INTERVAL '5 minutes'                        | SELECT ts + interval '5' minutes FROM t
             sum(id)      | Use HAVING                                  | SELECT 1 FROM t WHERE sum(id) > 1
             doc          | Ordering by a value of type jsonb           | SELECT id FROM t ORDER BY doc LIMIT 1
-            SELECT       | order of a subquery                         | SELECT array_agg(id) FROM (SELECT id FROM t ORDER BY n) x
-            v            | interval, which a table cannot store        | CREATE MATERIALIZED VIEW v AS SELECT at - ts AS gap FROM t
+            SELECT       | order of a subquery                         | SELECT array_agg(id) FROM (SELECT * FROM (SELECT id FROM t ORDER BY n) y) x
             v            | selected twice                              | CREATE VIEW v AS SELECT count(*), count(id) FROM t
             EXCLUDE      | EXCLUDE constraint                          | CREATE TABLE x (id int PRIMARY KEY, EXCLUDE (id WITH =))
             twin         | Column 'twin' does not exist                | SELECT twin + 1, id AS twin FROM t

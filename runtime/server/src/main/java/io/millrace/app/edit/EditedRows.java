@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Brings stored rows into line with a definition that a file has given their table. */
 public final class EditedRows {
@@ -70,10 +71,16 @@ public final class EditedRows {
         try {
             return stored.converted(tolerant, values, environment);
         } catch (SqlFailure e) {
-            return stored.converted(
+            StoredRows unchanged = stored.converted(
                     tolerant.withoutCanonical(column -> kept.apply(column).equals(Optional.of(TextType.Family.UUID))),
                     values,
                     environment);
+            LoggerFactory.getLogger(EditedRows.class)
+                    .warn(
+                            "The uuids of table {} stay as they were written, and those in capitals match no others: {}. Correct that row with WHERE column::text = '…', and restart.",
+                            rules.descriptor().name(),
+                            e.getMessage());
+            return unchanged;
         }
     }
 }

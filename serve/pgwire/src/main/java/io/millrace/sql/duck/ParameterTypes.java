@@ -1,6 +1,6 @@
 package io.millrace.sql.duck;
 
-import io.millrace.sql.text.Lexer;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.BaseType;
@@ -108,7 +108,7 @@ final class ParameterTypes {
     List<Token> castsOfUnknown() {
         List<Token> query = new ArrayList<>();
         for (TypeName type : casts.values()) {
-            query.addAll(Lexer.statements(query.isEmpty() ? "SELECT NULL::" : ", NULL::")
+            query.addAll(Statements.of(query.isEmpty() ? "SELECT NULL::" : ", NULL::")
                     .get(0));
             query.addAll(type.written());
         }

@@ -1,9 +1,9 @@
 package io.millrace.sql.duck;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import java.io.IOException;
@@ -48,7 +48,7 @@ final class Scripts {
     }
 
     static {
-        for (List<Token> statement : Lexer.statements(ALL)) {
+        for (List<Token> statement : Statements.of(ALL)) {
             Tokens tokens = new Tokens(statement);
             if (tokens.take("create", "macro")) {
                 String name = tokens.name();

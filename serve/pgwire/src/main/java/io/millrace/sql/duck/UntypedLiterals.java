@@ -2,7 +2,7 @@ package io.millrace.sql.duck;
 
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableMoment;
-import io.millrace.sql.text.Lexer;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.BaseType;
@@ -98,7 +98,7 @@ final class UntypedLiterals {
     }
 
     private static List<Token> tokensAt(Token string, String sql) {
-        return Lexer.statements(sql).get(0).stream()
+        return Statements.of(sql).get(0).stream()
                 .map(token -> new Token(token.kind(), token.text(), string.offset()))
                 .toList();
     }

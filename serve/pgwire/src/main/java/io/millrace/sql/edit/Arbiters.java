@@ -2,9 +2,9 @@ package io.millrace.sql.edit;
 
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.table.GeneratedKey;
-import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import java.util.List;
@@ -53,7 +53,7 @@ record Arbiters(boolean hasKey, List<TableRules.Unique> uniques) {
                     all.stream()
                             .filter(each -> (!each.isPartial() || syntax.hasConflictCondition)
                                     && wanted.equals(spellings(each.keys().stream()
-                                            .map(key -> Lexer.statements(key).get(0)))))
+                                            .map(key -> Statements.of(key).get(0)))))
                             .toList());
         }
         if (found.hasKey || !found.uniques.isEmpty()) {

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.base.Json;
 import io.millrace.plan.postgres.JsonKernels;
 import io.millrace.plan.postgres.KernelValues;
-import io.millrace.plan.postgres.TextType;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.SqlType;
 import java.io.IOException;
@@ -15,7 +14,6 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.flink.table.types.logical.ArrayType;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -154,9 +152,7 @@ final class Representation {
             case ARRAY ->
                 "list_transform(json_extract_string(" + sql + ", '$[*]'), lambda e: " + ofJson("e", element(type))
                         + ")";
-            // Rows that were stored before uuid was a type of its own can have capitals.
-            case VARCHAR ->
-                TextType.of(type).equals(Optional.of(TextType.of(TextType.Family.UUID))) ? "lower(" + sql + ")" : sql;
+            case VARCHAR -> sql;
             default -> cast(sql, type);
         };
     }

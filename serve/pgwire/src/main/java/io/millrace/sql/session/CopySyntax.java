@@ -1,9 +1,9 @@
 package io.millrace.sql.session;
 
 import io.millrace.sql.copy.CopyOptions;
-import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import java.util.ArrayList;
@@ -25,8 +25,7 @@ final class CopySyntax {
         List<Token> table = tokens.until(Set.of("(", "to", "from"));
         List<Token> columns = tokens.isAtBracket() ? tokens.inBrackets() : List.of();
         if (!tokens.take("from")) {
-            List<Token> query =
-                    new ArrayList<>(Lexer.statements("SELECT * FROM").get(0));
+            List<Token> query = new ArrayList<>(Statements.of("SELECT * FROM").get(0));
             if (!columns.isEmpty()) {
                 query.remove(1);
                 query.addAll(1, columns);

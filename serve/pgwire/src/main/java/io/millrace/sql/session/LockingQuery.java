@@ -5,9 +5,9 @@ import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.edit.TableView;
 import io.millrace.sql.edit.WriteSet;
 import io.millrace.sql.table.Rows;
-import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.ResultColumn;
@@ -135,7 +135,7 @@ final class LockingQuery implements Prepared {
     }
 
     static List<Token> words(String text) {
-        return Lexer.statements(text).get(0).stream()
+        return Statements.of(text).get(0).stream()
                 .map(token -> new Token(token.kind(), token.text(), -1))
                 .toList();
     }

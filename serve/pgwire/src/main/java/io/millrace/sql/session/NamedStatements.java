@@ -1,9 +1,9 @@
 package io.millrace.sql.session;
 
 import io.millrace.sql.table.Rows;
-import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.ResultColumn;
@@ -149,7 +149,7 @@ public final class NamedStatements {
         List<Token> query = new ArrayList<>();
         Tokens tokens = new Tokens(items);
         do {
-            query.addAll(Lexer.statements((query.isEmpty() ? "SELECT " : ", ") + beforeEach)
+            query.addAll(Statements.of((query.isEmpty() ? "SELECT " : ", ") + beforeEach)
                     .get(0));
             query.addAll(tokens.until(Set.of(",")));
         } while (tokens.take(","));

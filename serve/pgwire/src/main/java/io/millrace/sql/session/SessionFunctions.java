@@ -5,9 +5,9 @@ import io.millrace.sql.duck.SessionCalls;
 import io.millrace.sql.edit.PendingWrites;
 import io.millrace.sql.edit.RowExpression;
 import io.millrace.sql.edit.Sequences;
-import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.text.Tokens;
 import io.millrace.sql.type.JsonValues;
@@ -114,7 +114,7 @@ final class SessionFunctions implements RowExpression.Environment, SessionCalls.
     }
 
     private static List<String> path(String text) {
-        Tokens tokens = new Tokens(Lexer.statements(text).stream().findFirst().orElse(List.of()));
+        Tokens tokens = new Tokens(Statements.of(text).stream().findFirst().orElse(List.of()));
         return tokens.path();
     }
 

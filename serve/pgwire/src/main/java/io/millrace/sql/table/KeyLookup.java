@@ -196,7 +196,7 @@ public final class KeyLookup {
             } catch (IllegalArgumentException e) {
                 return null;
             }
-            hasOneSpelling &= texts.get(part).equals(text); // older rows can have a uuid as it was written
+
             hasOneSpelling &= type == BaseType.UUID
                     || type.isText()
                     || type.isWholeNumber()

@@ -7,9 +7,9 @@ import io.millrace.sql.session.Session;
 import io.millrace.sql.session.Settings;
 import io.millrace.sql.session.Transaction;
 import io.millrace.sql.table.Rows;
-import io.millrace.sql.text.Lexer;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
+import io.millrace.sql.text.Statements;
 import io.millrace.sql.text.Token;
 import io.millrace.sql.type.BinaryValues;
 import io.millrace.sql.type.ResultColumn;
@@ -139,7 +139,7 @@ final class Conversation implements AutoCloseable {
 
     private void query(String text) throws IOException {
         activity.running(session, text);
-        List<List<Token>> statements = Lexer.statements(text);
+        List<List<Token>> statements = Statements.of(text);
         if (statements.isEmpty()) {
             wire.begin('I').end();
         }
@@ -163,7 +163,7 @@ final class Conversation implements AutoCloseable {
     private void parse(Message message) throws IOException {
         String name = message.string();
         String text = message.string();
-        List<List<Token>> statements = Lexer.statements(text);
+        List<List<Token>> statements = Statements.of(text);
         List<@Nullable SqlType> types = IntStream.range(0, message.int16())
                 .mapToObj(i -> SqlType.ofOid(message.int32()))
                 .toList();

@@ -7,7 +7,7 @@ import io.millrace.sql.Shop;
 import io.millrace.sql.table.Cancellation;
 import io.millrace.sql.table.Scannable;
 import io.millrace.sql.table.TableRights;
-import io.millrace.sql.text.Lexer;
+import io.millrace.sql.text.Statements;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -24,7 +24,7 @@ class DuckQueryTest {
     private final Cancellation cancellation = new Cancellation(() -> {});
     private final DuckQuery query = new DuckQuery(
             database,
-            Lexer.statements("SELECT count(*) FROM range(1000000) a, range(1000000) b WHERE a.range + b.range = 7")
+            Statements.of("SELECT count(*) FROM range(1000000) a, range(1000000) b WHERE a.range + b.range = 7")
                     .get(0),
             null,
             new QueryContext(

@@ -1,7 +1,7 @@
 package io.millrace.serve.table;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.serve.log.ExactJson;
 import io.millrace.serve.store.Row;
 import io.millrace.serve.store.RowKey;
 import io.millrace.serve.store.RowSnapshot;
@@ -9,6 +9,7 @@ import io.millrace.serve.store.RowTable;
 import io.millrace.serve.store.Search;
 import io.millrace.serve.store.Selection;
 import io.millrace.serve.store.UnreadableRowsException;
+import java.nio.charset.StandardCharsets;
 import java.util.AbstractCollection;
 import java.util.Collection;
 import java.util.Iterator;
@@ -76,19 +77,22 @@ public final class TableMoment {
                         names.isEmpty()
                                 ? List.<@Nullable String>of()
                                 : row.key().parts()))
-                .map(row -> {
-                    if (!hasHiddenKey) {
-                        return row.json();
-                    }
-                    ObjectNode json = (ObjectNode) ExactJson.tree(row.json());
-                    List<@Nullable String> parts = row.key().parts();
-                    for (int i = 0; i < parts.size(); i++) {
-                        if (!json.has(names.get(i))) {
-                            json.put(names.get(i), parts.get(i));
-                        }
-                    }
-                    return ExactJson.bytes(json);
-                });
+                .map(row -> hasHiddenKey ? withHiddenKey(row.json(), row.key().parts()) : row.json());
+    }
+
+    private byte[] withHiddenKey(byte[] row, List<@Nullable String> parts) {
+        List<String> names = descriptor().primaryKey();
+        ObjectNode hidden = JsonNodeFactory.instance.objectNode();
+        for (int i = 0; i < parts.size(); i++) {
+            if (descriptor().column(names.get(i)) == null) {
+                hidden.put(names.get(i), parts.get(i));
+            }
+        }
+        String fields = hidden.toString();
+        String visible =
+                new String(row, StandardCharsets.UTF_8).strip().substring(1).strip();
+        return (fields.substring(0, fields.length() - 1) + (visible.equals("}") ? "" : ",") + visible)
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     /** All rows of a keyed table, and the {@linkplain TableDescriptor#retainedRows newest} of an append-only one. */

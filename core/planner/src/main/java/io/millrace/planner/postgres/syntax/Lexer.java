@@ -116,7 +116,7 @@ public final class Lexer {
             if ((hasEscapes && c == '\\') || (c == quote && end < text.length() && text.charAt(end) == quote)) {
                 end++;
             } else if (c == quote) {
-                if (quote == '"' && end == open + 2) {
+                if (quote != '\'' && end == open + 2) {
                     throw new Span(open, end).error("A quoted name cannot be empty", "The empty string is written ''.");
                 }
                 return end;

@@ -1,5 +1,6 @@
 package io.millrace.sql.text;
 
+import io.millrace.planner.postgres.syntax.Lexer;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.sql.text.Token.Kind;
 import java.util.ArrayList;
@@ -7,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Splits a client's message into statements. It decodes the tokens of the views' lexer, and checks their brackets and parameters. */
-public final class Lexer {
+public final class Statements {
     private static final int MAX_DEPTH = 100;
     private static final int MAX_PARAMETERS = 65_535;
 
@@ -30,20 +31,20 @@ public final class Lexer {
         int number(String name, int offset);
     }
 
-    private Lexer(String text, @Nullable ParameterNames names) {
+    private Statements(String text, @Nullable ParameterNames names) {
         this.names = names;
         this.text = text;
     }
 
     /** The tokens of each statement that has any. Brackets are balanced. */
-    public static List<List<Token>> statements(String text) {
-        return statements(text, null);
+    public static List<List<Token>> of(String text) {
+        return of(text, null);
     }
 
     /** @param names null if parameters are numbered, as in {@code $1} */
-    public static List<List<Token>> statements(String text, @Nullable ParameterNames names) {
+    public static List<List<Token>> of(String text, @Nullable ParameterNames names) {
 
-        Lexer splitter = new Lexer(text, names);
+        Statements splitter = new Statements(text, names);
         try {
             splitter.read();
         } catch (Refusal e) {
@@ -55,7 +56,7 @@ public final class Lexer {
 
     private void read() {
         int counted = 0;
-        for (var token : io.millrace.planner.postgres.syntax.Lexer.message(text)) {
+        for (var token : Lexer.message(text)) {
             offset += text.codePointCount(counted, token.start());
             counted = token.start();
             switch (token.kind()) {
