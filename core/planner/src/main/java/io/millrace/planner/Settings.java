@@ -166,7 +166,7 @@ final class Settings {
     private static Map<String, ConfigOption<?>> tableOptions() {
         Map<String, ConfigOption<?>> options = new TreeMap<>();
         options.put(OptimizerChoice.OPTION.key(), OptimizerChoice.OPTION);
-        options.put(ClientTypes.KEY, ClientTypes.OPTION);
+        options.put(ClientTypes.KEY, ClientTypes.option());
         options.put(OnError.OPTION.key(), OnError.OPTION);
         options.put(OnOverflow.OPTION.key(), OnOverflow.OPTION);
         options.put(KeyedChangelogs.OPTION.key(), KeyedChangelogs.OPTION);

@@ -193,7 +193,7 @@ public final class Tables {
                                         each.getBucketKeys()))
                                 .orElse(null),
                         context.settings()
-                                .get(ClientTypes.OPTION)
+                                .get(ClientTypes.option())
                                 .addTo(new TreeMap<>(table.getOptions()), rowType(schema)),
                         Objects.toString(table.getComment(), "")));
     }

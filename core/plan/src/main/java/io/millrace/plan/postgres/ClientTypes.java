@@ -17,11 +17,13 @@ public enum ClientTypes {
     /** Its name among the variables of a script, as an option of {@code SET}, and among the options of a planned table. */
     public static final String KEY = "millrace.client-types";
 
-    public static final ConfigOption<ClientTypes> OPTION =
-            ConfigOptions.key(KEY).enumType(ClientTypes.class).defaultValue(TEXT);
-
     /** They write JSON unless a table names another format. */
     private static final Set<String> JSON_CONNECTORS = Set.of("elasticsearch", "opensearch", "redis", "webhook");
+
+    /** Not a constant, so that a cached plan is found without loading a class of Flink. */
+    public static ConfigOption<ClientTypes> option() {
+        return ConfigOptions.key(KEY).enumType(ClientTypes.class).defaultValue(TEXT);
+    }
 
     public static ClientTypes of(Map<String, String> variables) {
         return POSTGRES.toString().equalsIgnoreCase(variables.get(KEY)) ? POSTGRES : TEXT;

@@ -181,7 +181,7 @@ final class Groups implements Aggregates.Placement {
             throw error.get();
         }
         Value value = column.value();
-        if (context.settings().get(ClientTypes.OPTION) == ClientTypes.POSTGRES
+        if (context.settings().get(ClientTypes.option()) == ClientTypes.POSTGRES
                 && value.kind().isScalar()
                 && value.kind() != Kind.BYTEA
                 && !value.isTime()) {
