@@ -170,7 +170,7 @@ SELECT id, unnest(tags), rank() OVER (ORDER BY k), (k, n) IS DISTINCT FROM (1, N
 WITH RECURSIVE a AS (SELECT k FROM b), b AS (SELECT k FROM t) SELECT k FROM a
 SELECT id, (r).k, r IS NULL AS empty, r IS NOT NULL AS filled, num_nulls(r) FROM (SELECT t.id, x AS r FROM t LEFT JOIN (SELECT k, n FROM u) x ON x.n IS NOT DISTINCT FROM t.n) y
 SELECT k, ((array_agg(t ORDER BY id DESC))[1]).name FROM t GROUP BY k
-SELECT x::text, count(*) OVER (ORDER BY x RANGE BETWEEN 'inf' PRECEDING AND 'inf' PRECEDING) AS a, count(*) OVER (ORDER BY x DESC RANGE BETWEEN 'inf' PRECEDING AND 'inf' FOLLOWING) AS b FROM (SELECT ratio * 'inf' FROM t UNION ALL SELECT ratio FROM u) v (x) -- view only
+SELECT x::text, count(*) OVER (ORDER BY x RANGE BETWEEN 'inf' PRECEDING AND 'inf' PRECEDING) AS a, count(*) OVER (ORDER BY x DESC RANGE BETWEEN 'inf' PRECEDING AND 'inf' FOLLOWING) AS b FROM (SELECT ratio * 'inf' FROM t UNION ALL SELECT ratio FROM u) v (x)
 SELECT u.id, z1.* FROM u, LATERAL (SELECT u.flag, count(*) FROM t GROUP BY ROLLUP (u.flag)) z1
 SELECT u.id, z1.* FROM u LEFT JOIN LATERAL (SELECT NOT u.flag AS f, u.k + 1 AS k, count(*) FROM t WHERE u.k = 1 GROUP BY ROLLUP (u.flag, u.k + 1)) z1 ON true
 SELECT 1 AS z1 FROM (SELECT n FROM t ORDER BY id LIMIT 4) r ORDER BY 1 LIMIT 2 OFFSET 1

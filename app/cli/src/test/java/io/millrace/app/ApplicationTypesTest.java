@@ -220,6 +220,10 @@ class ApplicationTypesTest {
             assertThat(port.run(
                             "SET TIME ZONE 'Asia/Kolkata'; SELECT negated(1), (timestamptz '2026-01-01 00:00Z')::text"))
                     .isEqualTo("0 [-1|2026-01-01 05:30:00+05:30]");
+            assertThat(
+                            port.run(
+                                    "SELECT count(*) OVER (ORDER BY nullif(total, 0)::float8 RANGE BETWEEN 'inf' PRECEDING AND UNBOUNDED FOLLOWING) FROM orders"))
+                    .isEqualTo("[1, 4, 4, 4]");
             assertThat(port.run("SELECT negated(1), '${HOME}'")).contains("Variables and secrets");
             assertThat(port.run("SET millrace.duckdb_dialect = off; SELECT negated(1) FROM 'schema.csv'"))
                     .contains("cannot read files");

@@ -32,8 +32,9 @@ class PostgresQueriesTest {
     /** So many random queries share their data. */
     private static final int BATCH = 10;
 
-    /** Ends a listed query that the SQL port refuses. */
-    private static final String VIEW_ONLY = "-- view only";
+    /** The SQL port leaves such a query to the engine, which this one lacks. */
+    private static final Pattern ENGINE_FRAME =
+            Pattern.compile("'inf' (PRECEDING|FOLLOWING)|RANGE [^)]*[\\d'] (PRECEDING|FOLLOWING)[^)]*EXCLUDE [CGT]");
 
     private static final String WAYS = System.getProperty("postgres.ways", "view,port");
 
@@ -128,7 +129,7 @@ class PostgresQueriesTest {
                 check(query, "view, " + cut, answer, () -> new PostgresView(session, query, PostgresTables.WITH_TYPED)
                         .result(data, cut, seed));
             }
-            if (WAYS.contains("port") && !query.endsWith(VIEW_ONLY)) {
+            if (WAYS.contains("port") && !ENGINE_FRAME.matcher(query).find()) {
                 check(query, "port", answer, () -> port.result(query));
             }
         });

@@ -270,7 +270,7 @@ final class DefinedRelations implements ProjectRelations {
         } else if (!rights.isOperator()) {
             throw new SqlFailure(
                     SqlState.NOT_ALLOWED,
-                    "only operators can run a query with a Java function, a model, a pattern or a temporal join",
+                    "only operators can run a query that needs the engine, such as one with a Java function or a pattern",
                     "An operator can create a view of it.");
         }
         try {

@@ -14,6 +14,7 @@ import io.millrace.plan.spec.ExtraAggregate;
 import io.millrace.plan.spec.WindowBound;
 import java.util.List;
 import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
 import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
@@ -113,16 +114,24 @@ final class AggregatePrinter {
                 : bounds.stream().anyMatch(WindowBound.Groups.class::isInstance) ? " GROUPS" : " RANGE";
         boolean hasDistance = unit.equals(" RANGE")
                 && bounds.stream()
-                        .anyMatch(bound -> bound instanceof WindowBound.Bounded
-                                || bound instanceof WindowBound.Calendar
-                                || bound instanceof WindowBound.Infinite);
+                        .anyMatch(
+                                bound -> bound instanceof WindowBound.Bounded || bound instanceof WindowBound.Calendar);
+        if (hasDistance && frame.exclusion() != Exclusion.NO_OTHERS) {
+            throw new UnprintableException("This frame"); // DuckDB can leave other rows out of its aggregates
+        }
         String order = hasDistance
                 ? orderBy(
                         map(window.order(), key -> sortKey(rangeKey(key, bounds), key.isAscending(), key.nullIsLast())))
                 : order(window.order());
+        // The frame of a row whose key is NULL ends at its peers, whatever the distance.
+        UnaryOperator<String> ofRow =
+                distance -> hasDistance && reachesNull(window.order().get(0), bounds)
+                        ? "(CASE WHEN " + NodePrinter.name(window.order().get(0).column()) + " IS NULL THEN ("
+                                + distance + ") - (" + distance + ") ELSE " + distance + " END)"
+                        : distance;
         return over(
                 window.partition(),
-                order + unit + " BETWEEN " + bound(frame.lower()) + " AND " + bound(frame.upper())
+                order + unit + " BETWEEN " + bound(frame.lower(), ofRow) + " AND " + bound(frame.upper(), ofRow)
                         + (frame.exclusion() == Exclusion.NO_OTHERS
                                 ? ""
                                 : " EXCLUDE " + frame.exclusion().name().replace('_', ' ')));
@@ -136,8 +145,7 @@ final class AggregatePrinter {
         String name = NodePrinter.name(key.column());
         LogicalType type = key.column().type();
         String sign = key.isAscending() == key.nullIsLast() ? "" : "-";
-        boolean reachesNull = bounds.contains(
-                key.nullIsLast() ? new WindowBound.UnboundedFollowing() : new WindowBound.UnboundedPreceding());
+        boolean reachesNull = reachesNull(key, bounds);
         BinaryOperator<String> widened =
                 (wide, far) -> reachesNull ? "coalesce(" + name + "::" + wide + ", '" + far + "')" : name + "::" + wide;
         if (type.is(LogicalTypeFamily.TIMESTAMP)) {
@@ -145,32 +153,37 @@ final class AggregatePrinter {
                     .anyMatch(bound -> bound instanceof WindowBound.Calendar calendar
                             && !calendar.zone().isEmpty());
             return (isZoned ? "make_timestamptz(" : "make_timestamp(") + widened.apply("BIGINT", sign + "4e18") + ")";
-        } else if (type.is(LogicalTypeFamily.APPROXIMATE_NUMERIC)
-                || bounds.stream().anyMatch(WindowBound.Infinite.class::isInstance)) {
+        } else if (type.is(LogicalTypeFamily.APPROXIMATE_NUMERIC)) {
             return widened.apply("DOUBLE", sign + "Infinity");
         }
         int scale = Math.max(RANGE_SCALE, type instanceof DecimalType decimal ? decimal.getScale() : 0);
         return widened.apply("DECIMAL(38," + scale + ")", sign + "9e" + (37 - scale));
     }
 
-    private String bound(WindowBound bound) {
+    private static boolean reachesNull(SortKey key, List<WindowBound> bounds) {
+        return bounds.contains(
+                key.nullIsLast() ? new WindowBound.UnboundedFollowing() : new WindowBound.UnboundedPreceding());
+    }
+
+    private String bound(WindowBound bound, UnaryOperator<String> ofRow) {
         if (bound instanceof WindowBound.Bounded distance) {
             String offset = scalars.print(distance.offset());
             return at(
-                    distance.offset().type().is(LogicalTypeFamily.INTERVAL)
-                            ? "to_microseconds(1000 * " + offset + ")"
-                            : offset,
+                    ofRow.apply(
+                            distance.offset().type().is(LogicalTypeFamily.INTERVAL)
+                                    ? "to_microseconds(1000 * " + offset + ")"
+                                    : offset),
                     distance.isPreceding());
         } else if (bound instanceof WindowBound.Groups groups) {
             return at(String.valueOf(groups.count()), groups.isPreceding());
         } else if (bound instanceof WindowBound.Calendar calendar) {
             Interval parts = Interval.parse(calendar.interval());
             return at(
-                    "(to_months(" + parts.months() + ") + to_days(" + parts.days() + ") + to_microseconds("
-                            + parts.micros() + "))",
+                    ofRow.apply("(to_months(" + parts.months() + ") + to_days(" + parts.days() + ") + to_microseconds("
+                            + parts.micros() + "))"),
                     calendar.isPreceding());
-        } else if (bound instanceof WindowBound.Infinite infinite) {
-            return at("'Infinity'::DOUBLE", infinite.isPreceding());
+        } else if (bound instanceof WindowBound.Infinite) {
+            throw new UnprintableException("An infinite distance");
         }
         return bound instanceof WindowBound.CurrentRow
                 ? "CURRENT ROW"

@@ -30,7 +30,10 @@ final class PlannedRead {
     private final BoundRead bound;
     private final PrintedQuery printed;
 
-    /** @throws SqlFailure if a view could not have the query */
+    /**
+     * @throws SqlFailure if a view could not have the query
+     * @throws UnprintableException if only the engine can run it
+     */
     PlannedRead(Session session, QuerySyntax syntax, ReadCatalog catalog, List<BoundRead.Argument> arguments) {
         this.session = session;
         this.catalog = catalog;
@@ -41,8 +44,7 @@ final class PlannedRead {
             throw syntax.failure(e);
         } catch (PlanningException e) {
             throw new SqlFailure(SqlState.NOT_SUPPORTED, String.valueOf(e.getMessage()), e.hint());
-        } catch (UnprintableException e) {
-            throw new SqlFailure(SqlState.NOT_SUPPORTED, String.valueOf(e.getMessage()));
+
         } catch (StackOverflowError e) {
             throw new SqlFailure(SqlState.LIMIT_EXCEEDED, "the query is nested too deeply");
         }

@@ -9,6 +9,7 @@ import io.millrace.sql.duck.DuckDatabase;
 import io.millrace.sql.plan.QuerySyntax;
 import io.millrace.sql.plan.ReadCatalog;
 import io.millrace.sql.plan.TypedColumns;
+import io.millrace.sql.plan.UnprintableException;
 import io.millrace.sql.table.GeneratedKey;
 import io.millrace.sql.table.ProjectRelations;
 import io.millrace.sql.table.SqlTables;
@@ -83,7 +84,11 @@ final class QueryPlanner {
         }
         ReadCatalog catalog = catalog();
         if (!EngineQuery.isOne(statement, catalog::needsEngine)) {
-            return new PlannedRead(session, syntax, catalog, arguments);
+            try {
+                return new PlannedRead(session, syntax, catalog, arguments);
+            } catch (UnprintableException e) {
+                catalog = catalog(); // without the tables that the attempt has read
+            }
         }
         EngineQuery query = EngineQuery.of(
                 statement.subList(explain.size(), statement.size()), arguments, text -> session.database()
@@ -91,7 +96,7 @@ final class QueryPlanner {
                         .compute(
                                 text,
                                 session.names().path(),
-                                catalog.zone(),
+                                session.settings().zone(),
                                 session.rights().now()));
         catalog.add(query.result());
         return new PlannedRead(session, new QuerySyntax(query.outer()), catalog, arguments);
