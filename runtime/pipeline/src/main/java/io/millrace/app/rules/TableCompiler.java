@@ -233,6 +233,7 @@ public final class TableCompiler {
         }
     }
 
+    @SuppressWarnings("NullAway") // it cannot see in a class file that the result of the function is nullable
     private void addUnique(TableConstraint constraint) {
         List<CompiledFormula> keys =
                 constraint.keys().stream().map(key -> immutable(key, null)).toList();
