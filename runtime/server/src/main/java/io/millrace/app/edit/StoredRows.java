@@ -44,6 +44,7 @@ public record StoredRows(Map<String, byte[]> byKey) {
      *
      * @param values gives those of a stored row, which may ask for defaults
      */
+    @SuppressWarnings("NullAway") // it cannot see in a class file that the elements of an array are nullable
     public StoredRows converted(
             TableRules rules, Function<byte[], @Nullable Object[]> values, RowExpression.Environment environment) {
         Map<String, byte[]> rows = new LinkedHashMap<>();
