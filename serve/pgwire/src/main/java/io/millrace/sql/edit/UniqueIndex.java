@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /**
  * Which committed row has each unique value of a table. A transaction locks a value before it takes or releases it, and updates the index
- * between its commit and the end of its locks. So the entry of a value is exact for whoever holds that lock. Thread-safe.
+ * between its commit and the end of its locks. So the entry of a value is exact for the holder of that lock. Thread-safe.
  */
 final class UniqueIndex {
     private final TableRules rules;
