@@ -51,6 +51,7 @@ class AlteredTablesTest {
         try (RunningFolder up = new RunningFolder(folder, 1);
                 PortScript db = connect(up)) {
             db.run("INSERT INTO accounts (cents) VALUES (50), (50)");
+            up.awaitRows("total", "100");
             assertThat(
                             db.run(
                                     "BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE notes ;; B: UPDATE accounts SET cents = 60 WHERE id = 1"))
