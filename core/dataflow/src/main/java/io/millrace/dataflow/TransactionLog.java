@@ -37,6 +37,12 @@ public interface TransactionLog {
      */
     Subscription subscribe(Runnable onBoundary, boolean needsTime);
 
-    /** Asks for a boundary that has all transactions that the database has committed by now, and gives its id. Cancel it to stop waiting. */
-    CompletableFuture<Long> sync();
+    /**
+     * Asks for a boundary that has all transactions that the database has committed by now, and gives its id. Cancel it to stop waiting.
+     * A log that cannot ask its database gives its newest boundary, or 0 if it has none.
+     */
+    default CompletableFuture<Long> sync() {
+        var newest = boundaries().lastEntry();
+        return CompletableFuture.completedFuture(newest == null ? 0L : newest.getKey());
+    }
 }
