@@ -14,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 public final class BatchBuilder {
     private final ColumnBuilder[] columns;
     private final RowData.FieldGetter[] getters;
+    private final List<LogicalType> types;
+
+    /** By column: whether it is all null in this batch, whatever its builder has. */
+    private final boolean[] isOmitted;
+
     private byte @Nullable [] rowKinds;
     private int size;
 
@@ -32,6 +37,8 @@ public final class BatchBuilder {
     private BatchBuilder(ColumnBuilder[] columns, RowData.FieldGetter[] getters) {
         this.columns = columns;
         this.getters = getters;
+        this.types = List.of();
+        this.isOmitted = new boolean[0];
     }
 
     public BatchBuilder(RowType type) {
@@ -39,6 +46,8 @@ public final class BatchBuilder {
     }
 
     public BatchBuilder(List<LogicalType> types) {
+        this.types = types;
+        isOmitted = new boolean[types.size()];
         columns = new ColumnBuilder[types.size()];
         getters = new RowData.FieldGetter[types.size()];
         for (int i = 0; i < columns.length; i++) {
@@ -61,6 +70,11 @@ public final class BatchBuilder {
 
     public ColumnBuilder column(int index) {
         return columns[index];
+    }
+
+    /** Makes a column null in all rows of this batch, so that it needs no values and takes no memory. Not for a builder from {@link #like}. */
+    public void omit(int column) {
+        isOmitted[column] = true;
     }
 
     /** Ends a row of which a value has been appended to every column. */
@@ -147,6 +161,9 @@ public final class BatchBuilder {
             column.truncate(rows);
         }
         size = rows;
+        if (rows == 0) {
+            Arrays.fill(isOmitted, false); // an empty batch is not built
+        }
     }
 
     /** The batch of all rows ended; the builder is empty afterwards. */
@@ -154,6 +171,10 @@ public final class BatchBuilder {
         Column[] built = new Column[columns.length];
         for (int i = 0; i < columns.length; i++) {
             built[i] = columns[i].build();
+            if (i < isOmitted.length && isOmitted[i]) {
+                built[i] = NullColumns.of(types.get(i), size);
+                isOmitted[i] = false;
+            }
         }
         Batch batch = new Batch(built, rowKinds, size, keyHashes);
         rowKinds = null;

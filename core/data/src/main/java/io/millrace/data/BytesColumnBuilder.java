@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BytesColumnBuilder extends ColumnBuilder {
     private static final int INITIAL_BYTES = 256;
+    private static final int SHORT_BYTES = 2 * Long.BYTES;
 
     /** The values, or what they are chosen from. */
     private byte[] bytes = {};
@@ -29,7 +30,13 @@ public final class BytesColumnBuilder extends ColumnBuilder {
         ensureOne();
         int length = end - start;
         int position = reserve(length);
-        BytesColumn.copyShort(from, start, bytes, position, length);
+        if (length <= SHORT_BYTES && start <= from.length - SHORT_BYTES && position <= bytes.length - SHORT_BYTES) {
+            // The surplus bytes land in unused space. The end of a loop over the length could not be predicted.
+            ByteSearch.putWord(bytes, position, ByteSearch.word(from, start));
+            ByteSearch.putWord(bytes, position + Long.BYTES, ByteSearch.word(from, start + Long.BYTES));
+        } else {
+            System.arraycopy(from, start, bytes, position, length);
+        }
         offsets[++size] = position + length;
     }
 

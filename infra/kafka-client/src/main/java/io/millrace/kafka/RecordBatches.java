@@ -324,7 +324,21 @@ public final class RecordBatches {
             return (int) varlong();
         }
 
+        /** Nearly all have one or two bytes. */
         long varlong() {
+            int at = position;
+            int zigzag = array[at++];
+            if (zigzag < 0) {
+                zigzag = (zigzag & 0x7f) | (array[at++] << 7);
+                if (zigzag < 0) {
+                    return longVarlong();
+                }
+            }
+            position = at;
+            return (zigzag >>> 1) ^ -(zigzag & 1);
+        }
+
+        private long longVarlong() {
             long zigzag = 0;
             int shift = 0;
             byte next;

@@ -31,7 +31,7 @@ public final class TemporalText {
     private static final int OFFSET_LENGTH = 6;
 
     /** Of {@code yyyy-MM-dd HH:mm:ss.SSS}. */
-    private static final int MILLIS_LENGTH = 23;
+    public static final int MILLIS_LENGTH = 23;
 
     /** The end of such a timestamp: what makes digits of it, by exclusive or, and where digits are none. */
     private static final long START_OF_MINUTE = ByteSearch.word("0:00.000".getBytes(StandardCharsets.US_ASCII), 0);
@@ -162,15 +162,8 @@ public final class TemporalText {
         if (end - from < DATE_LENGTH + 1 + TIME_LENGTH || !isSeparator(in[from + DATE_LENGTH])) {
             return false;
         }
-        long head = ByteSearch.word(in, from);
-        long tail = ByteSearch.word(in, from + Long.BYTES);
-        if (end - from == MILLIS_LENGTH && head == minuteHead && tail == minuteTail) {
-            int millisOfMinute = millisOfMinute(ByteSearch.word(in, end - Long.BYTES));
-            if (millisOfMinute >= 0) {
-                millis = minuteMillis + millisOfMinute;
-                nanoOfMillisecond = 0;
-                return true;
-            }
+        if (end - from == MILLIS_LENGTH && readInSameMinute(in, from)) {
+            return true;
         }
         int days = days(in, from);
         int timeMillis = timeMillis(in, from + DATE_LENGTH + 1, end);
@@ -179,9 +172,23 @@ public final class TemporalText {
         }
         millis = (long) days * MILLIS_PER_DAY + timeMillis;
         nanoOfMillisecond = nanoOfDigits % NANOS_PER_MILLI;
-        minuteHead = head;
-        minuteTail = tail;
+        minuteHead = ByteSearch.word(in, from);
+        minuteTail = ByteSearch.word(in, from + Long.BYTES);
         minuteMillis = millis - timeMillis % MILLIS_PER_MINUTE;
+        return true;
+    }
+
+    /** Reads {@link #MILLIS_LENGTH} bytes if they are a timestamp in the minute of the previous one, and returns whether they are. */
+    public boolean readInSameMinute(byte[] in, int from) {
+        if (ByteSearch.word(in, from) != minuteHead || ByteSearch.word(in, from + Long.BYTES) != minuteTail) {
+            return false;
+        }
+        int millisOfMinute = millisOfMinute(ByteSearch.word(in, from + MILLIS_LENGTH - Long.BYTES));
+        if (millisOfMinute < 0) {
+            return false;
+        }
+        millis = minuteMillis + millisOfMinute;
+        nanoOfMillisecond = 0;
         return true;
     }
 

@@ -38,6 +38,9 @@ final class BatchReader implements AutoCloseable {
 
     private long answers;
 
+    /** Whether a partition has learned its next offset since the client was last polled. */
+    private boolean canFetchMore;
+
     /** @param nextOffset the position after these events, which may be none */
     record Portion(Events events, long nextOffset) {}
 
@@ -156,13 +159,15 @@ final class BatchReader implements AutoCloseable {
             fetch(paused, timeout);
             portions = take(paused);
         }
-        if (!portions.isEmpty()) {
+        // Receiving the next response in the middle of this one would push both out of the cache.
+        if (canFetchMore) {
             fetch(paused, Duration.ZERO); // the brokers work while the caller decodes
         }
         return portions;
     }
 
     private void fetch(Set<TopicPartition> paused, Duration timeout) {
+        canFetchMore = false;
         List<Assigned> wanted = new ArrayList<>(assigned.values());
         wanted.removeIf(each -> paused.contains(each.name));
         answers += client.poll(wanted, timeout) ? 1 : 0;
@@ -177,6 +182,7 @@ final class BatchReader implements AutoCloseable {
             Received received = waiting.next();
             TopicPartition name = received.partition.name;
             if (!paused.contains(name) && !portions.containsKey(name)) {
+                canFetchMore |= received.rest == null;
                 Portion portion = received.take();
                 portions.put(name, portion);
                 events += portion.events().size();

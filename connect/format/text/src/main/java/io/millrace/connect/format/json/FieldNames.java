@@ -1,7 +1,6 @@
 package io.millrace.connect.format.json;
 
 import io.millrace.connect.format.DecodeException;
-import io.millrace.data.ByteSearch;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -19,43 +18,16 @@ final class FieldNames {
     /** No further name: the object has ended. */
     static final int NONE = -2;
 
-    /** Names of one object that are remembered in their order, and the longest name that is. */
+    /** How many names of an object are remembered in their order. */
     private static final int MAX_REMEMBERED = 256;
 
-    /** Of the word in front of a name: the comma, or what stands in its place before the first name. */
-    private static final long FIRST_BYTE = 0xFF;
+    private static final ValuePrefix NO_PREFIX = new ValuePrefix();
 
-    /**
-     * A name in UTF-8 as it stands in an object: {@code ,"name":}.
-     *
-     * @param head the first eight bytes, or all of them if it has fewer
-     * @param headMask the bytes of {@code head} that count
-     * @param tail the last eight bytes, if it has more than eight
-     */
-    private record Name(byte[] token, int index, long head, long headMask, long tail) {
-        static Name of(byte[] name, int index) {
-            int length = name.length + 4;
-            byte[] token = new byte[Math.max(Long.BYTES, length)];
-            token[0] = ',';
-            token[1] = '"';
-            System.arraycopy(name, 0, token, 2, name.length);
-            token[length - 2] = '"';
-            token[length - 1] = ':';
-            long mask = length >= Long.BYTES ? -1L : (1L << (length * 8)) - 1;
-            long tail = length > Long.BYTES ? ByteSearch.word(token, length - Long.BYTES) : 0;
-            return new Name(Arrays.copyOf(token, length), index, ByteSearch.word(token, 0), mask, tail);
-        }
-
-        boolean isNamed(byte[] in, int from, int to) {
-            return Arrays.equals(in, from, to, token, 2, token.length - 2);
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Name(byte[] utf8, int index) {}
 
     private final @Nullable Name[] table;
-    private final @Nullable Name[] order = new @Nullable Name[MAX_REMEMBERED];
-
-    /** Of the name read last, in its object. */
-    private int ordinal;
+    private ValuePrefix[] order = {};
 
     /** @param names a null is a field that is not to be found */
     FieldNames(List<@Nullable String> names) {
@@ -69,94 +41,70 @@ final class FieldNames {
                 while (table[slot] != null) {
                     slot = (slot + 1) & (capacity - 1);
                 }
-                table[slot] = Name.of(bytes, i);
+                table[slot] = new Name(bytes, i);
             }
         }
     }
 
-    /**
-     * Enters the object at the cursor and steps over its first name and the colon.
-     *
-     * @return the index of the field, {@link #UNKNOWN}, or {@link #NONE} if the object is empty and has been left
-     */
-    int first(JsonCursor cursor) throws DecodeException {
-        ordinal = 0;
-        cursor.enter();
-        if (cursor.peek() == '}') {
-            cursor.leave();
-            return NONE;
-        }
-        return read(cursor);
+    /** What preceded the value at this place in an earlier object. */
+    ValuePrefix expected(int ordinal) {
+        return ordinal < order.length ? order[ordinal] : NO_PREFIX;
     }
 
     /**
-     * Steps over the comma behind a value, the next name and its colon.
+     * Steps to the next value of an object that the cursor has {@linkplain JsonCursor#descend descended} into.
      *
+     * @param ordinal how many of its values have been read; with 0, the cursor is at the opening brace
      * @return the index of the field, {@link #UNKNOWN}, or {@link #NONE} if the object has ended and has been left
      */
-    int next(JsonCursor cursor) throws DecodeException {
-        ordinal++;
-        if (ordinal < MAX_REMEMBERED) {
-            Name guess = order[ordinal];
-            if (guess != null && matches(cursor, guess, cursor.position, 0)) {
-                return guess.index;
-            }
+    int next(JsonCursor cursor, int ordinal) throws DecodeException {
+        ValuePrefix prefix = expected(ordinal);
+        if (prefix.matches(cursor.bytes, cursor.position, cursor.limit)) {
+            cursor.position += prefix.length();
+            return prefix.field();
         }
-        return cursor.more('}') ? read(cursor) : NONE;
+        return parseNext(cursor, ordinal);
     }
 
-    private int read(JsonCursor cursor) throws DecodeException {
-        if (ordinal < MAX_REMEMBERED) {
-            Name guess = order[ordinal];
-            // There is always a byte in front: a brace, a comma or white space.
-            if (guess != null && cursor.peek() == '"' && matches(cursor, guess, cursor.position - 1, FIRST_BYTE)) {
-                return guess.index;
+    /** The same for a caller that has tried the {@link #expected} prefix. */
+    int parseNext(JsonCursor cursor, int ordinal) throws DecodeException {
+        int from = cursor.position;
+        if (ordinal == 0) {
+            cursor.position++;
+            if (cursor.peek() == '}') {
+                cursor.leave();
+                return NONE;
             }
+        } else if (!cursor.more('}')) {
+            return NONE;
         }
         cursor.name();
+        int field = findToken(cursor);
+        cursor.peek();
+        if (ordinal < MAX_REMEMBERED) {
+            if (ordinal == order.length) {
+                order = Arrays.copyOf(order, ordinal + 1);
+                order[ordinal] = new ValuePrefix();
+            }
+            order[ordinal].set(cursor.bytes, from, cursor.position, field);
+        }
+        return field;
+    }
+
+    private int findToken(JsonCursor cursor) {
         if (cursor.tokenEscaped) {
             int length = cursor.unescapeToScratch();
-            return find(cursor.scratch(), 0, length, false); // comparing bytes would not know it again
+            return find(cursor.scratch(), 0, length);
         }
-        return find(cursor.bytes, cursor.tokenStart, cursor.tokenEnd, ordinal < MAX_REMEMBERED);
+        return find(cursor.bytes, cursor.tokenStart, cursor.tokenEnd);
     }
 
-    /** Steps behind {@code ,"name":} if that is what is at {@code from}, but for the bytes ignored of its first eight. */
-    private static boolean matches(JsonCursor cursor, Name name, int from, long ignored) {
-        byte[] in = cursor.bytes;
-        int length = name.token.length;
-        int to = from + length;
-        if (to >= cursor.limit || from + Long.BYTES > in.length) {
-            return false;
-        }
-        if (((ByteSearch.word(in, from) ^ name.head) & name.headMask & ~ignored) != 0) {
-            return false;
-        }
-        if (length > Long.BYTES) {
-            if (ByteSearch.word(in, to - Long.BYTES) != name.tail) {
-                return false;
-            }
-            if (length > 2 * Long.BYTES && !Arrays.equals(in, from + Long.BYTES, to, name.token, Long.BYTES, length)) {
-                return false;
-            }
-        }
-        cursor.position = to;
-        return true;
-    }
-
-    private int find(byte[] in, int from, int to, boolean remember) {
+    private int find(byte[] in, int from, int to) {
         int slot = hash(in, from, to) & (table.length - 1);
         Name found = table[slot];
-        while (found != null && !found.isNamed(in, from, to)) {
+        while (found != null && !Arrays.equals(in, from, to, found.utf8, 0, found.utf8.length)) {
             slot = (slot + 1) & (table.length - 1);
             found = table[slot];
-        }
-        if (remember) {
-            if (found != null) {
-                order[ordinal] = found;
-            } else if (to - from <= MAX_REMEMBERED) {
-                order[ordinal] = Name.of(Arrays.copyOfRange(in, from, to), UNKNOWN);
-            }
         }
         return found == null ? UNKNOWN : found.index;
     }

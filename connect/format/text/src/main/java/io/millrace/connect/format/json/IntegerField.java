@@ -37,7 +37,28 @@ final class IntegerField extends JsonField {
 
     @Override
     void appendValue(JsonCursor cursor, ColumnBuilder column) throws DecodeException {
-        long value = value(cursor);
+        add(value(cursor), column);
+    }
+
+    @Override
+    int appendPlain(long word, byte[] in, int from, int limit, ColumnBuilder column) {
+        int end = PlainValues.integerEnd(word, in, from, limit);
+        if (end == PlainValues.NOT_PLAIN) {
+            return end;
+        }
+        int digits = end - from;
+        long value = digits <= Digits.PER_WORD
+                ? Digits.value(word, digits)
+                : Digits.value(word, digits - Digits.PER_WORD) * 100_000_000L
+                        + Digits.value(ByteSearch.word(in, end - Long.BYTES), Digits.PER_WORD);
+        if (value > largest) {
+            return PlainValues.NOT_PLAIN;
+        }
+        add(value, column);
+        return end;
+    }
+
+    private void add(long value, ColumnBuilder column) {
         if (isLong) {
             ((LongColumnBuilder) column).append(value);
         } else {

@@ -27,7 +27,9 @@ final class JsonCursor {
     private static final long QUOTES = EVERY_BYTE * '"';
     private static final long BACKSLASHES = EVERY_BYTE * '\\';
 
-    byte[] bytes = {};
+    private static final byte[] NO_BYTES = {};
+
+    byte[] bytes = NO_BYTES;
     int position;
     int limit;
 
@@ -51,6 +53,11 @@ final class JsonCursor {
         position = from;
         limit = to;
         depth = 0;
+    }
+
+    /** An idle decoder must not keep the array of its last fetch alive. */
+    void release() {
+        bytes = NO_BYTES;
     }
 
     DecodeException fail(String reason) {
@@ -106,10 +113,15 @@ final class JsonCursor {
     }
 
     void enter() throws DecodeException {
+        descend();
+        position++;
+    }
+
+    /** Counts the container that starts at the position, without stepping into it. */
+    void descend() throws DecodeException {
         if (++depth > MAX_DEPTH) {
             throw fail("more than " + MAX_DEPTH + " levels of nesting");
         }
-        position++;
     }
 
     void leave() {
@@ -139,19 +151,7 @@ final class JsonCursor {
     void string() throws DecodeException {
         byte[] in = bytes;
         int first = position + 1;
-        int i = first;
-        // A word may reach behind the event, whose last string would otherwise take the slow path.
-        int last = Math.min(limit - 1, in.length - Long.BYTES);
-        while (i <= last) {
-            long word = ByteSearch.word(in, i);
-            // Exact for the first byte found; what lies behind it may borrow.
-            long found = (((word ^ QUOTES) - EVERY_BYTE) | ((word ^ BACKSLASHES) - EVERY_BYTE) | word) & HIGH_BITS;
-            if (found != 0) {
-                i += Long.numberOfTrailingZeros(found) >>> 3;
-                break;
-            }
-            i += Long.BYTES;
-        }
+        int i = PlainValues.skipAscii(in, first, limit);
         if (i < limit && in[i] == '"') {
             tokenStart = first;
             tokenEnd = i;

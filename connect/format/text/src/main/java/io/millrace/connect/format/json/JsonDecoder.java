@@ -9,10 +9,12 @@ import io.millrace.data.Batch;
 import io.millrace.data.BatchBuilder;
 import io.millrace.data.ColumnBuilder;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.RowType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes an event that is a JSON object, or an array of them (each a row), straight into columns. Gives the rows that
@@ -24,18 +26,22 @@ import org.apache.flink.table.types.logical.RowType;
 final class JsonDecoder implements Decoder {
     private final JsonCursor cursor = new JsonCursor();
 
-    /** By field that is read: its column, its decoder, its name. */
+    /** By field that is read: its column and its name. */
     private final int[] columns;
 
-    private final JsonField[] fields;
     private final String[] fieldNames;
-    private final FieldNames names;
+    private final ObjectDecoder object;
 
     /** Columns of fields that nobody reads. */
     private final int[] nullColumns;
 
     private final boolean ignoreErrors;
     private final boolean failOnMissing;
+
+    /** The builders of {@link #columns} in {@link #target}. */
+    private final ColumnBuilder[] builders;
+
+    private @Nullable BatchBuilder target;
 
     JsonDecoder(DecoderRequest request, JsonOptions options) {
         List<Integer> read = new ArrayList<>();
@@ -47,9 +53,10 @@ final class JsonDecoder implements Decoder {
         }
         columns = read.stream().mapToInt(request.columns()::get).toArray();
         nullColumns = left.stream().mapToInt(request.columns()::get).toArray();
-        fields = read.stream().map(i -> field(request, i, options)).toArray(JsonField[]::new);
+        JsonField[] fields = read.stream().map(i -> field(request, i, options)).toArray(JsonField[]::new);
         fieldNames = read.stream().map(request.type().getFieldNames()::get).toArray(String[]::new);
-        names = new FieldNames(List.of(fieldNames));
+        object = new ObjectDecoder(fields, List.of(fieldNames), new FieldNames(List.of(fieldNames)));
+        builders = new ColumnBuilder[columns.length];
         ignoreErrors = options.ignoreParseErrors();
         failOnMissing = options.failOnMissingField();
     }
@@ -75,6 +82,8 @@ final class JsonDecoder implements Decoder {
             if (!ignoreErrors) {
                 throw e;
             }
+        } finally {
+            cursor.release();
         }
     }
 
@@ -121,29 +130,16 @@ final class JsonDecoder implements Decoder {
         } while (cursor.more(']'));
     }
 
+    @SuppressWarnings("ReferenceEquality") // the very builder
     private void decodeRow(BatchBuilder into, RowEnd rowEnd) throws DecodeException {
         int row = into.size();
-        for (int field = names.first(cursor); field != FieldNames.NONE; field = names.next(cursor)) {
-            if (field == FieldNames.UNKNOWN) {
-                cursor.skipValue();
-                continue;
-            }
-            ColumnBuilder column = into.column(columns[field]);
-            if (column.size() > row) {
-                column.truncate(row); // the name came before: the last one counts
-            }
-            append(field, column);
+        if (into != target) {
+            target = into;
+            Arrays.setAll(builders, field -> into.column(columns[field]));
         }
+        object.append(cursor, builders, row);
         fillMissing(into, row);
         rowEnd.endRow(into, Batch.INSERT);
-    }
-
-    private void append(int field, ColumnBuilder column) throws DecodeException {
-        try {
-            fields[field].append(cursor, column);
-        } catch (DecodeException e) {
-            throw e.within(fieldNames[field]);
-        }
     }
 
     static DecodeException missing(String field) {
@@ -152,7 +148,7 @@ final class JsonDecoder implements Decoder {
 
     private void fillMissing(BatchBuilder into, int row) throws DecodeException {
         for (int i = 0; i < columns.length; i++) {
-            ColumnBuilder column = into.column(columns[i]);
+            ColumnBuilder column = builders[i];
             if (column.size() == row) {
                 if (failOnMissing) {
                     throw missing(fieldNames[i]);
@@ -161,7 +157,7 @@ final class JsonDecoder implements Decoder {
             }
         }
         for (int column : nullColumns) {
-            into.column(column).appendNull();
+            into.omit(column);
         }
     }
 }

@@ -32,6 +32,16 @@ abstract class JsonField {
     /** The value at the cursor, which is not null; steps over it. */
     abstract @Nullable Object readValue(JsonCursor cursor) throws DecodeException;
 
+    /**
+     * A shortcut for {@link #appendValue} that handles only common, valid values.
+     *
+     * @param word the eight bytes at {@code from}
+     * @return the position after the value, or {@link PlainValues#NOT_PLAIN} if nothing was appended
+     */
+    int appendPlain(long word, byte[] in, int from, int limit, ColumnBuilder column) {
+        return PlainValues.NOT_PLAIN;
+    }
+
     /** Appends the value at the cursor, null included, and steps over it. */
     final void append(JsonCursor cursor, ColumnBuilder column) throws DecodeException {
         if (cursor.skipNull()) {

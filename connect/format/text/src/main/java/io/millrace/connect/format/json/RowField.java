@@ -19,6 +19,12 @@ final class RowField extends JsonField {
     private final BitSet needed;
     private final WrongValue wrong;
     private final boolean failOnMissing;
+    private final ObjectDecoder object;
+
+    /** The builders of the needed fields of {@link #target}. */
+    private final ColumnBuilder[] builders;
+
+    private @Nullable RowColumnBuilder target;
 
     private RowField(RowType type, JsonField[] fields, FieldNames names, BitSet needed, JsonOptions options) {
         super(options);
@@ -27,6 +33,8 @@ final class RowField extends JsonField {
         this.fieldNames = type.getFieldNames();
         this.wrong = new WrongValue(type);
         this.needed = needed;
+        this.object = new ObjectDecoder(fields, fieldNames, names);
+        this.builders = new ColumnBuilder[fields.length];
         this.failOnMissing = options.failOnMissingField();
     }
 
@@ -44,27 +52,18 @@ final class RowField extends JsonField {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // the very builder
     void appendValue(JsonCursor cursor, ColumnBuilder column) throws DecodeException {
         RowColumnBuilder rows = (RowColumnBuilder) column;
         if (cursor.peek() != '{') {
             throw otherKind(wrong, cursor);
         }
         int row = rows.size();
-        for (int index = names.first(cursor); index != FieldNames.NONE; index = names.next(cursor)) {
-            if (index == FieldNames.UNKNOWN) {
-                cursor.skipValue();
-                continue;
-            }
-            ColumnBuilder field = rows.field(index);
-            if (field.size() > row) {
-                field.truncate(row); // the name came before: the last one counts
-            }
-            try {
-                fields[index].append(cursor, field);
-            } catch (DecodeException e) {
-                throw e.within(fieldNames.get(index));
-            }
+        if (rows != target) {
+            target = rows;
+            needed.stream().forEach(field -> builders[field] = rows.field(field));
         }
+        object.append(cursor, builders, row);
         if (failOnMissing) {
             for (int i = needed.nextSetBit(0); i >= 0; i = needed.nextSetBit(i + 1)) {
                 if (rows.field(i).size() == row) {
@@ -86,7 +85,9 @@ final class RowField extends JsonField {
         }
         GenericRowData row = new GenericRowData(fields.length);
         boolean[] found = failOnMissing ? new boolean[fields.length] : new boolean[0];
-        for (int field = names.first(cursor); field != FieldNames.NONE; field = names.next(cursor)) {
+        cursor.descend();
+        int ordinal = 0;
+        for (int field = names.next(cursor, ordinal); field != FieldNames.NONE; field = names.next(cursor, ++ordinal)) {
             if (field == FieldNames.UNKNOWN) {
                 cursor.skipValue();
                 continue;

@@ -43,6 +43,15 @@ final class StringField extends JsonField {
     }
 
     @Override
+    int appendPlain(long word, byte[] in, int from, int limit, ColumnBuilder column) {
+        int end = (byte) word == '"' ? PlainValues.stringEnd(in, from, limit) : PlainValues.NOT_PLAIN;
+        if (end != PlainValues.NOT_PLAIN) {
+            ((BytesColumnBuilder) column).append(in, from + 1, end - 1);
+        }
+        return end;
+    }
+
+    @Override
     Object readValue(JsonCursor cursor) throws DecodeException {
         if (isContainer(cursor)) {
             return StringData.fromString(containerText(cursor));

@@ -44,6 +44,22 @@ final class TemporalField extends JsonField {
     }
 
     @Override
+    int appendPlain(long word, byte[] in, int from, int limit, ColumnBuilder column) {
+        boolean isInstant = root == LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE;
+        int quote = from + 1 + TemporalText.MILLIS_LENGTH + (isInstant ? 1 : 0);
+        if ((byte) word == '"'
+                && quote < limit
+                && in[quote] == '"'
+                && (!isInstant || in[quote - 1] == 'Z')
+                && column instanceof LongColumnBuilder longs
+                && text.readInSameMinute(in, from + 1)) {
+            longs.append(cutDigits.millisOf(text));
+            return quote + 1;
+        }
+        return PlainValues.NOT_PLAIN;
+    }
+
+    @Override
     Object readValue(JsonCursor cursor) throws DecodeException {
         int value = parse(cursor);
         if (root == LogicalTypeRoot.DATE || root == LogicalTypeRoot.TIME_WITHOUT_TIME_ZONE) {

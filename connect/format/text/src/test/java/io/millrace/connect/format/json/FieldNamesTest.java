@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.connect.format.DecodeException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -93,13 +94,14 @@ class FieldNamesTest {
         return text.append('}').toString();
     }
 
-    /** The fields of an object that fills its array to the last byte. */
+    /** The array has room after the object, without which remembered names are not tried. */
     private static List<Integer> read(FieldNames names, String object) throws DecodeException {
         JsonCursor cursor = new JsonCursor();
         byte[] bytes = object.getBytes(StandardCharsets.UTF_8);
-        cursor.reset(bytes, 0, bytes.length);
+        cursor.reset(Arrays.copyOf(bytes, bytes.length + 16), 0, bytes.length);
         List<Integer> fields = new ArrayList<>();
-        for (int field = names.first(cursor); field != FieldNames.NONE; field = names.next(cursor)) {
+        cursor.descend();
+        for (int field = names.next(cursor, 0); field != FieldNames.NONE; field = names.next(cursor, fields.size())) {
             fields.add(field);
             cursor.skipValue();
         }

@@ -1,6 +1,7 @@
 package io.millrace.connect.format.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
@@ -29,6 +30,7 @@ import org.apache.flink.formats.json.JsonParserRowDataDeserializationSchema;
 import org.apache.flink.formats.json.JsonRowDataDeserializationSchema;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -107,6 +109,34 @@ class JsonDifferentialTest {
         }
     }
 
+    /** The decoder has just seen the intact event, so it expects its names and its minute. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", " "})
+    void anEventThatDiffersFromTheLastInOneByteIsRefusedOrGivesTheRowsOfFlink(String space) throws Exception {
+        RowType type = (RowType) LogicalTypeParser.parse(
+                "ROW<id BIGINT, n TINYINT, a_rather_long_name STRING, r ROW<t TIMESTAMP(3), s STRING, x INT>>",
+                getClass().getClassLoader());
+        byte[] intact =
+                ("{'id':1234567890123456,'n':127,'u':10,'v':null,'w':'not read by the table','a_rather_long_name':'abc',"
+                                + "'r':{'t':'2024-05-01 09:30:10.123','s':'seventeen letters','x':null}}")
+                        .replace("':", "':" + space)
+                        .replace(",", "," + space)
+                        .replace('\'', '"')
+                        .getBytes(StandardCharsets.UTF_8);
+        Decoders decoders = new Decoders(type, false, false, false);
+        for (int at = 1; at < intact.length; at++) {
+            for (byte other : "09-.e ,}\"\\\u00e4".getBytes(StandardCharsets.ISO_8859_1)) {
+                byte[] changed = intact.clone();
+                changed[at] = other;
+                assertThat(decoders.ours(intact)).isNotEqualTo(REFUSED);
+                decoders.check(changed);
+            }
+            int end = at;
+            assertThatThrownBy(() -> decoders.ours.decode(intact, 0, end, new BatchBuilder(type), Decoder.RowEnd.PLAIN))
+                    .isInstanceOf(DecodeException.class);
+        }
+    }
+
     /** Our decoder and Flink's for one type. */
     private static final class Decoders {
         private final RowType type;
@@ -155,7 +185,7 @@ class JsonDifferentialTest {
 
         private String ours(byte[] document) {
             // Somewhere inside a larger array, as in a fetched batch; what lies around must not matter.
-            byte[] padded = new byte[document.length + 12];
+            byte[] padded = new byte[document.length + (document.length % 4 == 0 ? 12 : 48)];
             System.arraycopy(document, 0, padded, 5, document.length);
             padded[4] = '"';
             padded[5 + document.length] = '}';
