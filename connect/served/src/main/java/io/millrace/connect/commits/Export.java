@@ -60,11 +60,13 @@ final class Export {
                 isWorthCoalescing(commits) && topics.stream().noneMatch(topic -> needsEveryChange.test(topic.name()));
         long correctionNanos = 0;
         for (int first = 0; first < commits.size(); ) {
-            int end = coalesces ? endOfRun(commits, first) : first + 1;
+            int end = coalesces && commits.size() > 1 ? endOfRun(commits, first) : first + 1;
             List<Commit> run = commits.subList(first, end);
             Coalescing coalescing = run.size() == 1 ? null : new Coalescing(run);
-            correctionNanos +=
-                    coalescing == null ? -run.get(0).rows() * ROW_NANOS : coalescing.keptRows() * CLEANER_ROW_NANOS;
+            long rows = coalescing == null ? run.get(0).rows() : coalescing.keptRows();
+            // With a longer interval, a single large commit would be merged with the next ones.
+            boolean isMergeable = coalescing != null || (coalesces && commits.size() == 1);
+            correctionNanos += rows * (isMergeable ? CLEANER_ROW_NANOS : -ROW_NANOS);
             for (Commit commit : run) {
                 for (Chunk chunk : commit.chunks()) {
                     if (topics.contains(chunk.topic())) {
@@ -95,10 +97,9 @@ final class Export {
         Map<LoggedTable, Long> rows = new HashMap<>();
         commits.forEach(
                 commit -> commit.chunks().forEach(chunk -> rows.merge(chunk.table(), (long) chunk.rows(), Long::sum)));
-        return commits.size() > 1
-                && rows.entrySet().stream()
-                        .anyMatch(table -> table.getValue() >= MIN_COALESCED_ROWS
-                                && Coalescing.appliesTo(table.getKey().layout()));
+        return rows.entrySet().stream()
+                .anyMatch(table -> table.getValue() >= MIN_COALESCED_ROWS
+                        && Coalescing.appliesTo(table.getKey().layout()));
     }
 
     /** The end of the commits from {@code first} on that are merged; their keys have to fit into memory. */

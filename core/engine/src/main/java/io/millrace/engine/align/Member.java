@@ -22,6 +22,9 @@ public final class Member {
     private final Timeline timeline;
     private final Setup setup;
 
+    /** Used only by the thread that calls {@link #next}. */
+    private int maxEpochRows;
+
     // Guarded by the timeline.
     private final ArrayDeque<Cut> pending = new ArrayDeque<>();
 
@@ -79,6 +82,12 @@ public final class Member {
     Member(Timeline timeline, Setup setup) {
         this.timeline = timeline;
         this.setup = setup;
+        this.maxEpochRows = setup.maxEpochRows();
+    }
+
+    /** Replaces the size of epochs that it has joined with. */
+    public void setMaxEpochRows(int rows) {
+        maxEpochRows = rows;
     }
 
     /** Names the sources that are cut only where transactions end; called before the first {@link #next}. */
@@ -167,13 +176,13 @@ public final class Member {
             }
         }
         for (DatabaseInput input : databases) {
-            input.propose(splits, setup.maxEpochRows());
+            input.propose(splits, maxEpochRows);
             if (timeline.isShared(input.key())
                     && input.proposed() > timeline.offsets(timeline.head()).getOrDefault(input.key(), -1L)) {
                 further.put(input.key(), input.proposed());
             }
         }
-        isFarBehind = behind > (long) MAX_EPOCHS_BEHIND * setup.maxEpochRows();
+        isFarBehind = behind > (long) MAX_EPOCHS_BEHIND * maxEpochRows;
         if (!further.isEmpty()) {
             timeline.append(further);
         }
@@ -222,7 +231,7 @@ public final class Member {
                 return best == null && (isDue || cut.hasUnlimitedInput) ? cut : best;
             }
             boolean isBetter = best == null
-                    || (best.rows > setup.maxEpochRows() && cut.rows < best.rows)
+                    || (best.rows > maxEpochRows && cut.rows < best.rows)
                     || Long.numberOfTrailingZeros(candidate) > Long.numberOfTrailingZeros(best.tick);
             best = isBetter ? cut : best;
         }
@@ -231,7 +240,7 @@ public final class Member {
 
     /** The next tick that can be better. Other pipelines append ticks too, so visiting all would cost more the more pipelines there are. */
     private long before(long candidate, @Nullable Cut best) {
-        if (best == null || best.rows > setup.maxEpochRows()) {
+        if (best == null || best.rows > maxEpochRows) {
             return candidate - 1;
         }
         return (candidate - 1) & -(2 * Long.lowestOneBit(best.tick));

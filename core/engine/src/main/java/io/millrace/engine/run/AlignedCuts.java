@@ -101,11 +101,7 @@ final class AlignedCuts {
                         bySource(alignment.boundedSources()),
                         alignment.schema(),
                         alignment.check(),
-                        settings.miniBatch().latencyMillis() > 0
-                                ? Math.max(
-                                        settings.maxEpochRows(),
-                                        settings.miniBatch().rows())
-                                : settings.maxEpochRows(),
+                        settings.maxEpochRows(),
                         feeds::signal,
                         this::latestOffsets));
         member.beginCatchUp();
@@ -163,6 +159,11 @@ final class AlignedCuts {
         isAtPoint = true;
         member.completed(cut, step.after().splits(), step.after().endedSources());
         return new Step(step.taken(), advancedWatermarks(cut), cut);
+    }
+
+    /** See {@link EpochPace#stepRows}. */
+    void setStepRows(int rows) {
+        member.setMaxEpochRows(rows);
     }
 
     /** A cut that has begun is finished, and so is one that a statement waits for. */

@@ -46,6 +46,9 @@ final class OrdinaryCuts {
         this.pace = pace;
         this.settings = settings;
         this.databases = new DatabaseSources(graph);
+        if (takesTransactions()) {
+            pace.disableFolding();
+        }
     }
 
     /** Whether epochs consist of whole transactions of databases or of upstream tables. */
@@ -103,6 +106,7 @@ final class OrdinaryCuts {
         AlignedCuts cuts = aligned;
         boolean isDue = isTimerDue || isHeldUp || hasInputEnded;
         pauseNanos = isDue ? 0 : pauseNanos(cuts, hasCaughtUp);
+        pacing.setFolding(pace.isFolding());
         if (pauseNanos > 0) {
             return null;
         } else if (cuts == null) {
@@ -110,6 +114,7 @@ final class OrdinaryCuts {
             boolean hasWork = isTimerDue || !taken.isEmpty() || taken.allFinished();
             return hasWork ? new AlignedCuts.Step(taken, List.of(), null) : null;
         }
+        cuts.setStepRows(pace.stepRows());
         AlignedCuts.Step step = cuts.next(isDue, pace.rows());
         isHeldUp = isDue && step == null;
         return step;

@@ -21,7 +21,7 @@ final class Pacer {
     private static final long MAX_CREDIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A round lasts no longer than this for the sake of the budget, but only to stay within {@link #LIMIT_DIVISOR}. */
-    private static final long USUAL_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+    static final long USUAL_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
 
     /** Rounds of up to {@link #LARGE_COST_NANOS} take about one part in so many of a core. */
     private static final int LIMIT_DIVISOR = 6;

@@ -25,6 +25,9 @@ final class SourcePacing {
     /** Of the loop: when queued rows last had their turn. */
     private long turnNanos = System.nanoTime();
 
+    private volatile boolean isFolding;
+    private volatile long foldedTurnNanos = turnNanos;
+
     /** For sources that never wait. */
     SourcePacing(Pacer pacer, int fullEpochRows) {
         this.account = pacer.account();
@@ -53,6 +56,11 @@ final class SourcePacing {
         queued = others;
     }
 
+    /** While rows wait in the queues for {@link BacklogFolding}, reading them more often than once in a usual round gains nothing. */
+    void setFolding(boolean folds) {
+        isFolding = folds;
+    }
+
     void chargeCpu(long nanos) {
         account.charge(nanos, 0);
     }
@@ -68,13 +76,22 @@ final class SourcePacing {
     /** How long the pipeline's input still waits; if that is 0, it has its turn. */
     @SuppressWarnings("ReferenceEquality") // the very reader
     long waitNanos(@Nullable PolledReading asking) {
-        long waitNanos = gate.waitNanos();
+        long waitNanos = isFolding ? foldedWaitNanos() : gate.waitNanos();
         if (waitNanos == 0) {
             for (PolledReading other : polled) {
                 if (other != asking) {
                     other.shareTurn();
                 }
             }
+        }
+        return waitNanos;
+    }
+
+    private long foldedWaitNanos() {
+        long now = System.nanoTime();
+        long waitNanos = Math.max(0, Pacer.USUAL_ROUND_NANOS - (now - foldedTurnNanos));
+        if (waitNanos == 0) {
+            foldedTurnNanos = now;
         }
         return waitNanos;
     }
