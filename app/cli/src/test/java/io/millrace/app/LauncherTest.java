@@ -164,6 +164,20 @@ class LauncherTest {
         assertThat(upWith("")).isNotEqualTo(first);
     }
 
+    @Test
+    void shortCommandsGetFewJarsUnlessAClusterMayBeAsked() throws Exception {
+        call("./millrace", "status");
+        program("jdk/bin/java", "#!/bin/sh\necho \"$*\"\n");
+        String allJars = "/lib/* ";
+
+        assertThat(call("./millrace", "--version")).contains("millrace-1.jar").doesNotContain(allJars);
+        assertThat(call("./millrace", "status")).contains("millrace-1.jar").doesNotContain(allJars);
+        assertThat(call("./millrace", "check")).contains(allJars);
+        assertThat(call("./millrace", "status", "--folder=elsewhere")).contains(allJars);
+        Files.createDirectories(checkout.resolve("shop/.millrace/deployed"));
+        assertThat(call("./millrace", "status")).contains(allJars);
+    }
+
     private String upWith(String javaOptions) throws Exception {
         return call("env", "MILLRACE_JAVA_OPTIONS=" + javaOptions, "./millrace", "up");
     }

@@ -48,7 +48,24 @@ public final class Secrets {
     /** See {@link #withPlaceholders}. */
     private static final ThreadLocal<Map<String, String>> PLACEHOLDERS = ThreadLocal.withInitial(Map::of);
 
+    /** Set within {@link #withoutSecrets}. */
+    private static final ThreadLocal<@Nullable Supplier<RuntimeException>> REFUSAL = new ThreadLocal<>();
+
     private Secrets() {}
+
+    /**
+     * Runs an action on behalf of another process. Meanwhile, this thread neither reads a secret nor knows those that were read.
+     *
+     * @param refusal is thrown for a reference that has no placeholder
+     */
+    public static <T> T withoutSecrets(Supplier<RuntimeException> refusal, Supplier<T> action) {
+        REFUSAL.set(refusal);
+        try {
+            return action.get();
+        } finally {
+            REFUSAL.remove();
+        }
+    }
 
     /**
      * Runs an action that connects to nothing. Meanwhile, on this thread, some references resolve to placeholders, and their
@@ -101,7 +118,10 @@ public final class Secrets {
     }
 
     private static String value(String reference, String kind, String name) {
-        if (kind.equals("vault")) {
+        Supplier<RuntimeException> refusal = REFUSAL.get();
+        if (refusal != null) {
+            throw refusal.get();
+        } else if (kind.equals("vault")) {
             return new VaultSecrets(System.getenv()).read(name);
         } else if (kind.equals("env")) {
             String value = System.getenv(name);
@@ -170,13 +190,13 @@ public final class Secrets {
 
     /** What was put in so far: references by what they stand for. */
     public static Map<String, String> known() {
-        return known;
+        return REFUSAL.get() == null ? known : Map.of();
     }
 
     /** The text without anything that was put in so far, and without passwords of URLs: for all that people and files get. */
     public static String hide(String text) {
         String hidden = text;
-        for (String value : known.keySet()) {
+        for (String value : known().keySet()) {
             hidden = hidden.replace(value, HIDDEN);
         }
         return SecretOptions.hideInUrls(hidden);

@@ -19,6 +19,7 @@ import io.millrace.serve.log.LogClients;
 import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.log.TopicReaders;
 import io.millrace.serve.pipeline.BackupControl;
+import io.millrace.serve.pipeline.CheckControl;
 import io.millrace.serve.pipeline.CpuMeter;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
@@ -60,6 +61,7 @@ public final class ServeServer implements AutoCloseable {
     private volatile @Nullable HttpApi http;
     private volatile @Nullable SqlQueries sql;
     private volatile @Nullable BackupControl backups;
+    private volatile @Nullable CheckControl checks;
     private volatile @Nullable VerifyControl verifications;
     private volatile ShownProject project = ShownProject.NONE;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -101,6 +103,7 @@ public final class ServeServer implements AutoCloseable {
                         budget,
                         () -> disk(options.tableFolder()),
                         () -> backups,
+                        () -> checks,
                         () -> verifications,
                         () -> project),
                 new HttpApi.Limits(
@@ -219,6 +222,11 @@ public final class ServeServer implements AutoCloseable {
     /** Has {@code /api/backups} answered from now on. */
     public void answerBackups(BackupControl control) {
         backups = control;
+    }
+
+    /** Has {@code /api/check} answered from now on. */
+    public void answerChecks(CheckControl control) {
+        checks = control;
     }
 
     /** Has {@code /api/verify} answered, and differences reported by {@code /health}, from now on. */

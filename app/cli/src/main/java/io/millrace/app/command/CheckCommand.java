@@ -20,11 +20,11 @@ import io.millrace.data.MillraceException;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.serve.project.Dashboard;
 import io.millrace.serve.project.DashboardFolder;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:no errors", "1:warnings, with --strict", "2:errors"})
-final class CheckCommand implements Callable<Integer> {
+final class CheckCommand extends OfflineCommand {
     @Mixin
     private ProjectOptions options = new ProjectOptions();
 
@@ -79,54 +79,62 @@ final class CheckCommand implements Callable<Integer> {
     private BrokerLoginOption login = new BrokerLoginOption();
 
     @Override
-    public Integer call() {
+    ProjectOptions project() {
+        return options;
+    }
+
+    @Override
+    Optional<List<String>> serverOptions() {
+        boolean isOffline = target == null && broker == null && database == null && login.file() == null;
+        return isOffline ? Optional.of(isStrict ? List.of("--strict") : List.of()) : Optional.empty();
+    }
+
+    @Override
+    int run(Invocation invocation) {
         if (target != null && !target.equals("flink")) {
             throw new MillraceException(
                     ErrorCode.USAGE, "--for " + target + " is not a known target", "Use --for flink.", null);
         }
-        try (PipelineRuntime runtime = ProjectOptions.runtime()) {
-            ProjectOptions.Opened opened = options.open(runtime);
-            DatabaseComparison comparison =
-                    database == null ? null : new DatabaseComparison(runtime, database.isEmpty() ? null : database);
-            OfflineProject project = comparison == null ? opened.project() : comparison.migrated(opened.project());
-            List<Diagnostic> found = new ArrayList<>(project.check());
-            if (target != null && found.stream().noneMatch(Diagnostic::isError)) {
-                ClusterCheck check = new ClusterCheck(runtime);
-                found.addAll(project.checkAsJobs(
-                        engine == EngineChoice.FLINK ? (scripts, position) -> Optional.empty() : check::ofHosted,
-                        check::of));
-            }
-            TestSuite tests = new TestSuite(options.folder(), opened.variables(), "");
-            if (!tests.isEmpty() && found.stream().noneMatch(Diagnostic::isError)) {
-                project.offline(() ->
-                        tests.bind(new TestProject(project.plans(), runtime.connectors(), runtime.userClasses())));
-            }
-            found.addAll(tests.errors());
-            found.addAll(dashboardErrors());
-            found.forEach(diagnostic -> System.out.println(diagnostic.render()));
-            long errors = found.stream().filter(Diagnostic::isError).count();
-            long warnings = found.size() - errors;
-            if (comparison != null) {
-                List<SchemaSource.Problem> problems = compare(comparison, project);
-                errors +=
-                        problems.stream().filter(SchemaSource.Problem::isError).count();
-                warnings = found.size() + problems.size() + comparison.changes().size() - errors;
-            }
-            if (errors == 0) {
-                project.offline(() ->
-                                ContractNotes.of(project.plans().values(), new TableTraits(runtime.userClasses())))
-                        .forEach(System.err::println);
-            }
-            Optional<String> cluster = login.brokers(broker);
-            if (errors == 0 && cluster.isPresent()) {
-                errors = checkBroker(cluster.get(), project, runtime);
-            }
-            System.err.println(count(errors, "error") + ", " + count(warnings, "warning"));
-            if (errors > 0) {
-                return ExitCode.USAGE;
-            }
-            return isStrict && warnings > 0 ? ExitCode.SOFTWARE : ExitCode.OK;
+        PipelineRuntime runtime = invocation.runtime();
+        ProjectOptions.Opened opened = options.open(invocation);
+        DatabaseComparison comparison =
+                database == null ? null : new DatabaseComparison(runtime, database.isEmpty() ? null : database);
+        OfflineProject project = comparison == null ? opened.project() : comparison.migrated(opened.project());
+        List<Diagnostic> found = new ArrayList<>(project.check());
+        if (target != null && found.stream().noneMatch(Diagnostic::isError)) {
+            ClusterCheck check = new ClusterCheck(runtime);
+            found.addAll(project.checkAsJobs(
+                    engine == EngineChoice.FLINK ? (scripts, position) -> Optional.empty() : check::ofHosted,
+                    check::of));
         }
+        TestSuite tests = new TestSuite(invocation.workspace(), options.folder(), opened.variables(), "");
+        if (!tests.isEmpty() && found.stream().noneMatch(Diagnostic::isError)) {
+            project.offline(
+                    () -> tests.bind(new TestProject(project.plans(), runtime.connectors(), runtime.userClasses())));
+        }
+        found.addAll(tests.errors());
+        found.addAll(dashboardErrors(invocation.workspace().resolve(options.folder())));
+        found.forEach(diagnostic -> invocation.println(diagnostic.render()));
+        long errors = found.stream().filter(Diagnostic::isError).count();
+        long warnings = found.size() - errors;
+        if (comparison != null) {
+            List<SchemaSource.Problem> problems = compare(comparison, project);
+            errors += problems.stream().filter(SchemaSource.Problem::isError).count();
+            warnings = found.size() + problems.size() + comparison.changes().size() - errors;
+        }
+        if (errors == 0) {
+            project.offline(() -> ContractNotes.of(project.plans().values(), new TableTraits(runtime.userClasses())))
+                    .forEach(invocation::note);
+        }
+        Optional<String> cluster = login.brokers(broker);
+        if (errors == 0 && cluster.isPresent()) {
+            errors = checkBroker(cluster.get(), project, runtime);
+        }
+        invocation.note(count(errors, "error") + ", " + count(warnings, "warning"));
+        if (errors > 0) {
+            return ExitCode.USAGE;
+        }
+        return isStrict && warnings > 0 ? ExitCode.SOFTWARE : ExitCode.OK;
     }
 
     /** Prints and returns what would keep the pipelines from reading the database. */
@@ -160,9 +168,9 @@ final class CheckCommand implements Callable<Integer> {
                 && !table.containsKey("properties.security.protocol");
     }
 
-    private List<Diagnostic> dashboardErrors() {
+    private static List<Diagnostic> dashboardErrors(Path folder) {
         List<Diagnostic> errors = new ArrayList<>();
-        for (Dashboard dashboard : new DashboardFolder(options.folder()).list()) {
+        for (Dashboard dashboard : new DashboardFolder(folder).list()) {
             Dashboard.Problem problem = dashboard.problem();
             if (problem != null) {
                 errors.add(Diagnostic.errorIn(dashboard.file(), problem.message(), problem.hint()));

@@ -18,6 +18,9 @@ public final class Cli {
 
     /** Runs a command line and returns its exit code. */
     public static int run(String... arguments) {
+        if (arguments.length == 1 && (arguments[0].equals("--version") || arguments[0].equals("-V"))) {
+            return Version.print(); // picocli would take most of the time
+        }
         RootCommand root = new RootCommand();
         CommandLine commandLine = commandLine(root, arguments);
         String[] complete;

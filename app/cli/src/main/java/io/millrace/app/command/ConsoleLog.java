@@ -15,6 +15,8 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import io.millrace.data.Secrets;
 import java.net.URL;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,18 @@ public final class ConsoleLog extends ContextAwareBase implements Configurator {
             "io.millrace.serve.http", Level.WARN,
             "io.millrace.registry", Level.WARN,
             "io.millrace.access", Level.WARN);
+
+    private static final ThreadLocal<@Nullable Consumer<String>> REDIRECTED = new ThreadLocal<>();
+
+    /** Runs an action, and gives what this thread logs meanwhile to {@code target} instead of standard error. */
+    static <T> T redirect(Consumer<String> target, Supplier<T> action) {
+        REDIRECTED.set(target);
+        try {
+            return action.get();
+        } finally {
+            REDIRECTED.remove();
+        }
+    }
 
     @Override
     public ExecutionStatus configure(LoggerContext loggers) {
@@ -76,7 +90,17 @@ public final class ConsoleLog extends ContextAwareBase implements Configurator {
         layout.setContext(loggers);
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setLayout(layout);
-        ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>();
+        ConsoleAppender<ILoggingEvent> appender = new ConsoleAppender<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                Consumer<String> target = REDIRECTED.get();
+                if (target == null) {
+                    super.append(event);
+                } else {
+                    target.accept(layout.doLayout(event));
+                }
+            }
+        };
         appender.setContext(loggers);
         appender.setName(name);
         appender.setTarget("System.err");

@@ -4,6 +4,7 @@ import io.millrace.app.check.OfflineProject;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Terminal;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +44,26 @@ final class ProjectOptions {
         return PipelineRuntime.createOffline(BROKER, new Terminal());
     }
 
+    /** These options as the end of a command line. */
+    List<String> arguments() {
+        List<String> arguments = new ArrayList<>();
+        variables.forEach((name, value) -> arguments.add("--set=" + name + "=" + value));
+        arguments.addAll(List.of("--", folder.toString()));
+        return arguments;
+    }
+
     Opened open(PipelineRuntime runtime) {
-        ParseResult up = ServiceSettings.parsed(folder);
+        return open(Invocation.local(runtime));
+    }
+
+    Opened open(Invocation invocation) {
+        Path found = invocation.workspace().resolve(folder);
+        ParseResult up = ServiceSettings.parsed(found, invocation.environment(), invocation::note);
         Map<String, String> all = variables(
-                folder, up, Map.of(LogOptions.VARIABLE, BROKER, LogOptions.REGISTRY_VARIABLE, REGISTRY), variables);
+                found, up, Map.of(LogOptions.VARIABLE, BROKER, LogOptions.REGISTRY_VARIABLE, REGISTRY), variables);
         List<String> runFolders = up.matchedOptionValue("--run-folders", List.of());
-        return new Opened(new OfflineProject(folder, all, runFolders, runtime), all);
+        return new Opened(
+                new OfflineProject(invocation.workspace(), folder, all, runFolders, invocation.runtime()), all);
     }
 
     /**

@@ -85,8 +85,10 @@ public final class RootCommand implements Callable<Integer> {
     /** A command line that can take these arguments. Going through all commands takes longer than many of them run. */
     public CommandLine commandLine(String... arguments) {
         CommandLine line = new CommandLine(this);
+
         List<Class<?>> named = COMMANDS.stream()
                 .filter(command -> arguments.length > 0 && nameOf(command).equals(arguments[0]))
+                .limit(1)
                 .filter(command -> !OF_ALL.contains(command))
                 .toList();
         (named.isEmpty() ? COMMANDS : named).forEach(line::addSubcommand);

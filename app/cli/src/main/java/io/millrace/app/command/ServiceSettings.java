@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -28,6 +30,11 @@ public final class ServiceSettings {
      * @param fresh makes what reads a command line
      */
     public static String[] into(Supplier<CommandLine> fresh, String... arguments) {
+        return withSettings(fresh, ServiceSettings::read, arguments);
+    }
+
+    private static String[] withSettings(
+            Supplier<CommandLine> fresh, Function<ParseResult, Settings> settings, String... arguments) {
         if (arguments.length == 0 || !arguments[0].equals(COMMAND)) {
             return arguments;
         }
@@ -37,7 +44,9 @@ public final class ServiceSettings {
         } catch (ParameterException e) {
             return arguments; // whoever runs it says what is wrong
         }
-        return parsed.isUsageHelpRequested() ? arguments : read(parsed).into(fresh, arguments);
+        return parsed.isUsageHelpRequested()
+                ? arguments
+                : settings.apply(parsed).into(fresh, arguments);
     }
 
     private static Settings read(ParseResult up) {
@@ -47,9 +56,16 @@ public final class ServiceSettings {
 
     /** The options that {@code millrace up} gets from a folder's settings. */
     static ParseResult parsed(Path folder) {
+        return parsed(folder, System.getenv(), System.err::println);
+    }
+
+    static ParseResult parsed(Path folder, Map<String, String> environment, Consumer<String> warnings) {
+        Path absolute = folder.toAbsolutePath();
         Supplier<CommandLine> fresh = () -> new RootCommand().commandLine(COMMAND);
+        Function<ParseResult, Settings> settings =
+                up -> Settings.read(up.commandSpec(), absolute, environment, warnings);
         return fresh.get()
-                .parseArgs(into(fresh, COMMAND, folder.toAbsolutePath().toString()))
+                .parseArgs(withSettings(fresh, settings, COMMAND, absolute.toString()))
                 .subcommand();
     }
 

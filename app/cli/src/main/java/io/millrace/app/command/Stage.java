@@ -35,6 +35,7 @@ final class Stage implements AutoCloseable {
                         .withTableFolder(project.states().tableFolder()),
                 service::statuses,
                 service);
+        serving.answerChecks(new ServerChecks(project.folder(), runtime));
         serving.showTypes(ClientTypes.of(project.variables()), service::catalog);
     }
 

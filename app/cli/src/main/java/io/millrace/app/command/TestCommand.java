@@ -25,7 +25,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:all tests passed", "1:a test failed", "2:an error in the project or in a test, or no test"})
-final class TestCommand implements Callable<Integer> {
+final class TestCommand extends OfflineCommand {
     @Mixin
     private ProjectOptions options = new ProjectOptions();
 
@@ -65,27 +65,37 @@ final class TestCommand implements Callable<Integer> {
     private int errors;
 
     @Override
-    public Integer call() {
-        try (PipelineRuntime runtime = ProjectOptions.runtime()) {
-            ProjectOptions.Opened opened = options.open(runtime);
-            OfflineProject project = opened.project();
-            TestSuite suite = new TestSuite(options.folder(), opened.variables(), filter);
-            if (suite.isEmpty()) {
-                throw noTests();
-            }
-            project.plan().forEach(this::report);
-            // A recording could miss the rows of a pipeline that has an error.
-            if (errors == 0 || (!records && !project.plans().isEmpty())) {
-                project.offline(() ->
-                        run(suite, new TestProject(project.plans(), runtime.connectors(), runtime.userClasses())));
-            }
-            suite.errors().forEach(this::report);
+    ProjectOptions project() {
+        return options;
+    }
+
+    @Override
+    Optional<List<String>> serverOptions() {
+        List<String> selection = filter.isEmpty() ? List.of() : List.of("--filter=" + filter);
+        return records || junitFile != null ? Optional.empty() : Optional.of(selection);
+    }
+
+    @Override
+    int run(Invocation invocation) {
+        PipelineRuntime runtime = invocation.runtime();
+        ProjectOptions.Opened opened = options.open(invocation);
+        OfflineProject project = opened.project();
+        TestSuite suite = new TestSuite(invocation.workspace(), options.folder(), opened.variables(), filter);
+        if (suite.isEmpty()) {
+            throw noTests();
         }
+        project.plan().forEach(error -> report(error, invocation));
+        // A recording could miss the rows of a pipeline that has an error.
+        if (errors == 0 || (!records && !project.plans().isEmpty())) {
+            project.offline(() -> runTests(
+                    suite, invocation, new TestProject(project.plans(), runtime.connectors(), runtime.userClasses())));
+        }
+        suite.errors().forEach(error -> report(error, invocation));
         edits.forEach(TestCommand::record);
         if (junitFile != null) {
             write(junitFile.toAbsolutePath(), report.toXml());
         }
-        System.out.println(passed + " passed, " + failed + " failed"
+        invocation.println(passed + " passed, " + failed + " failed"
                 + (recorded == 0 ? "" : ", " + recorded + " recorded")
                 + (errors == 0 ? "" : ", " + count(errors, "error")));
         if (errors > 0) {
@@ -105,23 +115,23 @@ final class TestCommand implements Callable<Integer> {
                 : new MillraceException(ErrorCode.USAGE, "No test in '" + folder + "' matches '" + filter + "'");
     }
 
-    private List<TestResult> run(TestSuite suite, TestProject project) {
+    private List<TestResult> runTests(TestSuite suite, Invocation invocation, TestProject project) {
         List<TestResult> results = new ArrayList<>();
         for (BoundTest test : suite.bind(project)) {
             TestResult result = test.run();
-            report(result);
+            report(result, invocation);
             results.add(result);
         }
         return results;
     }
 
-    private void report(Diagnostic error) {
+    private void report(Diagnostic error, Invocation invocation) {
         errors++;
-        System.out.println(error.render());
+        invocation.println(error.render());
         report.addError(error.position().file(), error.position().line(), error.render());
     }
 
-    private void report(TestResult result) {
+    private void report(TestResult result, Invocation invocation) {
         TestCase test = result.test();
         List<Failure> failures = result.failures();
         String status;
@@ -141,8 +151,8 @@ final class TestCommand implements Callable<Integer> {
             status = "FAILED  ";
             report.add(result);
         }
-        System.out.println(status + " " + test.file() + ": " + test.name());
-        failures.forEach(failure -> System.out.print(failure.render().indent(2)));
+        invocation.println(status + " " + test.file() + ": " + test.name());
+        failures.forEach(failure -> invocation.out().accept(failure.render().indent(2)));
     }
 
     private static void record(SqlFile file, List<Failure.Edit> edits) {

@@ -25,6 +25,9 @@ final class ServiceClient implements PipelineAccess {
     /** A pipeline that starts may have to wait for its sources. */
     private static final Duration ANSWER_LIMIT = Duration.ofMinutes(2);
 
+    /** After this, a command does the check itself. */
+    private static final Duration CHECK_LIMIT = Duration.ofSeconds(60);
+
     private final URI address;
     private final @Nullable String token;
     private @Nullable HttpClient http;
@@ -65,6 +68,10 @@ final class ServiceClient implements PipelineAccess {
         String path = "/api/plan?diff=" + comparesRows + (draft == null ? "" : "&draft=" + encoded(draft));
         return send(
                 untimedRequest(path).POST(HttpRequest.BodyPublishers.noBody()).build());
+    }
+
+    JsonNode check(String request) {
+        return exchange("POST", "/api/check?request=" + request, CHECK_LIMIT, this::answer);
     }
 
     /** Null if the server is of a release without a memory budget. */
@@ -153,16 +160,23 @@ final class ServiceClient implements PipelineAccess {
     }
 
     private JsonNode get(String path, BiFunction<Integer, byte[], JsonNode> reader) {
+        return exchange("GET", path, ANSWER_LIMIT, reader);
+    }
+
+    /** Only for requests that can be repeated, as {@link HttpURLConnection} does if a connection breaks. */
+    private JsonNode exchange(
+            String method, String path, Duration limit, BiFunction<Integer, byte[], JsonNode> reader) {
         try {
             HttpURLConnection connection =
                     (HttpURLConnection) address.resolve(path).toURL().openConnection();
+            connection.setRequestMethod(method);
             connection.setInstanceFollowRedirects(false);
             connection.setRequestProperty("Accept", "application/json");
             if (token != null) {
                 connection.setRequestProperty(LocalToken.HEADER, token);
             }
             connection.setConnectTimeout((int) CONNECT_LIMIT.toMillis());
-            connection.setReadTimeout((int) ANSWER_LIMIT.toMillis());
+            connection.setReadTimeout((int) limit.toMillis());
             int status = connection.getResponseCode();
             try (InputStream body = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
                 return reader.apply(status, body == null ? new byte[0] : body.readAllBytes());

@@ -113,6 +113,11 @@ public final class ServiceOptions {
         return client(folder.path(), place().orElseThrow(this::nothingRuns));
     }
 
+    /** See {@code POST /api/check}. */
+    public static JsonNode check(Path project, FolderClaim.Place place, String request) {
+        return client(project, place).check(request);
+    }
+
     private static ServiceClient client(Path project, FolderClaim.Place place) {
         return new ServiceClient(
                 address(place.url()), FolderClaim.token(project).orElse(null));

@@ -55,6 +55,7 @@ import org.apache.flink.table.api.config.TableConfigOptions;
 
 /** A project that is planned without anything outside it. Its session time zone is UTC unless its SQL sets another. */
 public final class OfflineProject {
+    private final Workspace workspace;
     private final Path folder;
     private final Map<String, String> given;
     private final PipelineRuntime runtime;
@@ -72,24 +73,38 @@ public final class OfflineProject {
      * @param runFolders see {@link ProjectCatalog.Options}
      */
     public OfflineProject(Path folder, Map<String, String> given, List<String> runFolders, PipelineRuntime runtime) {
-        this(folder, given, runFolders, runtime, Map.of());
+        this(Workspace.OWN, folder, given, runFolders, runtime);
+    }
+
+    public OfflineProject(
+            Workspace workspace,
+            Path folder,
+            Map<String, String> given,
+            List<String> runFolders,
+            PipelineRuntime runtime) {
+        this(workspace, folder, given, runFolders, runtime, Map.of());
     }
 
     private OfflineProject(
+            Workspace workspace,
             Path folder,
             Map<String, String> given,
             List<String> runFolders,
             PipelineRuntime runtime,
             Map<String, String> unsaved) {
+        this.workspace = workspace;
         this.folder = folder;
         this.given = given;
         this.runtime = runtime;
-        this.options =
-                runtime.plannerOptions().withConfiguration(Map.of(TableConfigOptions.LOCAL_TIME_ZONE.key(), "UTC"));
+        this.options = runtime.plannerOptions()
+                .withConfiguration(Map.of(TableConfigOptions.LOCAL_TIME_ZONE.key(), "UTC"))
+                .withFiles(workspace.restrict(runtime.plannerOptions().files()));
         this.layout = new ProjectCatalog.Options(runFolders, file -> false);
         Map<String, Supplier<SqlFile>> readers = new LinkedHashMap<>();
-        for (Path file : list(folder)) {
-            readers.put(ProjectFiles.relative(folder, file), () -> SqlFile.read(file.normalize()));
+        Path found = workspace.resolve(folder);
+        for (Path file : list(found)) {
+            Path named = folder.resolve(found.relativize(file)).normalize();
+            readers.put(ProjectFiles.relative(found, file), () -> workspace.read(named));
         }
         unsaved.forEach((path, text) -> readers.put(
                 path, () -> new SqlFile(folder.resolve(path).normalize().toString(), text)));
@@ -100,6 +115,7 @@ public final class OfflineProject {
         this.variables = new HashMap<>(given);
         variables.putAll(placeholders.variables());
         readers.forEach((path, reader) -> files.add(ProjectFile.read(path, reader, variables)));
+        workspace.admit(files, placeholders.options(variables));
     }
 
     private static List<Path> list(Path folder) {
@@ -126,7 +142,7 @@ public final class OfflineProject {
 
     /** The folder's project as if it had these texts, by path. */
     public OfflineProject with(Map<String, String> texts) {
-        return new OfflineProject(folder, given, layout.runFolders(), runtime, texts);
+        return new OfflineProject(workspace, folder, given, layout.runFolders(), runtime, texts);
     }
 
     public ProjectCatalog catalog() {

@@ -6,6 +6,7 @@ import io.millrace.data.Secrets;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlLexer;
 import io.millrace.planner.text.SqlToken;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * tables and models. They are well-formed enough to plan with, and nothing connects to them.
  */
 final class Placeholders {
+    static final Pattern STORAGE_SETTING = Pattern.compile("(s3|fs)\\..*");
+
     private static final Pattern VARIABLE = Pattern.compile("(?<!\\$)\\$\\{([A-Za-z_][A-Za-z0-9_.-]*)}");
     private static final Pattern URL_OPTION = Pattern.compile(".*(url|uri|endpoint|hosts)");
     private static final String URL = "http://placeholder.invalid";
@@ -34,6 +37,7 @@ final class Placeholders {
     private final Map<String, String> variables = new TreeMap<>();
     private final Map<String, String> secrets = new HashMap<>();
     private final Set<String> usedElsewhere = new HashSet<>();
+    private final List<Map.Entry<String, String>> options = new ArrayList<>();
 
     /** @param given the names of the variables that have a value */
     Placeholders(List<SqlFile> files, Set<String> given, ConnectorRegistry connectors) {
@@ -52,6 +56,18 @@ final class Placeholders {
     /** By reference, such as {@code ${env:PASSWORD}}. */
     Map<String, String> secrets() {
         return secrets;
+    }
+
+    /** The keys and values of all options, with these variables substituted. */
+    List<Map.Entry<String, String>> options(Map<String, String> values) {
+        return options.stream()
+                .map(option -> Map.entry(option.getKey(), substitute(option.getValue(), values)))
+                .toList();
+    }
+
+    private static String substitute(String text, Map<String, String> values) {
+        return VARIABLE.matcher(text)
+                .replaceAll(name -> Matcher.quoteReplacement(values.getOrDefault(name.group(1), name.group())));
     }
 
     private void scan(SqlFile file) {
@@ -74,7 +90,8 @@ final class Placeholders {
         // A catalog is opened while planning, so it needs its real options.
         boolean isCatalog = statement.size() > 1 && statement.get(1).isWord("CATALOG");
         boolean isSetting = statement.size() > 1 && statement.get(0).isWord("SET");
-        boolean isInOptions = isSetting && statement.get(1).value().matches("(s3|fs)\\..*");
+        boolean isInOptions =
+                isSetting && STORAGE_SETTING.matcher(statement.get(1).value()).matches();
         StringBuilder rest = new StringBuilder();
         for (int i = 0; i < statement.size(); i++) {
             SqlToken token = statement.get(i);
@@ -127,6 +144,7 @@ final class Placeholders {
     }
 
     private void addOption(String option, String value, @Nullable Connector connector) {
+        options.add(Map.entry(option, value));
         for (Matcher variable = VARIABLE.matcher(value); variable.find(); ) {
             put(variables, variable.group(1), variable.start() == 0 ? leading(option, connector) : ANY);
         }

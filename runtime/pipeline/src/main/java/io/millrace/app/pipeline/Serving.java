@@ -18,6 +18,7 @@ import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.notify.Receiver;
 import io.millrace.serve.objective.Objective;
 import io.millrace.serve.pipeline.BackupControl;
+import io.millrace.serve.pipeline.CheckControl;
 import io.millrace.serve.pipeline.PipelineControl;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.VerifyControl;
@@ -140,6 +141,10 @@ public final class Serving implements AutoCloseable {
 
     public void answerBackups(BackupControl control) {
         server.answerBackups(control);
+    }
+
+    public void answerChecks(CheckControl control) {
+        server.answerChecks(control);
     }
 
     public void answerVerifications(VerifyControl control) {

@@ -36,11 +36,17 @@ public final class UserLibraries implements AutoCloseable {
         return directories;
     }
 
-    public static UserLibraries load() {
+    /** The jars that a process which starts now would load. */
+    public static List<Path> findJars() {
         List<Path> jars = new ArrayList<>();
         for (Path directory : directories()) {
             jars.addAll(jarsIn(directory));
         }
+        return jars;
+    }
+
+    public static UserLibraries load() {
+        List<Path> jars = findJars();
         ClassLoader own = UserLibraries.class.getClassLoader();
         if (jars.isEmpty()) {
             return new UserLibraries(jars, own);

@@ -1,13 +1,13 @@
 package io.millrace.app.sqltest;
 
 import io.millrace.app.check.Diagnostic;
+import io.millrace.app.check.Workspace;
 import io.millrace.app.sqltest.syntax.TestCase;
 import io.millrace.app.sqltest.syntax.TestFile;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.text.SqlError;
-import io.millrace.planner.text.SqlFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
@@ -27,11 +27,13 @@ public final class TestSuite {
     private final Set<Diagnostic> errors = new LinkedHashSet<>();
 
     /** @param filter selects the tests whose name or file contains it, in upper or lower case */
-    public TestSuite(Path project, Map<String, String> variables, String filter) {
+    public TestSuite(Workspace workspace, Path project, Map<String, String> variables, String filter) {
         String wanted = filter.toLowerCase(Locale.ROOT);
-        for (Path path : files(project.resolve(ProjectFiles.TESTS))) {
+        Path folder = workspace.resolve(project);
+        for (Path found : files(folder.resolve(ProjectFiles.TESTS))) {
+            Path path = project.resolve(folder.relativize(found));
             try {
-                TestFile file = TestFile.parse(SqlFile.read(path.normalize()), variables);
+                TestFile file = TestFile.parse(workspace.read(path.normalize()), variables);
                 file.errors().forEach(error -> errors.add(Diagnostic.error(error)));
                 String fileName = ProjectFiles.relative(project, path);
                 file.tests().stream()

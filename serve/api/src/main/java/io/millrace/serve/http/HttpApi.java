@@ -9,6 +9,7 @@ import io.millrace.serve.log.Alerts;
 import io.millrace.serve.log.DeadLetters;
 import io.millrace.serve.log.EventWriter;
 import io.millrace.serve.pipeline.BackupControl;
+import io.millrace.serve.pipeline.CheckControl;
 import io.millrace.serve.pipeline.DiskMetrics;
 import io.millrace.serve.pipeline.MemoryReport;
 import io.millrace.serve.pipeline.PipelineControl;
@@ -51,6 +52,7 @@ public final class HttpApi implements AutoCloseable {
             MemoryBudget budget,
             Supplier<@Nullable DiskSpace> disk,
             Supplier<@Nullable BackupControl> backups,
+            Supplier<@Nullable CheckControl> checks,
             Supplier<@Nullable VerifyControl> verifications,
             Supplier<ShownProject> project) {}
 
@@ -112,6 +114,7 @@ public final class HttpApi implements AutoCloseable {
         routes.addAll(new LetterRoutes(parts.browsing(), parts.writer(), rights, limits.maxEventBytes()).routes());
         routes.addAll(new ControlRoutes(parts.control(), parts.sampler()).routes());
         routes.addAll(new BackupRoutes(parts.backups()).routes());
+        routes.addAll(new CheckRoutes(parts.checks()).routes());
         routes.addAll(new VerifyRoutes(parts.verifications(), rights).routes());
         routes.addAll(new ProjectRoutes(parts.project(), rights).routes());
         routes.addAll(new LiveStream(
