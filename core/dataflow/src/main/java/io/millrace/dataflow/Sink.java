@@ -161,6 +161,11 @@ public interface Sink extends AutoCloseable {
         return null;
     }
 
+    /** For the status; null if the sink has no choice, or has not chosen yet. From any thread. */
+    default @Nullable CommitPath commitPath() {
+        return null;
+    }
+
     /**
      * Time has come to {@code watermarkMillis} in the rows of all writers (Long.MIN_VALUE: not known yet, Long.MAX_VALUE: the
      * input has ended), and to {@code processingTimeMillis} by the clock of the epoch. Called for every epoch, also for one

@@ -122,6 +122,7 @@ class SharedMechanismsTest {
                         "LogFlusher",
                         "RoleAuthorizer",
                         "TransactionDrain",
+                        "ProduceClient", // puts record batches into a request
                         "FetchClient"); // takes the record batches out of a response
     }
 

@@ -38,11 +38,23 @@ public final class EpochHeaders {
         return header;
     }
 
+    /** The short form. */
+    public Header ofAnyRow() {
+        return ofAnyRow;
+    }
+
+    /** Counts the next rows of a topic as marked, and returns the header for the last of them. */
+    public Header ofLast(String topic, int rows) {
+        long[] unmarked = Objects.requireNonNull(left.get(topic));
+        unmarked[0] -= rows;
+        return unmarked[0] == 0 ? ofLastRow : ofAnyRow;
+    }
+
     /** A marked copy of the next row, with the header's time unless it has its own. The row itself may have to go into another attempt. */
     public ProducerRecord<byte[], byte[]> mark(ProducerRecord<byte[], byte[]> row) {
         Header[] own = row.headers().toArray();
         Header[] headers = Arrays.copyOf(own, own.length + 1);
-        headers[own.length] = --Objects.requireNonNull(left.get(row.topic()))[0] == 0 ? ofLastRow : ofAnyRow;
+        headers[own.length] = ofLast(row.topic(), 1);
         Long timestamp = Objects.requireNonNullElse(row.timestamp(), header.timeMillis());
         return new ProducerRecord<>(
                 row.topic(), row.partition(), timestamp, row.key(), row.value(), Arrays.asList(headers));

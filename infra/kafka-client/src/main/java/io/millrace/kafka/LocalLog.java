@@ -174,7 +174,14 @@ public abstract class LocalLog {
      * @param batches in Kafka's record batch format; the last one may be incomplete
      * @param aborted the aborted transactions that overlap the batches, by ascending first offset
      */
-    public record Slice(ByteBuffer batches, List<AbortedTransaction> aborted) {}
+    public record Slice(ByteBuffer batches, List<AbortedTransaction> aborted, List<? extends Attachment> attachments) {
+        public Slice(ByteBuffer batches, List<AbortedTransaction> aborted) {
+            this(batches, aborted, List.of());
+        }
+    }
+
+    /** What the writer of some records in a slice passes to their readers in the same process. */
+    public interface Attachment {}
 
     public record AbortedTransaction(long producerId, long firstOffset) {}
 }

@@ -51,7 +51,8 @@ final class PausedPartitions {
         if (unneeded >= next) {
             long end = next + consumer.currentLag(partition).orElse(0);
             skip(partition, end);
-            if (unneeded >= end && !isAwaited) {
+            // The marker of a transaction takes the offset after its records.
+            if (unneeded + 1 >= end && !isAwaited) {
                 consumer.pause(List.of(partition));
                 paused.put(partition, new Progress(unneeded, nanoClock.getAsLong()));
             }

@@ -19,6 +19,7 @@ final class MillraceServer implements AutoCloseable {
     private final int brokerPort;
     private final int sqlPort;
     private @Nullable Process process;
+    private @Nullable String externalBroker;
 
     /** @param project its log and its plan cache are put beside this folder */
     MillraceServer(ServerSettings settings, Path project) throws IOException {
@@ -40,7 +41,7 @@ final class MillraceServer implements AutoCloseable {
                 "up",
                 project.toString(),
                 "--workers=" + settings.workers(),
-                "--broker-port=" + brokerPort,
+                externalBroker == null ? "--broker-port=" + brokerPort : "--broker=" + externalBroker,
                 "--sql-port=" + sqlPort,
                 "--port=0",
                 "--registry-port=0");
@@ -49,8 +50,13 @@ final class MillraceServer implements AutoCloseable {
         Servers.awaitPort("Millrace", process, sqlPort, log);
     }
 
+    /** Called before it starts. */
+    void useBrokerOf(MillraceServer other) {
+        externalBroker = other.bootstrapServers();
+    }
+
     String bootstrapServers() {
-        return "127.0.0.1:" + brokerPort;
+        return externalBroker != null ? externalBroker : "127.0.0.1:" + brokerPort;
     }
 
     Connection connect() throws SQLException {

@@ -125,7 +125,7 @@ final class ProjectRun implements AutoCloseable {
     }
 
     /** Null while the table or its row is missing. */
-    private static @Nullable Long total(Statement statement, String query) throws SQLException {
+    static @Nullable Long total(Statement statement, String query) throws SQLException {
         try (ResultSet result = statement.executeQuery(query)) {
             return result.next() ? result.getLong(1) : null;
         } catch (SQLException e) {

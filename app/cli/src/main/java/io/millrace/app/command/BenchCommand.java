@@ -14,6 +14,7 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             BenchStackCommand.class,
+            BenchBrokersCommand.class,
             BenchLayersCommand.class,
             BenchViewsCommand.class,
             BenchSpillCommand.class,

@@ -4,8 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.app.pipeline.ResumedText;
 import io.millrace.app.sql.Grid;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.StreamSupport;
 
 /** Pipelines as text for people. */
@@ -69,7 +72,35 @@ final class StatusText {
                         lateRows));
             }
         }
-        return Grid.of(HEAD, rows, TO_THE_RIGHT) + problems;
+        return Grid.of(HEAD, rows, TO_THE_RIGHT) + problems + commitPaths(pipelines);
+    }
+
+    /** A line for each back end and reason. The most common one comes last, and does not list its tables. */
+    private static String commitPaths(JsonNode pipelines) {
+        Map<String, List<String>> tables = new TreeMap<>();
+        for (JsonNode pipeline : pipelines) {
+            for (Map.Entry<String, JsonNode> table :
+                    pipeline.path("commitPaths").properties()) {
+                JsonNode path = table.getValue();
+                tables.computeIfAbsent(
+                                path.path("backend").asText() + ", because "
+                                        + path.path("reason").asText(),
+                                first -> new ArrayList<>())
+                        .add(table.getKey());
+            }
+        }
+        List<Map.Entry<String, List<String>>> paths = new ArrayList<>(tables.entrySet());
+        paths.sort(Comparator.comparingInt(path -> path.getValue().size()));
+        StringBuilder text = new StringBuilder(paths.isEmpty() ? "" : "\n");
+        for (int i = 0; i < paths.size(); i++) {
+            String rest = i == 0 ? "Commits" : "Other commits";
+            text.append(
+                    i == paths.size() - 1
+                            ? rest
+                            : "Commits of " + String.join(", ", paths.get(i).getValue()));
+            text.append(": ").append(paths.get(i).getKey()).append(".\n");
+        }
+        return text.toString();
     }
 
     /** How far the version is that is to take over, such as {@code 62 % of its input}. */

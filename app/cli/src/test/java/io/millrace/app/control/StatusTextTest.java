@@ -42,4 +42,16 @@ class StatusTextTest {
                 .contains("\ncounts:\n  Waiting for room in /srv.\n")
                 .contains("\ncounts:\n  9,012 rows were late and were dropped");
     }
+
+    @Test
+    void namesTheTablesThatCommitUnlikeTheOthers() throws Exception {
+        String pipelines = """
+                [{"name": "a", "commitPaths": {"a": {"backend": "commit log", "reason": "it can"}}},
+                 {"name": "b", "commitPaths": {"b": {"backend": "Kafka", "reason": "it must"}}},
+                 {"name": "c", "commitPaths": {"c": {"backend": "commit log", "reason": "it can"}}}]
+                """;
+
+        assertThat(StatusText.of(new ObjectMapper().readTree(pipelines), 0))
+                .endsWith("\nCommits of b: Kafka, because it must.\nOther commits: commit log, because it can.\n");
+    }
 }

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.backbone.TopicSpec;
+import io.millrace.backbone.Topics;
 import io.millrace.serve.log.ExactJson;
 import io.millrace.testkit.Await;
 import io.millrace.testkit.PostgresServer;
@@ -39,7 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Cuts the power of a server with default settings under load, once for each seed; see {@link VolatileDisk}. Afterwards, every view and sink
  * must equal its query over the events that survived, and every acknowledged commit must be there. The seed chooses the load and the losses;
- * what is unsynced at that moment also depends on the server's threads. {@code -Doracle.seeds=N -Doracle.from=M} runs more.
+ * what is unsynced at that moment also depends on the server's threads. {@code -Doracle.seeds=N -Doracle.from=M} runs more. With {@code -Doracle.external=true}, the
+ * broker is on another machine, and loses nothing.
  */
 @Tag("slow")
 @Tag(RequiredProgram.TAG)
@@ -90,6 +93,12 @@ class PowerFailureTest {
                 SplittableRandom random = new SplittableRandom(seed);
                 try (Server server = new Server(folder, port, List.of(), disk.environment())) {
                     port = server.brokerPort();
+                    if (Server.HAS_EXTERNAL_BROKER) {
+                        try (Topics topics = new Topics(server.broker(), Server.LIMIT)) {
+                            topics.create(TopicSpec.of("sales"));
+                            topics.create(TopicSpec.of("copies"));
+                        }
+                    }
                     try {
                         // New events take the offsets of lost ones, while the pipelines start.
                         for (int i = random.nextInt(-20, 40); i > 0; i--) {

@@ -52,7 +52,7 @@ final class Server implements AutoCloseable {
     private static final boolean TRIMS_LOG = Boolean.getBoolean("oracle.trim");
 
     /** Whether the broker is outside the server's process, so that tables are written in Kafka transactions. It stops after the server. */
-    private static final boolean HAS_EXTERNAL_BROKER = Boolean.getBoolean("oracle.external");
+    static final boolean HAS_EXTERNAL_BROKER = Boolean.getBoolean("oracle.external");
 
     private final @Nullable EmbeddedBroker externalBroker;
     private final Path folder;

@@ -39,6 +39,7 @@ final class EventDecoder {
 
     private boolean deletesUndecodableRows;
     private @Nullable FeedSchemas writerSchemas;
+    private @Nullable ColumnCopier copier;
     private BooleanSupplier appliesTruncations = () -> false;
 
     // The event that is being decoded, for the callbacks.
@@ -139,6 +140,10 @@ final class EventDecoder {
         try {
             if (size != Events.ABSENT) {
                 checkSize(size);
+                if (copier != null && copier.append(fetched, next, into)) {
+                    endValueRow(into, Batch.INSERT);
+                    return;
+                }
                 decode(
                         writerSchemas == null
                                 ? valueDecoder
@@ -214,6 +219,20 @@ final class EventDecoder {
     EventDecoder usingWriterSchemas(Supplier<FeedSchemas> schemas) {
         writerSchemas = valueDecoder.usesWriterSchemas() ? schemas.get() : null;
         return this;
+    }
+
+    /** This decoder of a served table, which from now on does not parse the values whose columns came with the events. */
+    EventDecoder copyingColumns(SourceRequest request) {
+        copier = new ColumnCopier(request);
+        return this;
+    }
+
+    /** Drops its references to the last events, which an idle reader would keep alive. */
+    void release() {
+        events = Events.NONE;
+        if (copier != null) {
+            copier.release();
+        }
     }
 
     private void appendDeletion(BatchBuilder into) {

@@ -1,9 +1,14 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.connect.records.WrittenRows;
+import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.RecordBatches;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Headers;
@@ -127,6 +132,13 @@ final class Events {
                 : RecordBatches.headers(valueArray(event), valueStart(event) + Math.max(0, valueSize(event)));
     }
 
+    /** The rows that an event was encoded from, if this process has written it and still has them; else null. */
+    @Nullable
+    WrittenRows writtenRows(int event) {
+        Map.Entry<Long, WrittenRows> found = all.written.isEmpty() ? null : all.written.floorEntry(offset(event));
+        return found != null && found.getValue().contains(offset(event)) ? found.getValue() : null;
+    }
+
     private int field(int event, int field) {
         return all.fields[(first + event) * FIELDS + field];
     }
@@ -172,6 +184,10 @@ final class Events {
     /** Collects events; it must not be used after {@link #build}. */
     static final class Builder implements RecordBatches.Collector {
         private final TopicPartition partition;
+
+        /** By their first offsets. */
+        private final NavigableMap<Long, WrittenRows> written = new TreeMap<>();
+
         private long[] offsets;
         private long[] timestamps;
         private int[] fields;
@@ -182,6 +198,16 @@ final class Events {
         private @Nullable Headers[] headers;
 
         private int size;
+
+        /** For the events of a slice. */
+        Builder(TopicPartition partition, LocalLog.Slice slice) {
+            this(partition, RecordBatches.expectedEvents(slice));
+            for (LocalLog.Attachment attachment : slice.attachments()) {
+                if (attachment instanceof WrittenRows rows) {
+                    written.put(rows.firstOffset(), rows);
+                }
+            }
+        }
 
         Builder(TopicPartition partition, int capacity) {
             this.partition = partition;
@@ -266,6 +292,11 @@ final class Events {
 
         private void addAll(Events events) {
             Builder from = events.all;
+            for (WrittenRows rows : from.written.values()) {
+                if (rows.endOffset() > events.offset(0)) {
+                    written.put(rows.firstOffset(), rows);
+                }
+            }
             System.arraycopy(from.offsets, events.first, offsets, size, events.size);
             System.arraycopy(from.timestamps, events.first, timestamps, size, events.size);
             System.arraycopy(from.fields, events.first * FIELDS, fields, size * FIELDS, events.size * FIELDS);

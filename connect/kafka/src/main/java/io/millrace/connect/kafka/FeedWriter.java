@@ -173,6 +173,8 @@ final class FeedWriter implements AutoCloseable {
             transactions.commit(List.of(part));
         } catch (MillraceException e) {
             throw e.code() == ErrorCode.IN_USE ? fedByAnother(e) : e;
+        } finally {
+            part.release();
         }
         return part.ends();
     }

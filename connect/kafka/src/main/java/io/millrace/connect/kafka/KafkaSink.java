@@ -8,6 +8,7 @@ import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.kafka.LocalLog;
+import io.millrace.kafka.ProduceClient;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +42,7 @@ final class KafkaSink implements Sink {
     private final Map<String, Integer> partitionCounts = new ConcurrentHashMap<>();
     private volatile @Nullable EpochDelivery delivery;
     private @Nullable String servedTopic;
+    private volatile boolean prefersBatches;
     private volatile @Nullable TableEnds ends;
     private volatile @Nullable TopicWatch topicWatch;
 
@@ -198,7 +200,8 @@ final class KafkaSink implements Sink {
                 new Refusals(properties, target.table()),
                 target.upsert() || isServed(),
                 servedTopic,
-                shares ? transactionalId("") : null);
+                shares ? transactionalId("") : null,
+                shares && prefersBatches && properties.given().keySet().stream().allMatch(ProduceClient::follows));
     }
 
     /** Tells a listener of the epochs from now on; it has to write in transactions. */
@@ -209,6 +212,11 @@ final class KafkaSink implements Sink {
     /** Says, before it is opened, that it writes a served table. */
     void serve(String topic) {
         servedTopic = topic;
+    }
+
+    /** Says, before it joins transactions, that it may use a {@link BatchProducer}. */
+    void preferBatches() {
+        prefersBatches = true;
     }
 
     boolean isServed() {
@@ -282,6 +290,10 @@ final class KafkaSink implements Sink {
     /** Called when all sinks have what they get of the epoch. */
     @Override
     public void advanceTime(long watermarkMillis, long processingTimeMillis) {
+        endEpoch();
+    }
+
+    void endEpoch() {
         EpochDelivery opened = delivery;
         if (opened != null) {
             opened.endEpoch();

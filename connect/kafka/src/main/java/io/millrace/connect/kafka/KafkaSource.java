@@ -229,6 +229,12 @@ final class KafkaSource implements DecodingSource {
     /** Says, before it is read, that the topic is a served table: a new topic of that name replaces its rows, and does not continue them. */
     void readServedTable(String topic) {
         location = topic;
+        Function<SourceRequest, Supplier<EventDecoder>> parsing = decodersFor;
+        decodersFor = wanted -> {
+            Supplier<EventDecoder> plain = parsing.apply(wanted);
+            return () -> plain.get().copyingColumns(wanted);
+        };
+        decoders = decodersFor.apply(request);
     }
 
     @Override

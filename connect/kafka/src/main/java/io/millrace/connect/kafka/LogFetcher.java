@@ -237,7 +237,7 @@ final class LogFetcher implements PolledFetcher {
                 continue;
             }
             LocalLog.Slice slice = opened.read(each.position, READ_BYTES);
-            Events.Builder events = new Events.Builder(each.name, RecordBatches.expectedEvents(slice));
+            Events.Builder events = new Events.Builder(each.name, slice);
             RecordBatches.Result result = RecordBatches.read(each.name, slice, each.position, events);
             if (result.nextOffset() > each.position) {
                 read.put(each.name, new Fetched(events.build(), result.nextOffset()));

@@ -435,6 +435,7 @@ final class PartitionSplit {
             bytes += Math.max(0, events.valueSize(index));
             index++;
         }
+        decoder.release();
         if (rows + builder.size() > rowLimit) {
             builder.truncate((int) (rowLimit - rows)); // an event can hold several rows
         }

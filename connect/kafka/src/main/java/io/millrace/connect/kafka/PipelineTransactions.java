@@ -17,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -181,6 +182,7 @@ final class PipelineTransactions {
                         OUTCOMES);
         var unused = shown.whenComplete((done, thrown) -> {
             if (thrown == null) {
+                parts.forEach(TransactionPart::release);
                 epochs.forEach(epoch -> epoch.committed().complete(null));
             } else {
                 fail(
@@ -193,8 +195,13 @@ final class PipelineTransactions {
 
     /** @param wasShared whether a shared transaction with these parts has failed */
     private CompletableFuture<Void> commitAlone(List<TransactionPart> parts, boolean wasShared) {
-        return CompletableFuture.supplyAsync(() -> commitOnThisThread(parts, wasShared), alone)
-                .thenCompose(header -> show(header, parts));
+        Supplier<CompletableFuture<Void>> commit = () -> {
+            // The tables come first: they refuse a commit of which they have fetched a part.
+            CompletableFuture<Void> shown = show(commitOnThisThread(parts, wasShared), parts);
+            transactions.handOver();
+            return shown;
+        };
+        return CompletableFuture.supplyAsync(commit, alone).thenCompose(shown -> shown);
     }
 
     private EpochHeader commitOnThisThread(List<TransactionPart> parts, boolean wasShared) {

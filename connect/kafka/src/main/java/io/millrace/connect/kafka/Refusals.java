@@ -18,7 +18,6 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RecordBatchTooLargeException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.TransactionAbortedException;
 import org.apache.kafka.common.errors.UnsupportedCompressionTypeException;
 import org.apache.kafka.common.errors.UnsupportedForMessageFormatException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -76,19 +75,6 @@ final class Refusals {
     static boolean isOfAnotherEvent(Exception exception) {
         return exception.getClass() == KafkaException.class
                 && String.valueOf(exception.getMessage()).contains("part of a batch");
-    }
-
-    /**
-     * Why an event of a transaction has failed; only for its callback. When one event is refused, the producer fails those that it has not
-     * sent yet with that event's exception. Nothing but the caller tells them apart.
-     */
-    static Exception reasonInTransaction(Exception reported) {
-        boolean isAborted = isOfTheEvent(reported)
-                && StackWalker.getInstance()
-                        .walk(frames ->
-                                frames.anyMatch(frame -> frame.getClassName().endsWith(".RecordAccumulator")
-                                        && frame.getMethodName().startsWith("abort")));
-        return isAborted ? new TransactionAbortedException("Another event was refused.", reported) : reported;
     }
 
     DeadLetter letter(ProducerRecord<byte[], byte[]> event, Exception exception) {

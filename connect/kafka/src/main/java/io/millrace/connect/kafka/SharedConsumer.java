@@ -4,6 +4,7 @@ import io.millrace.base.Threads;
 import io.millrace.kafka.ConsumerProfile;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -80,8 +81,7 @@ final class SharedConsumer {
             Uuid topicId,
             LongSupplier position,
             Runnable onChange) {
-        Map<String, String> settings = new HashMap<>(properties.given());
-        settings.keySet().removeAll(OF_ONE_READER);
+        Map<String, String> settings = settingsOf(properties);
         synchronized (RUNNING) {
             SharedConsumer shared = RUNNING.computeIfAbsent(settings, SharedConsumer::start);
             FetchedTail tail = shared.tails.get(partition);
@@ -91,6 +91,21 @@ final class SharedConsumer {
                 shared.hasChanged = true;
             }
             return tail.topicId().equals(topicId) ? tail.subscribe(position, onChange) : null;
+        }
+    }
+
+    private static Map<String, String> settingsOf(ClientProperties properties) {
+        Map<String, String> settings = new HashMap<>(properties.given());
+        settings.keySet().removeAll(OF_ONE_READER);
+        return settings;
+    }
+
+    /** The tail for the readers that have these settings, and so this login; null if there are none. */
+    static @Nullable FetchedTail tailOf(ClientProperties properties, TopicPartition partition) {
+        Map<String, String> settings = settingsOf(properties);
+        synchronized (RUNNING) {
+            SharedConsumer shared = RUNNING.get(settings);
+            return shared == null ? null : shared.tails.get(partition);
         }
     }
 
@@ -187,6 +202,13 @@ final class SharedConsumer {
     }
 
     private Map<TopicPartition, Events> poll(Fetcher consumer) {
+        Set<TopicPartition> paused = new HashSet<>();
+        assigned.forEach((partition, tail) -> {
+            if (!tail.prepareFetch(offset -> consumer.seek(partition, offset))) {
+                paused.add(partition);
+            }
+        });
+        consumer.pauseOnly(paused);
         try {
             return consumer.poll(POLL);
         } catch (OffsetOutOfRangeException e) {
@@ -205,7 +227,7 @@ final class SharedConsumer {
         next = Math.max(next, position(consumer, partition));
         OptionalLong lag = consumer.currentLag(partition);
         tail.append(events, next, lag);
-        if (lag.orElse(0) > MAX_LAG) {
+        if (lag.orElse(0) > MAX_LAG && !tail.isPaused()) {
             dismiss(partition);
         }
     }

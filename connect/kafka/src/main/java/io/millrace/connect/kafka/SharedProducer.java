@@ -4,7 +4,6 @@ import io.millrace.base.Causes;
 import io.millrace.base.Threads;
 import io.millrace.dataflow.Steps;
 import io.millrace.kafka.KafkaClients;
-import io.millrace.kafka.ProducerProfile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,7 +20,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -77,9 +75,9 @@ final class SharedProducer {
 
     private volatile @Nullable Long fencedNanos;
 
-    private record Key(String prefix, Map<String, String> client) {}
+    private record Key(String prefix, Map<String, String> client, boolean sendsBatches) {}
 
-    private record Request(Lease lease, Consumer<Producer<byte[], byte[]>> send, CompletableFuture<Boolean> outcome) {}
+    private record Request(Lease lease, Consumer<TransactionalProducer> send, CompletableFuture<Boolean> outcome) {}
 
     /** One pipeline's use of the producer. */
     final class Lease {
@@ -120,7 +118,7 @@ final class SharedProducer {
          * @param send is called on the producer's thread, within a transaction
          * @return completes on that thread: true if the transaction was committed, and false if it was not or that is unknown
          */
-        CompletableFuture<Boolean> commit(Consumer<Producer<byte[], byte[]>> send) {
+        CompletableFuture<Boolean> commit(Consumer<TransactionalProducer> send) {
             Request request = new Request(this, send, new CompletableFuture<>());
             submitted.add(request);
             if (hasEnded) {
@@ -159,9 +157,9 @@ final class SharedProducer {
      * @param prefix of transactional ids
      * @param process as the pipeline's markers name it
      */
-    static @Nullable Lease lease(ClientProperties properties, String prefix, String process)
+    static @Nullable Lease lease(ClientProperties properties, String prefix, String process, boolean sendsBatches)
             throws InterruptedException {
-        Key key = new Key(prefix, properties.given());
+        Key key = new Key(prefix, properties.given(), sendsBatches);
         SharedProducer shared;
         Lease lease;
         synchronized (NEWEST) {
@@ -214,10 +212,10 @@ final class SharedProducer {
     }
 
     private void run() {
-        Producer<byte[], byte[]> producer = null;
+        TransactionalProducer producer = null;
         try {
             producer = open();
-            Producer<byte[], byte[]> opened = producer;
+            TransactionalProducer opened = producer;
             patiently(opened::initTransactions, () -> false);
             hasConnected = true;
             connected.countDown();
@@ -241,18 +239,21 @@ final class SharedProducer {
             refuseSubmitted();
             boolean unused = Thread.interrupted(); // the producer has to wait for its thread
             if (producer != null) {
-                Delivery.closeProducer(producer);
+                producer.close();
             }
         }
     }
 
-    private Producer<byte[], byte[]> open() {
+    private TransactionalProducer open() {
         KafkaClients clients =
                 properties.clients().transactional(id, Duration.ofMillis(properties.transactionTimeoutMillis()));
-        return (key.client().containsKey(ProducerConfig.BATCH_SIZE_CONFIG)
+        if (key.sendsBatches()) {
+            return new BatchProducer(clients, properties);
+        }
+        return new RecordProducer(
+                key.client().containsKey(ProducerConfig.BATCH_SIZE_CONFIG)
                         ? clients
-                        : clients.with(ProducerConfig.BATCH_SIZE_CONFIG, BATCH_BYTES))
-                .producer(ProducerProfile.TRANSACTIONAL_SINK);
+                        : clients.with(ProducerConfig.BATCH_SIZE_CONFIG, BATCH_BYTES));
     }
 
     /** One that has never connected stays known, which delays the next attempt. */
@@ -271,7 +272,7 @@ final class SharedProducer {
         }
     }
 
-    private void commit(Producer<byte[], byte[]> producer, List<Request> requests) {
+    private void commit(TransactionalProducer producer, List<Request> requests) {
         List<Request> sent = new ArrayList<>();
         boolean isCommitted = false;
         committing.lock();
@@ -294,10 +295,13 @@ final class SharedProducer {
             }
             requests.forEach(request -> request.outcome().complete(false));
         }
+        if (isCommitted) {
+            producer.handOver();
+        }
     }
 
     /** When it returns, no callback of the transaction runs any more. */
-    private void abortOrEnd(Producer<byte[], byte[]> producer, RuntimeException failure) {
+    private void abortOrEnd(TransactionalProducer producer, RuntimeException failure) {
         RuntimeException cause = failure;
         // An id that the broker has forgotten may have been fenced before that.
         boolean isForgotten = Causes.root(failure) instanceof InvalidPidMappingException;
@@ -315,7 +319,7 @@ final class SharedProducer {
         fencedNanos = Transactions.isFenced(cause) ? Long.valueOf(System.nanoTime()) : null;
         end();
         boolean unused = Thread.interrupted();
-        producer.close(Duration.ZERO);
+        producer.disconnect();
     }
 
     /**

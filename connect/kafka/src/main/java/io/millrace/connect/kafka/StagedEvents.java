@@ -1,6 +1,5 @@
 package io.millrace.connect.kafka;
 
-import io.millrace.data.Batch;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.StagedOutput;
 import io.millrace.spill.SpillingList;
@@ -26,7 +25,15 @@ final class StagedEvents implements StagedOutput, Iterable<ProducerRecord<byte[]
     private final List<DeadLetter> refused = new ArrayList<>();
     private final List<ProducerRecord<byte[], byte[]>> markers = new ArrayList<>();
     private long bytes;
-    private @Nullable List<Batch> columns;
+    private @Nullable StagedColumns columns;
+
+    /** The events of these rows. No others may be added. */
+    static StagedEvents of(StagedColumns columns) {
+        StagedEvents staged = new StagedEvents();
+        staged.columns = columns;
+        staged.bytes = columns.bytes();
+        return staged;
+    }
 
     void add(ProducerRecord<byte[], byte[]> event) {
         bytes += size(event);
@@ -50,29 +57,24 @@ final class StagedEvents implements StagedOutput, Iterable<ProducerRecord<byte[]
         return markers;
     }
 
-    /** Keeps the rows of a served table, one for each event and in their order, for the tables of this process. */
-    void setColumns(List<Batch> rows) {
-        columns = rows;
-    }
-
-    /** Null unless they were set. */
+    /** Null if the events are encoded already. */
     @Nullable
-    List<Batch> columns() {
+    StagedColumns columns() {
         return columns;
     }
 
     long eventCount() {
-        return events.size();
+        return columns == null ? events.size() : columns.rows();
     }
 
     @Override
     public Iterator<ProducerRecord<byte[], byte[]>> iterator() {
-        return events.iterator();
+        return columns == null ? events.iterator() : columns.events();
     }
 
     @Override
     public long rows() {
-        return events.size() + refused.size();
+        return eventCount() + refused.size();
     }
 
     @Override
@@ -96,5 +98,8 @@ final class StagedEvents implements StagedOutput, Iterable<ProducerRecord<byte[]
     @Override
     public void close() {
         events.close();
+        if (columns != null) {
+            columns.release().run();
+        }
     }
 }

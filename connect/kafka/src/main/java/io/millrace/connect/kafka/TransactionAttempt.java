@@ -4,14 +4,13 @@ import static io.millrace.connect.kafka.StagedEvents.size;
 
 import io.millrace.kafka.EpochHeaders;
 import io.millrace.kafka.ServedFormat.EpochHeader;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongFunction;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 
 /** Sends the parts of one pipeline into an open transaction, and collects the events that were not taken. */
 final class TransactionAttempt {
@@ -22,7 +21,10 @@ final class TransactionAttempt {
 
     private final List<TransactionPart> content;
     private final EpochHeaders headers;
-    private final List<Failed> failed = new ArrayList<>();
+    private final SendFailures<Failed> failed = new SendFailures<>();
+
+    /** The number of calls of the producer that have returned. */
+    private long sentCount;
 
     /** @param index among the events of the part, or {@link #MARKER} */
     record Failed(TransactionPart part, long index, ProducerRecord<byte[], byte[]> event, Exception reason) {}
@@ -33,13 +35,15 @@ final class TransactionAttempt {
     }
 
     /** @param markerOf for the last epoch of a table */
-    void send(Producer<byte[], byte[]> producer, LongFunction<EpochMarkers.Marker> markerOf) {
+    void send(TransactionalProducer producer, LongFunction<EpochMarkers.Marker> markerOf) {
         Map<TransactionalTable, TransactionPart> lastParts = new LinkedHashMap<>();
         for (TransactionPart part : content) {
             part.beginAttempt();
             boolean isServed = part.table().servedTopic() != null;
-            part.forEachEvent(
-                    (event, index) -> send(producer, part, index, isServed ? headers.mark(event) : event, event));
+            if (!producer.sendColumns(part, headers)) {
+                part.forEachEvent(
+                        (event, index) -> send(producer, part, index, isServed ? headers.mark(event) : event, event));
+            }
             part.markers().forEach(marker -> send(producer, part, MARKER, marker, marker));
             lastParts.put(part.table(), part);
         }
@@ -53,30 +57,33 @@ final class TransactionAttempt {
     }
 
     private void send(
-            Producer<byte[], byte[]> producer,
+            TransactionalProducer producer,
             TransactionPart part,
             long index,
             ProducerRecord<byte[], byte[]> sent,
             ProducerRecord<byte[], byte[]> event) {
-        var unused = producer.send(sent, (metadata, exception) -> {
+        long number = sentCount;
+        producer.send(sent, (metadata, exception) -> {
             if (exception != null) {
-                synchronized (failed) {
-                    failed.add(new Failed(part, index, event, Refusals.reasonInTransaction(exception)));
-                }
+                failed.add(
+                        new Failed(part, index, event, exception),
+                        number,
+                        new TopicPartition(sent.topic(), metadata == null ? -1 : metadata.partition()),
+                        exception);
             } else if (index != MARKER) {
                 part.acknowledged(index, sent, metadata);
             }
         });
+        sentCount++;
     }
 
     EpochHeader header() {
         return headers.header();
     }
 
+    /** Without the events that may only have been given the refusal of another one. */
     List<Failed> failed() {
-        synchronized (failed) {
-            return List.copyOf(failed);
-        }
+        return failed.certain(sentCount);
     }
 
     /** Moves refused events out, and with them those that are larger: a topic would refuse them one transaction after the other. */

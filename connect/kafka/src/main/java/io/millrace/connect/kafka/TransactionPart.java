@@ -1,5 +1,6 @@
 package io.millrace.connect.kafka;
 
+import io.millrace.connect.records.WrittenRows;
 import io.millrace.dataflow.DeadLetter;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What a table has of an epoch, what had to leave it, and where the last attempt has put its events. */
 final class TransactionPart {
+    /** A {@link Placement} takes twelve bytes for each. */
+    private static final long MAX_PLACED_EVENTS =
+            Math.min(1 << 28, Runtime.getRuntime().maxMemory() / 512);
+
     private final TransactionalTable table;
     private final long epoch;
     private final List<DeadLetter> refused = new ArrayList<>();
@@ -49,8 +54,18 @@ final class TransactionPart {
         return epoch;
     }
 
-    List<StagedEvents> staged() {
-        return staged;
+    /** Null unless all its events are staged as columns. */
+    @Nullable
+    List<StagedColumns> columns() {
+        List<StagedColumns> all = new ArrayList<>(staged.size());
+        for (StagedEvents events : staged) {
+            StagedColumns columns = events.columns();
+            if (columns == null) {
+                return null;
+            }
+            all.add(columns);
+        }
+        return all;
     }
 
     List<ProducerRecord<byte[], byte[]>> markers() {
@@ -93,7 +108,7 @@ final class TransactionPart {
     /** Forgets an attempt that was aborted. */
     void beginAttempt() {
         ends.clear();
-        boolean hasColumns = staged.stream().allMatch(events -> events.columns() != null);
+        boolean hasColumns = columns() != null && eventCount() <= MAX_PLACED_EVENTS;
         int count = hasColumns ? Math.toIntExact(eventCount()) : 0;
         placement = hasColumns ? new Placement(new int[count], new long[count]) : null;
     }
@@ -110,6 +125,23 @@ final class TransactionPart {
             known.offsets()[(int) index] = stored.offset();
         } else {
             placement = null;
+        }
+    }
+
+    /**
+     * The same for rows that were sent as columns.
+     *
+     * @param firstIndex that of the first row in their batch
+     */
+    void acknowledged(long firstIndex, TopicPartition partition, WrittenRows rows, boolean isUnchanged) {
+        long end = rows.endOffset();
+        ends.merge(partition, end, Math::max);
+        Placement known = isUnchanged ? placement : null;
+        placement = known;
+        for (long offset = rows.firstOffset(); known != null && offset < end; offset++) {
+            int index = (int) firstIndex + rows.rowAt(offset);
+            known.partitions()[index] = partition.partition();
+            known.offsets()[index] = offset;
         }
     }
 

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param deletesRefusedKeys whether a refused event is replaced by a tombstone
  * @param servedTopic its topic if it is a served table, whose rows get {@link EpochHeaders}; else null
  * @param sharedPrefix the prefix of transactional ids if it may use a {@link SharedProducer}; else null
+ * @param sendsBatches whether it may use a {@link BatchProducer}
  */
 record TransactionalTable(
         String name,
@@ -21,9 +22,10 @@ record TransactionalTable(
         Refusals refusals,
         boolean deletesRefusedKeys,
         @Nullable String servedTopic,
-        @Nullable String sharedPrefix) {
+        @Nullable String sharedPrefix,
+        boolean sendsBatches) {
 
     TransactionalTable(String name, String writer, @Nullable EpochMarkers markers, Refusals refusals) {
-        this(name, writer, markers, refusals, false, null, null);
+        this(name, writer, markers, refusals, false, null, null, false);
     }
 }

@@ -4,7 +4,7 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.Steps;
 import io.millrace.kafka.EpochHeaders;
-import io.millrace.kafka.ProducerProfile;
+import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import java.time.Duration;
@@ -15,20 +15,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.ProducerFencedException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TransactionAbortedException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes one transaction after the other, each until it is committed. What the broker refuses for what it is leaves the transaction, which is
@@ -42,6 +45,8 @@ import org.jspecify.annotations.Nullable;
  * still commit afterwards, no successor has passed it. Used by one thread at a time.
  */
 final class Transactions implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
+
     /** A new broker creates its transaction log for the first producer that needs it. */
     private static final Duration FIRST_CONNECT = Duration.ofSeconds(5);
 
@@ -82,9 +87,10 @@ final class Transactions implements AutoCloseable {
 
     private long isolatedUntilNanos = System.nanoTime();
     private int timeoutMillis;
+    private volatile boolean isClosed;
     private @Nullable TransactionAttempt lastAttempt;
     private volatile SharedProducer.@Nullable Lease lease;
-    private volatile @Nullable Producer<byte[], byte[]> producer;
+    private volatile @Nullable TransactionalProducer producer;
 
     /** @param lineage the id of what the numbers of epochs count */
     Transactions(ClientProperties properties, String transactionalId, String lineage, BrokerRetries retries) {
@@ -109,6 +115,9 @@ final class Transactions implements AutoCloseable {
         sharedPrefix = tables.isEmpty() || sharedPrefix != null ? table.sharedPrefix() : null;
         List<TransactionalTable> others = List.copyOf(tables);
         tables.add(table);
+        if (producer instanceof BatchProducer && !wantsBatches()) {
+            disconnect();
+        }
         EpochMarkers markers = table.markers();
         if (markers == null) {
             return 0;
@@ -135,18 +144,17 @@ final class Transactions implements AutoCloseable {
         });
     }
 
-    /** Commits events, in order, and for each table the number of the last epoch that they belong to. Returns what {@link #committed} does. */
+    /** Commits events, in order, and for each table the number of the last epoch that they belong to. Returns what {@link #committed} does. The caller releases the parts. */
     EpochHeader commit(List<TransactionPart> content) throws InterruptedException {
-        try {
-            retries.retry(() -> {
-                while (!wasCommitted(content) && !tryCommit(content)) {
-                    // Something has left it.
-                }
-                return true;
-            });
-        } finally {
-            content.forEach(TransactionPart::release);
+        if (producer instanceof RecordProducer && wantsBatches()) {
+            disconnectIfShared();
         }
+        retries.retry(() -> {
+            while (!wasCommitted(content) && !tryCommit(content)) {
+                // Something has left it.
+            }
+            return true;
+        });
         return committed(content);
     }
 
@@ -181,7 +189,7 @@ final class Transactions implements AutoCloseable {
     /** Returns the header of the rows of served tables. */
     EpochHeader committed(List<TransactionPart> content) {
         for (TransactionPart part : content) {
-            part.release();
+
             part.table().refusals().add(part.refused());
             predecessors.remove(part.table());
             if (part.table().servedTopic() != null && part.eventCount() > 0) {
@@ -191,6 +199,14 @@ final class Transactions implements AutoCloseable {
         EpochHeader header = Objects.requireNonNull(lastAttempt).header();
         lastAttempt = null;
         return header;
+    }
+
+    /** Follows {@link #commit}; see {@link TransactionalProducer#handOver}. */
+    void handOver() {
+        TransactionalProducer own = producer;
+        if (own != null) {
+            own.handOver();
+        }
     }
 
     private static long lastEpoch(List<TransactionPart> content) {
@@ -291,7 +307,7 @@ final class Transactions implements AutoCloseable {
                 Objects.requireNonNull(table.markers()).event(marker(epoch, held));
         try {
             if (!held.commit(shared -> {
-                        var unused = shared.send(event);
+                        shared.send(event, (metadata, failure) -> {});
                     })
                     .get()) {
                 throw new TimeoutException("a shared transaction has failed");
@@ -306,7 +322,8 @@ final class Transactions implements AutoCloseable {
         SharedProducer.Lease held = lease;
         String prefix = sharedPrefix;
         if (prefix != null && (held == null || held.hasEnded())) {
-            SharedProducer.Lease next = SharedProducer.lease(properties, prefix, process);
+            SharedProducer.Lease next = SharedProducer.lease(
+                    properties, prefix, process, tables.get(0).sendsBatches());
             if (next != null) {
                 leased.clear();
                 lease = next;
@@ -326,7 +343,7 @@ final class Transactions implements AutoCloseable {
      * @throws TimeoutException if it is to be tried again later
      */
     private boolean tryCommit(List<TransactionPart> content) throws InterruptedException {
-        Producer<byte[], byte[]> own = Objects.requireNonNull(producer);
+        TransactionalProducer own = Objects.requireNonNull(producer);
         SharedProducer.Lease named = leaseToName();
         TransactionAttempt attempt = newAttempt(content);
         content.forEach(part -> leased.remove(part.table()));
@@ -347,14 +364,31 @@ final class Transactions implements AutoCloseable {
             prepareRetry(own, content.get(0).table(), attempt, e, openMillis);
             return false;
         }
+        if (own instanceof RecordProducer) {
+            content.forEach(this::requireFetch);
+        }
         if (named != null) {
             content.forEach(part -> leased.add(part.table()));
         }
         return true;
     }
 
+    /** Readers in this process need not wait for the batches of this part. */
+    private void requireFetch(TransactionPart part) {
+        for (TopicPartition partition : part.ends().keySet()) {
+            Optional.ofNullable(SharedConsumer.tailOf(properties, partition)).ifPresent(FetchedTail::requireFetch);
+        }
+    }
+
+    /** At the start and after a failure, Kafka's producer is used, because it finds and explains what is wrong. */
+    private boolean wantsBatches() {
+        return !tables.isEmpty()
+                && tables.stream().allMatch(TransactionalTable::sendsBatches)
+                && System.nanoTime() - isolatedUntilNanos >= 0;
+    }
+
     /** Once asked for, a commit cannot be taken back: it is asked for until there is an answer. */
-    private void commit(Producer<byte[], byte[]> own) {
+    private void commit(TransactionalProducer own) {
         while (true) {
             try {
                 own.commitTransaction();
@@ -367,12 +401,19 @@ final class Transactions implements AutoCloseable {
 
     /** Returns if the next attempt can follow at once, without the refused events. */
     private void prepareRetry(
-            Producer<byte[], byte[]> own,
+            TransactionalProducer own,
             TransactionalTable any,
             TransactionAttempt attempt,
             KafkaException failure,
             long openMillis)
             throws InterruptedException {
+        if (isClosed) {
+            throw new InterruptedException("the sink was closed");
+        } else if (own instanceof BatchProducer && !isFenced(failure)) {
+            LOG.debug("Kafka's producer repeats a transaction of {}.", transactionalId, failure);
+            disconnect();
+            return;
+        }
         boolean isUsable = !isFenced(failure) && isAborted(own);
         List<TransactionAttempt.Failed> reasons = attempt.failed();
         Exception first = failure;
@@ -406,7 +447,7 @@ final class Transactions implements AutoCloseable {
         }
     }
 
-    private boolean isAborted(Producer<byte[], byte[]> own) {
+    private boolean isAborted(TransactionalProducer own) {
         while (true) {
             try {
                 own.abortTransaction();
@@ -516,13 +557,13 @@ final class Transactions implements AutoCloseable {
     }
 
     /** @param unreported how long it may take before the broker is reported as unavailable */
-    private Producer<byte[], byte[]> connect(Duration unreported) throws InterruptedException {
+    private TransactionalProducer connect(Duration unreported) throws InterruptedException {
         long reportNanos = System.nanoTime() + unreported.toNanos();
         try {
-            Producer<byte[], byte[]> opened = properties
-                    .clients()
-                    .transactional(transactionalId, Duration.ofMillis(timeoutMillis))
-                    .producer(ProducerProfile.TRANSACTIONAL_SINK);
+            KafkaClients clients =
+                    properties.clients().transactional(transactionalId, Duration.ofMillis(timeoutMillis));
+            TransactionalProducer opened =
+                    wantsBatches() ? new BatchProducer(clients, properties) : new RecordProducer(clients);
             producer = opened;
             retries.retry(() -> {
                 while (true) {
@@ -544,22 +585,23 @@ final class Transactions implements AutoCloseable {
 
     /** The next commit starts the own producer again, and reads the markers. */
     void disconnect() {
-        Producer<byte[], byte[]> own = producer;
+        TransactionalProducer own = producer;
         producer = null;
         if (own != null) {
-            own.close(Duration.ZERO);
+            own.disconnect();
         }
     }
 
     @Override
     public void close() {
+        isClosed = true;
         SharedProducer.Lease held = lease;
         if (held != null) {
             held.close();
         }
-        Producer<byte[], byte[]> own = producer;
+        TransactionalProducer own = producer;
         if (own != null) {
-            Delivery.closeProducer(own); // aborts what is open
+            own.close(); // aborts what is open
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.connect.commits;
 
+import io.millrace.connect.records.RecordBatchWriter;
+import io.millrace.connect.records.WrittenRows;
 import io.millrace.data.Batch;
 import io.millrace.kafka.ServedFormat.EpochHeader;
 import java.io.IOException;
@@ -14,6 +16,9 @@ final class Chunk {
 
     /** The records for readers in the process, by partition, while that is within the log's budget. */
     private volatile byte @Nullable [][] encoded;
+
+    /** The rows that {@link #encoded} was made from. */
+    private volatile @Nullable Content encodedContent;
 
     /** See {@link #cache}. */
     private volatile @Nullable Content cached;
@@ -112,7 +117,11 @@ final class Chunk {
      * @param out by partition
      */
     void encode(Selection selection, long timestampMillis, long[] from, RecordBatchWriter[] out) throws IOException {
-        Content content = read();
+        encode(read(), selection, timestampMillis, from, out);
+    }
+
+    private void encode(
+            Content content, Selection selection, long timestampMillis, long[] from, RecordBatchWriter[] out) {
         Batch rows = content.rows();
         BitSet kept = selection.kept();
         EpochHeader header = selection.header();
@@ -148,13 +157,10 @@ final class Chunk {
     }
 
     /** All rows as record batches, by partition. */
-    byte[][] encodeWhole(Commit commit) throws IOException {
-        byte[][] known = encoded;
-        if (known != null) {
-            return known;
-        }
+    byte[][] encodeWhole(Commit commit, Content content) {
         RecordBatchWriter[] out = topic().newWriters();
         encode(
+                content,
                 new Selection(null, commit.header(), commit.endsTopic(this)),
                 commit.header().timeMillis(),
                 offsets.starts(),
@@ -166,12 +172,30 @@ final class Chunk {
         return batches;
     }
 
+    /** The rows of one partition. */
+    WrittenRows writtenRows(Content content, int partition) {
+        int[] partitions = content.partitions();
+        return new WrittenRows(
+                table.layout().type(),
+                content.rows(),
+                partitions == null ? null : WrittenRows.byPartition(partitions, partitionCount())[partition],
+                0,
+                (int) (end(partition) - start(partition)),
+                start(partition));
+    }
+
     /** What {@link #keep} was given, or null. */
     byte @Nullable [][] kept() {
         return encoded;
     }
 
-    void keep(byte @Nullable [][] batches) {
+    @Nullable
+    Content keptContent() {
+        return encodedContent;
+    }
+
+    void keep(byte @Nullable [][] batches, @Nullable Content content) {
+        encodedContent = content;
         encoded = batches;
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.connect.commits;
 import io.millrace.base.AtomicFile;
 import io.millrace.base.FileAppend;
 import io.millrace.connect.format.ByteSink;
+import io.millrace.connect.records.RecordBatchWriter;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LogAppender;
@@ -128,7 +129,7 @@ final class Export {
         LogAppender epochs = epochs();
         List<LogWriter.Marker> all = new ArrayList<>(markers.values());
         for (int first = 0; first < all.size(); first += MARKERS_PER_BATCH) {
-            RecordBatchWriter batch = new RecordBatchWriter(Integer.MAX_VALUE);
+            RecordBatchWriter batch = new RecordBatchWriter(TopicExport.MAX_BATCH_BYTES);
             batch.use(System.currentTimeMillis(), epochs.leaderEpoch());
             for (int i = first; i < Math.min(all.size(), first + MARKERS_PER_BATCH); i++) {
                 batch.add(i - first, field(all.get(i).key()), field(all.get(i).value()), RecordBatchWriter.NO_HEADERS);

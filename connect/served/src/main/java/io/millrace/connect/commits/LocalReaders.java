@@ -4,8 +4,6 @@ import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.LocalLog;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -95,8 +93,8 @@ final class LocalReaders {
         public LocalLog.Slice read(long offset, int maxBytes) {
             ReservedTopic topic = topic();
             try {
-                ByteBuffer pending = topic == null ? null : topic.read(name.partition(), offset, maxBytes);
-                return pending == null ? stored.read(offset, maxBytes) : new LocalLog.Slice(pending, List.of());
+                LocalLog.Slice pending = topic == null ? null : topic.read(name.partition(), offset, maxBytes);
+                return pending == null ? stored.read(offset, maxBytes) : pending;
             } catch (IOException e) {
                 throw new KafkaStorageException(name + " cannot be read at offset " + offset + ": " + e, e);
             }

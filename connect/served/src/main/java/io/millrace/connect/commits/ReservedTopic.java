@@ -1,5 +1,7 @@
 package io.millrace.connect.commits;
 
+import io.millrace.connect.records.RecordBatchWriter;
+import io.millrace.connect.records.WrittenRows;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.LogAppender;
 import java.io.IOException;
@@ -21,9 +23,9 @@ final class ReservedTopic {
     /** Longer than any fetch waits. */
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long MAX_KEPT_BYTES = Runtime.getRuntime().maxMemory() / 128;
+    private static final long MAX_KEPT_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
-    /** The size of the records that all topics of the process keep for their readers. */
+    /** The size of the records and columns that all topics of the process keep for their readers. */
     private static final AtomicLong KEPT_BYTES = new AtomicLong();
 
     private final String name;
@@ -155,8 +157,8 @@ final class ReservedTopic {
         for (Pending each : exported) {
             byte[][] kept = each.chunk().kept();
             if (kept != null) {
-                KEPT_BYTES.addAndGet(-size(kept));
-                each.chunk().keep(null);
+                KEPT_BYTES.addAndGet(-size(kept) - each.chunk().sizeBytes());
+                each.chunk().keep(null, null);
             }
         }
         exported.clear();
@@ -181,9 +183,9 @@ final class ReservedTopic {
      *
      * @param maxBytes is exceeded by one chunk at most
      */
-    @Nullable
-    ByteBuffer read(int partition, long offset, int maxBytes) throws IOException {
+    LocalLog.@Nullable Slice read(int partition, long offset, int maxBytes) throws IOException {
         List<byte[]> found = new ArrayList<>();
+        List<WrittenRows> rows = new ArrayList<>();
         int bytes = 0;
         long end = committedEnds[partition];
         if (offset > end) {
@@ -194,7 +196,7 @@ final class ReservedTopic {
             if (holder == null && next == offset) {
                 return null;
             }
-            byte[][] batches = holder == null ? null : encode(holder);
+            byte[][] batches = holder == null ? null : encode(holder, partition, rows);
             if (holder == null || batches == null) {
                 break;
             }
@@ -203,11 +205,11 @@ final class ReservedTopic {
             next = holder.chunk().end(partition);
         }
         if (found.size() == 1) {
-            return ByteBuffer.wrap(found.get(0));
+            return new LocalLog.Slice(ByteBuffer.wrap(found.get(0)), List.of(), rows);
         }
         ByteBuffer all = ByteBuffer.allocate(bytes);
         found.forEach(all::put);
-        return all.flip();
+        return new LocalLog.Slice(all.flip(), List.of(), rows);
     }
 
     private synchronized @Nullable Pending holderOf(int partition, long offset) {
@@ -224,15 +226,23 @@ final class ReservedTopic {
         return low < pending.size() && pending.get(low).chunk().start(partition) <= offset ? pending.get(low) : null;
     }
 
-    /** Null if the rows have to be read from the topic, where they are or will soon be. */
-    private byte @Nullable [][] encode(Pending holder) throws IOException {
+    /** Also adds the columns for one partition to a list. Null if the rows have to be read from the topic, where they are or will soon be. */
+    private byte @Nullable [][] encode(Pending holder, int partition, List<WrittenRows> rows) throws IOException {
         Chunk chunk = holder.chunk();
         if (!holder.commit().tryRead() || !chunk.file().retain()) {
             return null;
         }
         try {
-            byte[][] batches = chunk.encodeWhole(holder.commit());
-            keep(holder, batches);
+            byte[][] batches = chunk.kept();
+            Chunk.Content content = chunk.keptContent();
+            if (batches == null || content == null) {
+                content = chunk.read();
+                batches = chunk.encodeWhole(holder.commit(), content);
+                keep(holder, batches, content);
+            }
+            if (!chunk.table().layout().hasRecords()) {
+                rows.add(chunk.writtenRows(content, partition));
+            }
             return batches;
         } finally {
             chunk.file().release();
@@ -240,10 +250,10 @@ final class ReservedTopic {
     }
 
     /** Spares other readers and the export the encoding. */
-    private synchronized void keep(Pending holder, byte[][] batches) {
+    private synchronized void keep(Pending holder, byte[][] batches, Chunk.Content content) {
         if (holder.chunk().kept() == null && KEPT_BYTES.get() < MAX_KEPT_BYTES && pending.lastIndexOf(holder) >= 0) {
-            KEPT_BYTES.addAndGet(size(batches));
-            holder.chunk().keep(batches);
+            KEPT_BYTES.addAndGet(size(batches) + holder.chunk().sizeBytes());
+            holder.chunk().keep(batches, content);
         }
     }
 

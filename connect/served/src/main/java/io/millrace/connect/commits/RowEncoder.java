@@ -2,12 +2,13 @@ package io.millrace.connect.commits;
 
 import io.millrace.connect.format.ByteSink;
 import io.millrace.connect.format.Encoder;
+import io.millrace.connect.records.RecordEncoder;
 import io.millrace.data.Batch;
 import org.apache.kafka.clients.producer.internals.BuiltInPartitioner;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes rows as the keys and values of their table's topic. The public methods are thread-safe; for the others, hold its monitor. */
-public final class RowEncoder {
+/** Encodes rows as the keys and values of their table's topic. Thread-safe if the callers of the inherited methods hold its monitor. */
+public final class RowEncoder implements RecordEncoder {
     private final @Nullable Encoder keys;
     private final Encoder values;
     private final ByteSink key = new ByteSink();
@@ -30,8 +31,8 @@ public final class RowEncoder {
         return encoded == null ? null : encoded.toByteArray();
     }
 
-    /** The partition that Kafka's producer chooses for the key of each row. */
-    synchronized int[] partitions(Batch rows, int partitionCount) {
+    @Override
+    public synchronized int[] partitions(Batch rows, int partitionCount) {
         int[] partitions = new int[rows.size()];
         for (int row = 0; row < partitions.length; row++) {
             partitions[row] = BuiltInPartitioner.partitionForKey(key(rows, row), partitionCount);
@@ -39,9 +40,8 @@ public final class RowEncoder {
         return partitions;
     }
 
-    /** Valid until the next call. */
-    @Nullable
-    ByteSink encodeKey(Batch rows, int row) {
+    @Override
+    public @Nullable ByteSink encodeKey(Batch rows, int row) {
         if (keys == null) {
             return null;
         }
@@ -50,9 +50,8 @@ public final class RowEncoder {
         return key;
     }
 
-    /** Valid until the next call. */
-    @Nullable
-    ByteSink encodeValue(Batch rows, int row) {
+    @Override
+    public @Nullable ByteSink encodeValue(Batch rows, int row) {
         if (keys != null && !Batch.isAddition(rows.rowKind(row))) {
             return null;
         }

@@ -1,5 +1,6 @@
 package io.millrace.connect.commits;
 
+import io.millrace.connect.records.RecordBatchWriter;
 import io.millrace.kafka.LogAppender;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,6 +9,9 @@ import java.util.List;
 
 /** Writes the chunks of one topic into its partitions, each row at the offset that its commit gave it. For the exporter's thread. */
 final class TopicExport {
+    /** Readers in the process take whole batches, and decode them from a core's cache. */
+    static final int MAX_BATCH_BYTES = 256 << 10;
+
     private static final int APPEND_BYTES = 512 << 10;
 
     private final List<LogAppender> partitions;
@@ -35,7 +39,8 @@ final class TopicExport {
     RecordBatchWriter[] newWriters() {
         RecordBatchWriter[] writers = new RecordBatchWriter[partitions.size()];
         Arrays.setAll(
-                writers, number -> new RecordBatchWriter(partitions.get(number).maxBatchBytes()));
+                writers,
+                number -> new RecordBatchWriter(Math.min(partitions.get(number).maxBatchBytes(), MAX_BATCH_BYTES)));
         return writers;
     }
 

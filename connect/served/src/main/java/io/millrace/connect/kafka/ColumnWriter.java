@@ -39,7 +39,7 @@ final class ColumnWriter implements SinkWriter {
 
     private final TableLayout layout;
     private final SinkWriter events;
-    private final BooleanSupplier mayUseLog;
+    private final BooleanSupplier stagesColumns;
     private final IntSupplier maxBatchBytes;
     private final Refusals refusals;
     private final boolean isNested;
@@ -49,15 +49,15 @@ final class ColumnWriter implements SinkWriter {
 
     /**
      * @param events encodes rows as a Kafka sink does
-     * @param mayUseLog false if the next epoch is certain to go to Kafka's producer; it is then encoded here, on a worker
+     * @param stagesColumns false if neither the log nor a table will take the columns of the next epoch; it is then encoded here, on a worker
      */
     ColumnWriter(
             TableLayout layout,
             SinkWriter events,
-            BooleanSupplier mayUseLog,
+            BooleanSupplier stagesColumns,
             IntSupplier maxBatchBytes,
             Refusals refusals) {
-        this.mayUseLog = mayUseLog;
+        this.stagesColumns = stagesColumns;
         this.layout = layout;
         this.events = events;
         this.maxBatchBytes = maxBatchBytes;
@@ -76,7 +76,7 @@ final class ColumnWriter implements SinkWriter {
 
     @Override
     public void write(Batch batch, IntConsumer refused) {
-        if (staged == null && (hasEvents || !mayUseLog.getAsBoolean())) {
+        if (staged == null && (hasEvents || !stagesColumns.getAsBoolean())) {
             hasEvents = true;
             events.write(batch, refused);
             return;

@@ -4,7 +4,6 @@ import io.millrace.connect.commits.LogWriter;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.dataflow.EpochInputs;
-import io.millrace.dataflow.Lineage;
 import io.millrace.dataflow.StagedOutput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,92 +11,92 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits the served tables of one start of a pipeline together: to the commit log if all of them can use it, and otherwise in Kafka
- * transactions. It changes from the log to transactions between two epochs if another writer appears, and never changes back. Thread-safe.
+ * Chooses the {@link TableBackend} for the served tables of one start of a pipeline: the commit log if all of them can use it, and otherwise Kafka. For the
+ * log, it joins their rows into one commit. If the log loses a topic, the tables resume in Kafka between two epochs. Thread-safe.
  */
 final class PipelineCommits {
     private static final Logger LOG = LoggerFactory.getLogger(PipelineCommits.class);
 
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** The tables that write to the log. */
-    private final List<TableSink> logged = new CopyOnWriteArrayList<>();
+    /** The tables that have resumed in the log, even if they have left it since. */
+    private final Map<LogBackend, TableSink> logged = new LinkedHashMap<>();
 
     private volatile @Nullable LogWriter writer;
-    private volatile boolean usesTransactions;
+
+    /** Why the tables cannot use the log; null while they can. */
+    private volatile @Nullable String obstacle;
+
+    private long lastLoggedEpoch = Long.MIN_VALUE;
     private volatile @Nullable EpochInputs inputs;
 
     // Of the epoch that is being handed over.
-    private final Map<TableSink, List<StagedOutput>> parts = new LinkedHashMap<>();
+    private final Map<LogBackend, List<StagedOutput>> parts = new LinkedHashMap<>();
     private CompletableFuture<Void> committed = new CompletableFuture<>();
     private long epoch;
 
-    /** Says, before any table resumes, that the pipeline has a table that needs a transaction. */
-    void useTransactions() {
-        usesTransactions = true;
+    /** Says, before any table resumes, why the pipeline cannot use the log. */
+    void ruleOutLog(String reason) {
+        if (obstacle == null) {
+            obstacle = reason;
+        }
     }
 
-    boolean usesTransactions() {
-        return usesTransactions;
+    boolean mayUseLog() {
+        return obstacle == null;
     }
 
-    /** The last epoch that the table has, if it writes to the log from now on; else empty. */
-    OptionalLong resume(TableSink table, Lineage lineage) throws InterruptedException {
+    /** Gives a table its back end, and returns its last epoch. */
+    OptionalLong resume(TableSink table) throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            if (usesTransactions) {
-                return OptionalLong.empty();
-            }
-            LogWriter own = writer == null ? table.newLogWriter() : writer;
-            writer = own;
-            OptionalLong last = table.resumeInLog(own, lineage);
-            if (last.isPresent()) {
-                logged.add(table);
-                // Tells a process that was fenced who has taken over.
-                StagedEvents announcement = table.announcement(lineage);
-                if (announcement == null
-                        || append(
-                                        own,
-                                        last.getAsLong(),
-                                        List.of(),
-                                        table.markers(own, last.getAsLong(), List.of(announcement)))
-                                != null) {
+            if (obstacle == null) {
+                LogWriter own = writer == null
+                        ? Objects.requireNonNull(table.target().log()).newWriter()
+                        : writer;
+                writer = own;
+                LogBackend log = new LogBackend(table.target(), this, own);
+                OptionalLong last = table.resumeIn(log);
+                if (last.isPresent()) {
+                    logged.put(log, table);
                     return last;
                 }
-                logged.remove(table);
+                leaveLog(own, table);
             }
-            switchToTransactions(own, table);
-            return OptionalLong.empty();
+            return table.resumeIn(new KafkaBackend(table.target(), Objects.requireNonNull(obstacle)));
         } finally {
             lock.unlock();
         }
     }
 
-    /** See {@link io.millrace.dataflow.Sink#protect}. */
-    boolean protect(TableSink table, EpochInputs ofPipeline) {
+    /** The commits to the log carry these inputs. */
+    void protect(EpochInputs ofPipeline) {
         inputs = ofPipeline;
-        return logged.contains(table);
     }
 
-    /** Takes what a table has of an epoch; null if it has to deliver that itself. */
-    @Nullable
-    CompletableFuture<Void> add(TableSink table, long newEpoch, List<StagedOutput> staged) throws InterruptedException {
+    private TableSink sinkOf(LogBackend table) {
+        return Objects.requireNonNull(logged.get(table));
+    }
+
+    /** Takes what a table has of an epoch. */
+    CompletableFuture<Void> add(LogBackend table, long newEpoch, List<StagedOutput> staged)
+            throws InterruptedException {
         lock.lockInterruptibly();
         try {
             if (newEpoch != epoch) {
                 endEpoch();
             }
-            if (!logged.contains(table)) {
-                return null;
+            if (obstacle != null) {
+                return sinkOf(table).commit(newEpoch, staged);
             }
             epoch = newEpoch;
             parts.put(table, staged);
@@ -119,25 +118,29 @@ final class PipelineCommits {
             List<LogWriter.Marker> markers = new ArrayList<>();
             parts.forEach((table, staged) -> {
                 table.addParts(staged, rows);
-                markers.addAll(table.markers(own, epoch, staged));
+                markers.addAll(table.markers(epoch, staged));
             });
             CompletableFuture<Void> applied = append(own, epoch, rows, markers);
             if (applied == null) {
-                switchToTransactions(own, parts.keySet().iterator().next());
+                leaveLog(own, sinkOf(parts.keySet().iterator().next()));
+                logged.values().forEach(table -> table.target().kafka().endEpoch());
                 return;
             }
             if (markers.size() > parts.size()) {
                 own.sync(); // a table has a new owner, whose journal is deleted next
             }
-            parts.forEach(TableSink::release);
-            logged.forEach(table -> table.noteEnds(epoch));
+            parts.forEach(LogBackend::release);
+            logged.keySet().forEach(table -> table.noteEnds(epoch));
+            lastLoggedEpoch = epoch;
             completeEpochWith(applied);
         } finally {
             lock.unlock();
         }
     }
 
-    private @Nullable CompletableFuture<Void> append(
+    /** Null if the log has released the topics, and has committed nothing. */
+    @Nullable
+    CompletableFuture<Void> append(
             LogWriter own, long number, List<LogWriter.Part> rows, List<LogWriter.Marker> markers)
             throws InterruptedException {
         try {
@@ -170,8 +173,8 @@ final class PipelineCommits {
         });
     }
 
-    /** The tables' sinks end the epoch that is being handed over, as they end every later one. */
-    private void switchToTransactions(LogWriter own, TableSink cause) throws InterruptedException {
+    /** Resumes all tables in Kafka, and gives them the epoch that is being handed over. */
+    private void leaveLog(LogWriter own, TableSink cause) throws InterruptedException {
         own.awaitRelease();
         if (own.isFenced()) {
             throw cause.fenced();
@@ -180,25 +183,18 @@ final class PipelineCommits {
                 "Table {} is written in Kafka transactions until its pipeline restarts, which is slower. A topic of that pipeline has"
                         + " another writer, was deleted, or has its own compression or timestamp type.",
                 cause.name());
-        usesTransactions = true;
-        for (TableSink table : logged) {
-            table.resumeInTransactions();
+        String reason =
+                "a topic of the pipeline has another writer, was deleted, or has its own compression or timestamp type";
+        obstacle = reason;
+        for (Map.Entry<LogBackend, TableSink> each : logged.entrySet()) {
+            TableSink table = each.getValue();
+            var unused = table.resumeIn(new KafkaBackend(table.target(), reason, each.getKey(), lastLoggedEpoch + 1));
         }
-        logged.clear();
         List<CompletableFuture<Void>> delivered = new ArrayList<>();
-        for (Map.Entry<TableSink, List<StagedOutput>> part : parts.entrySet()) {
-            delivered.add(part.getKey().commitInTransaction(epoch, part.getValue()));
+        for (Map.Entry<LogBackend, List<StagedOutput>> part : parts.entrySet()) {
+            delivered.add(sinkOf(part.getKey()).commit(epoch, part.getValue()));
         }
         completeEpochWith(CompletableFuture.allOf(delivered.toArray(CompletableFuture<?>[]::new)));
-    }
-
-    /** Returns when the topics have all epochs that went to the log. */
-    void finish() throws InterruptedException {
-        endEpoch();
-        LogWriter own = writer;
-        if (own != null && !logged.isEmpty()) {
-            own.export();
-        }
     }
 
     @Nullable

@@ -88,8 +88,15 @@ public final class ServedConnector implements KafkaBackedConnector {
         ClientProperties properties = client(asKafkaTable(table, topic.name()));
         KafkaSink kafka = (KafkaSink) createSink(request, topic);
         TableLayout layout = layout(request, properties);
-        TableSink sink =
-                new TableSink(table.name(), topic.name(), properties, kafka, layout, route(table, layout, properties));
+        TableSink sink = new TableSink(new TableSink.Target(
+                table.name(),
+                topic.name(),
+                properties,
+                kafka,
+                layout,
+                CommitLog.at(properties.bootstrapServers()).orElse(null),
+                ServedOptions.exportInterval(new TableOptions(table)),
+                new Refusals(properties, table.name())));
         if (table.primaryKey().isEmpty()) {
             return sink;
         }
@@ -116,15 +123,6 @@ public final class ServedConnector implements KafkaBackedConnector {
         return hasMetadata || properties.hasInterceptors()
                 ? null
                 : TableLayout.of(table.physicalType(), table.primaryKey());
-    }
-
-    /** Null if the table's broker has no commit log, or the table needs what only Kafka's producer does. */
-    private static TableSink.@Nullable Route route(
-            TableDefinition table, @Nullable TableLayout layout, ClientProperties properties) {
-        CommitLog log = CommitLog.at(properties.bootstrapServers()).orElse(null);
-        return log == null || layout == null || properties.needsProducer()
-                ? null
-                : new TableSink.Route(log, layout, ServedOptions.exportInterval(new TableOptions(table)));
     }
 
     private static ClientProperties client(TableDefinition kafka) {

@@ -1,6 +1,7 @@
 package io.millrace.connect.kafka;
 
 import io.millrace.data.Batch;
+import io.millrace.dataflow.CommitPath;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.EpochInputs;
 import io.millrace.dataflow.Lineage;
@@ -259,6 +260,11 @@ final class ServedSink implements VersionedSink, KafkaSink.Neighbor {
     @Override
     public @Nullable String waitingFor() {
         return table.waitingFor();
+    }
+
+    @Override
+    public @Nullable CommitPath commitPath() {
+        return table.commitPath();
     }
 
     @Override

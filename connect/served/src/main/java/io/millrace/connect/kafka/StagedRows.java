@@ -21,6 +21,7 @@ final class StagedRows implements StagedOutput, Iterable<Batch>, AutoCloseable {
 
     private final SpillingList<Batch> batches;
     private final List<DeadLetter> refused = new ArrayList<>();
+    private long accepted;
     private long rows;
 
     private record Codec(TableLayout layout) implements SpillingList.Codec<Batch> {
@@ -57,6 +58,7 @@ final class StagedRows implements StagedOutput, Iterable<Batch>, AutoCloseable {
 
     void add(Batch batch) {
         rows += batch.size();
+        accepted += batch.size();
         batches.add(batch, batch.sizeBytes());
     }
 
@@ -68,6 +70,11 @@ final class StagedRows implements StagedOutput, Iterable<Batch>, AutoCloseable {
 
     List<DeadLetter> refused() {
         return refused;
+    }
+
+    /** The number of rows in its batches. */
+    long accepted() {
+        return accepted;
     }
 
     boolean fitsInMemory() {

@@ -2,12 +2,9 @@ package io.millrace.connect.kafka;
 
 import io.millrace.connect.commits.CommitLog;
 import io.millrace.connect.commits.CommitSubscribers;
-import io.millrace.connect.commits.EncodedRows;
-import io.millrace.connect.commits.LogWriter;
-import io.millrace.connect.commits.LoggedTable;
 import io.millrace.connect.commits.TableLayout;
-import io.millrace.data.Limits;
 import io.millrace.data.MillraceException;
+import io.millrace.dataflow.CommitPath;
 import io.millrace.dataflow.DeadLetter;
 import io.millrace.dataflow.EpochInputs;
 import io.millrace.dataflow.Lineage;
@@ -15,49 +12,68 @@ import io.millrace.dataflow.LogEnds;
 import io.millrace.dataflow.Sink;
 import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
-import io.millrace.kafka.ServedFormat.EpochHeader;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the topic of a served table: through the commit log of the embedded broker, or else in Kafka transactions. */
+/** Writes the topic of a served table, through the {@link TableBackend} that its pipeline chooses when it resumes. */
 final class TableSink implements Sink, KafkaSink.Neighbor {
-    private final String name;
-    private final String topic;
-    private final ClientProperties properties;
+    private final Target target;
     private final KafkaSink kafka;
-    private final @Nullable TableLayout layout;
-    private final @Nullable Route route;
-    private final Refusals refusals;
+
+    /** Why this table cannot use a commit log; null if it can. */
+    private final @Nullable String obstacle;
 
     // Run state.
     private volatile PipelineCommits commits = new PipelineCommits();
-    private volatile @Nullable Logged logged;
+    private volatile TableBackend backend;
+    private volatile @Nullable Lineage lineage;
     private volatile boolean hasLineage;
+    private volatile boolean hasResumed;
     private volatile Claim claim = Claim.WRITER;
     private volatile boolean tracksEnds;
 
-    /** Ascending; the last one stays. Guarded by itself. */
-    private final ArrayDeque<EpochEnds> ends = new ArrayDeque<>();
-
     /**
-     * How a table gets into the commit log.
-     *
+     * @param kafka writes the same table with a producer
+     * @param layout null if the table cannot take its rows as columns
+     * @param log null if the table's broker has none
      * @param exportInterval null for the default
+     * @param refusals gets the rows that were left out of the log
      */
-    record Route(
-            CommitLog log, TableLayout layout, @Nullable Duration exportInterval) {}
+    record Target(
+            String name,
+            String topic,
+            ClientProperties properties,
+            KafkaSink kafka,
+            @Nullable TableLayout layout,
+            @Nullable CommitLog log,
+            @Nullable Duration exportInterval,
+            Refusals refusals) {
+        BrokerRetries retries() {
+            return BrokerRetries.whileWriting(properties, name);
+        }
+
+        /** Whether this process serves the table, and can take its transactions in memory. */
+        boolean isServedHere() {
+            return kafka.usesTransactions() && CommitSubscribers.at(properties.bootstrapServers()) != null;
+        }
+
+        private @Nullable String obstacle() {
+            if (log == null) {
+                return "the broker runs outside this process";
+            } else if (!kafka.usesTransactions()) {
+                return "table " + name + " is not written exactly once";
+            } else if (properties.needsProducer()) {
+                return "table " + name + " has 'properties.*' for Kafka's producer";
+            }
+            return layout == null ? "table " + name + " writes metadata, or a type such as VARIANT" : null;
+        }
+    }
 
     /** What a sink commits when it resumes. */
     enum Claim {
@@ -69,38 +85,27 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
         DEFERRED
     }
 
-    /** @param records the same topic, for rows that are encoded already; null if there will be none */
-    private record Logged(LoggedTable table, @Nullable LoggedTable records, Lineage lineage, EpochMarkers markers) {}
+    TableSink(Target target) {
+        this.target = target;
+        this.kafka = target.kafka();
+        this.obstacle = target.obstacle();
+        this.backend = new KafkaBackend(target, Objects.requireNonNullElse(obstacle, "the pipeline keeps no state"));
+        if (obstacle != null) {
+            commits.ruleOutLog(obstacle);
+        }
+        kafka.serve(target.topic());
+    }
 
-    private record EpochEnds(long epoch, LogEnds ends) {}
-
-    /**
-     * @param layout null if the table cannot take its rows as columns
-     * @param route null if the table cannot use a commit log
-     */
-    TableSink(
-            String name,
-            String topic,
-            ClientProperties properties,
-            KafkaSink kafka,
-            @Nullable TableLayout layout,
-            @Nullable Route route) {
-        this.layout = layout;
-        this.name = name;
-        this.topic = topic;
-        this.properties = properties;
-        this.kafka = kafka;
-        this.route = kafka.usesTransactions() ? route : null;
-        this.refusals = new Refusals(properties, name);
-        kafka.serve(topic);
+    Target target() {
+        return target;
     }
 
     String name() {
-        return name;
+        return target.name();
     }
 
     String topic() {
-        return topic;
+        return target.topic();
     }
 
     /** The sink that writes the same table with Kafka's producer. */
@@ -114,28 +119,29 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
         Sink other = earlier instanceof ServedSink keyed ? keyed.table() : earlier;
         if (other instanceof KafkaSink plain) {
             shareTransactionsWith(plain);
-        } else if (other instanceof TableSink table && route == null) {
-            table.shareTransactionsWith(kafka);
-        } else if (other instanceof TableSink table && table.route == null) {
-            shareTransactionsWith(table.kafka);
-        } else if (other instanceof TableSink table) {
-            commits = usesLogAt(table.properties.bootstrapServers())
-                    ? table.commits
-                    : commits; // it has met the same sinks
+        } else if (other instanceof TableSink table && obstacle != null) {
+            table.shareTransactionsWith(kafka, obstacle);
+        } else if (other instanceof TableSink table && table.obstacle != null) {
+            shareTransactionsWith(table.kafka, table.obstacle);
+        } else if (other instanceof TableSink table && usesLogOf(table.kafka)) {
+            commits = table.commits; // it has met the same sinks
         }
         return false;
     }
 
     @Override
     public void shareTransactionsWith(KafkaSink other) {
-        if (other.usesTransactions() && usesLogAt(other.bootstrapServers())) {
-            commits.useTransactions();
+        shareTransactionsWith(other, "the pipeline also writes a Kafka table in transactions");
+    }
+
+    private void shareTransactionsWith(KafkaSink other, String reason) {
+        if (other.usesTransactions() && usesLogOf(other)) {
+            commits.ruleOutLog(reason);
         }
     }
 
-    private boolean usesLogAt(String bootstrapServers) {
-        return route != null
-                && CommitLog.at(bootstrapServers).filter(route.log()::equals).isPresent();
+    private boolean usesLogOf(KafkaSink other) {
+        return obstacle == null && CommitLog.at(other.bootstrapServers()).equals(Optional.ofNullable(target.log()));
     }
 
     @Override
@@ -149,42 +155,38 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     }
 
     @Override
-    public OptionalLong resume(Lineage lineage) throws InterruptedException {
-        return resume(lineage, Claim.WRITER);
+    public OptionalLong resume(Lineage writer) throws InterruptedException {
+        return resume(writer, Claim.WRITER);
     }
 
-    OptionalLong resume(Lineage lineage, Claim wanted) throws InterruptedException {
+    OptionalLong resume(Lineage writer, Claim wanted) throws InterruptedException {
         expectResume();
+        lineage = writer;
         claim = wanted;
-        OptionalLong last = route == null ? OptionalLong.empty() : commits.resume(this, lineage);
-        if (last.isPresent() || (wanted == Claim.WRITER && !kafka.usesTransactions())) {
-            return last;
-        }
-        long epoch = joinTransactions(lineage);
+        OptionalLong last =
+                wanted == Claim.WRITER && !kafka.usesTransactions() ? OptionalLong.empty() : commits.resume(this);
         if (wanted != Claim.DEFERRED) {
             kafka.leaveUnwantedTransactions();
         }
-        return kafka.usesTransactions() ? OptionalLong.of(epoch) : OptionalLong.empty();
+        hasResumed = true;
+        return kafka.usesTransactions() ? last : OptionalLong.empty();
     }
 
-    /** Returns the last epoch of the lineage. */
-    private long joinTransactions(Lineage lineage) throws InterruptedException {
-        long epoch = kafka.joinTransactions(lineage, announcement(lineage));
-        if (layout != null && isServedHere()) {
-            try (TopicDirectory topics = new TopicDirectory(properties, BrokerRetries.whileWriting(properties, name))) {
-                Optional.ofNullable(TransactedTable.atEndOf(topic, layout, topics, properties.bootstrapServers()))
-                        .ifPresent(kafka::listen);
-            }
+    /** Uses a back end from now on, unless its {@link TableBackend#resume} returns nothing. */
+    OptionalLong resumeIn(TableBackend chosen) throws InterruptedException {
+        Lineage writer = Objects.requireNonNull(lineage);
+        StagedEvents announcement = new StagedEvents();
+        if (claim == Claim.OWNER) {
+            announcement.addMarker(EpochMarkers.ownerEvent(topic(), writer.id()));
         }
-        return epoch;
-    }
-
-    private boolean isServedHere() {
-        return kafka.usesTransactions() && CommitSubscribers.at(properties.bootstrapServers()) != null;
-    }
-
-    private SinkWriter createEventWriter() {
-        return layout != null && isServedHere() ? new ColumnKeepingWriter(kafka.createWriter()) : kafka.createWriter();
+        OptionalLong last = chosen.resume(writer, claim == Claim.DEFERRED ? null : announcement);
+        if (last.isPresent()) {
+            if (tracksEnds) {
+                boolean unused = chosen.trackEnds();
+            }
+            backend = chosen;
+        }
+        return last;
     }
 
     /** The first epoch after a {@linkplain Claim#DEFERRED deferred} claim was acknowledged. */
@@ -193,190 +195,42 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
         kafka.leaveUnwantedTransactions();
     }
 
-    /** What is committed with its marker when it resumes; null if nothing is committed. */
-    @Nullable
-    StagedEvents announcement(Lineage lineage) {
-        StagedEvents announcement = new StagedEvents();
-        if (claim == Claim.OWNER) {
-            announcement.addMarker(EpochMarkers.ownerEvent(topic, lineage.id()));
-        }
-        return claim == Claim.DEFERRED ? null : announcement;
-    }
-
-    LogWriter newLogWriter() {
-        return Objects.requireNonNull(route).log().newWriter();
-    }
-
-    /** Takes the table over from whatever wrote it before. Returns the last epoch of the lineage; empty if the log cannot write it. */
-    OptionalLong resumeInLog(LogWriter writer, Lineage lineage) throws InterruptedException {
-        Route own = Objects.requireNonNull(route);
-        String id = kafka.writer(lineage);
-        BrokerRetries retries = BrokerRetries.whileWriting(properties, name);
-        try (TopicDirectory topics = new TopicDirectory(properties, retries)) {
-            topics.create(EpochMarkers.topic());
-        }
-        EpochMarkers markers = new EpochMarkers(properties, retries, id);
-        writer.fenceOthers(id);
-        EpochMarkers.Marker last = markers.lastAfterFencing((marker, other) ->
-                !marker.process().startsWith(EpochHeader.LOG_WRITER_PREFIX) && !writer.hasClaimed(other));
-        writer.claim(id);
-        LoggedTable table = writer.add(topic, own.layout(), own.exportInterval());
-        if (table == null) {
-            return OptionalLong.empty();
-        }
-        LoggedTable records =
-                claim == Claim.DEFERRED ? writer.add(topic, TableLayout.RECORDS, own.exportInterval()) : null;
-        logged = new Logged(table, records, lineage, markers);
-        return OptionalLong.of(last != null && last.lineage().equals(lineage.id()) ? last.epoch() : 0);
-    }
-
-    /** The marker of an epoch, and those that were staged with it. */
-    List<LogWriter.Marker> markers(LogWriter writer, long epoch, List<StagedOutput> staged) {
-        Logged own = Objects.requireNonNull(logged);
-        List<LogWriter.Marker> markers = new ArrayList<>(1);
-        markers.add(marker(own.markers().event(own.lineage().id(), epoch, writer.id())));
-        for (StagedOutput output : staged) {
-            if (output instanceof StagedEvents events) {
-                events.markers().forEach(event -> markers.add(marker(event)));
-            }
-        }
-        return markers;
-    }
-
-    private static LogWriter.Marker marker(ProducerRecord<byte[], byte[]> event) {
-        return new LogWriter.Marker(event.key(), event.value());
-    }
-
     MillraceException fenced() {
-        Logged own = logged;
-        return Transactions.fenced(own == null ? name : kafka.writer(own.lineage()), properties, name, null);
-    }
-
-    /** Continues with Kafka's producer, after the log has released the topic. */
-    void resumeInTransactions() throws InterruptedException {
-        Lineage lineage = Objects.requireNonNull(logged).lineage();
-        var unused = joinTransactions(lineage);
-        if (tracksEnds) {
-            kafka.trackEnds();
-        }
+        return Transactions.fenced(kafka.writer(Objects.requireNonNull(lineage)), target.properties(), name(), null);
     }
 
     @Override
     public boolean trackEnds() throws InterruptedException {
-        if (logged == null || commits.usesTransactions()) {
-            return kafka.trackEnds();
-        }
-        tracksEnds = true;
-        noteEnds(Long.MIN_VALUE);
-        return true;
-    }
-
-    /** Called after each commit of the pipeline to the log. */
-    void noteEnds(long epoch) {
-        Logged own = logged;
-        if (tracksEnds && own != null) {
-            long[] offsets = own.table().endOffsets();
-            Map<String, Long> positions = new HashMap<>();
-            for (int partition = 0; partition < offsets.length; partition++) {
-                positions.put(PartitionSplit.nameOf(new TopicPartition(topic, partition)), offsets[partition]);
-            }
-            synchronized (ends) {
-                ends.add(new EpochEnds(epoch, new LogEnds(own.table().topicId(), positions)));
-            }
-        }
+        tracksEnds = backend.trackEnds();
+        return tracksEnds;
     }
 
     @Override
     public @Nullable LogEnds endsAfter(long epoch) {
-        synchronized (ends) {
-            EpochEnds found = ends.poll();
-            while (!ends.isEmpty() && ends.peek().epoch() <= epoch) {
-                found = ends.poll();
-            }
-            boolean isLast = ends.isEmpty();
-            if (found != null) {
-                ends.addFirst(found);
-            }
-            LogEnds inKafka = found == null || (isLast && epoch > found.epoch()) ? kafka.endsAfter(epoch) : null;
-            return inKafka != null || found == null ? inKafka : found.ends();
-        }
+        return backend.endsAfter(epoch);
     }
 
     @Override
     public SinkWriter createWriter() {
-        return route == null
-                ? createEventWriter()
-                : new ColumnWriter(route.layout(), createEventWriter(), this::mayUseLog, this::maxBatchBytes, refusals);
+        TableLayout layout = target.layout();
+        return layout == null
+                ? kafka.createWriter()
+                : new ColumnWriter(
+                        layout, kafka.createWriter(), this::stagesColumns, this::maxBatchBytes, target.refusals());
     }
 
-    private boolean mayUseLog() {
-        return hasLineage && !commits.usesTransactions();
+    private boolean stagesColumns() {
+        return hasLineage && (commits.mayUseLog() || target.isServedHere());
     }
 
     /** The size of the largest record batch that the topic is known to take. */
     int maxBatchBytes() {
-        Logged own = logged;
-        return own == null || commits.usesTransactions()
-                ? Limits.MAX_EVENT_BYTES
-                : own.table().maxBatchBytes();
+        return backend.maxBatchBytes();
     }
 
     @Override
     public CompletableFuture<Void> commit(long epoch, List<StagedOutput> staged) throws InterruptedException {
-        CompletableFuture<Void> committed = route == null ? null : commits.add(this, epoch, staged);
-        return committed == null ? commitInTransaction(epoch, staged) : committed;
-    }
-
-    CompletableFuture<Void> commitInTransaction(long epoch, List<StagedOutput> staged) throws InterruptedException {
-        return kafka.commit(epoch, asEvents(staged));
-    }
-
-    /** What the writers have staged, as a Kafka sink takes it. */
-    private List<StagedOutput> asEvents(List<StagedOutput> staged) {
-        List<StagedOutput> events = new ArrayList<>();
-        for (StagedOutput output : staged) {
-            if (output instanceof StagedRows rows) {
-                try (rows;
-                        SinkWriter writer = createEventWriter()) {
-                    rows.forEach(writer::write);
-                    StagedEvents encoded =
-                            Objects.requireNonNullElseGet((StagedEvents) writer.stage(), StagedEvents::new);
-                    encoded.refuse(rows.refused());
-                    events.add(encoded);
-                }
-            } else {
-                events.add(output);
-            }
-        }
-        return events;
-    }
-
-    /** Adds what the writers have staged to a commit. */
-    void addParts(List<StagedOutput> staged, List<LogWriter.Part> parts) {
-        Logged own = Objects.requireNonNull(logged);
-        LoggedTable table = own.table();
-        List<StagedRows> all = new ArrayList<>();
-        for (StagedOutput output : staged) {
-            if (output instanceof StagedEvents difference) { // it comes before the rows of its epoch
-                parts.add(
-                        new LogWriter.Part(Objects.requireNonNull(own.records()), new EncodedRows(difference), false));
-            } else {
-                all.add((StagedRows) output);
-            }
-        }
-        if (all.stream().allMatch(StagedRows::fitsInMemory)) {
-            parts.add(new LogWriter.Part(table, SmallBatches.join(all), true));
-        } else {
-            all.forEach(rows -> parts.add(new LogWriter.Part(table, rows, false)));
-        }
-    }
-
-    /** The log has what the writers have staged. */
-    void release(List<StagedOutput> staged) {
-        for (StagedOutput output : staged) {
-            refusals.add(output instanceof StagedEvents events ? events.refused() : ((StagedRows) output).refused());
-            discard(output);
-        }
+        return backend.commit(epoch, staged);
     }
 
     /** Deletes the files of what one of its writers has staged. */
@@ -390,15 +244,12 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
 
     @Override
     public void advanceTime(long watermarkMillis, long processingTimeMillis) throws InterruptedException {
-        if (route != null) {
-            commits.endEpoch();
-        }
-        kafka.advanceTime(watermarkMillis, processingTimeMillis);
+        backend.endEpoch();
     }
 
     @Override
     public List<DeadLetter> takeRefused() {
-        List<DeadLetter> own = refusals.take();
+        List<DeadLetter> own = target.refusals().take();
         if (own.isEmpty()) {
             return kafka.takeRefused();
         }
@@ -406,6 +257,7 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
         return own;
     }
 
+    /** Also while it resumes, and has no back end yet. */
     @Override
     public @Nullable String waitingFor() {
         String inLog = commits.waitingFor();
@@ -413,21 +265,27 @@ final class TableSink implements Sink, KafkaSink.Neighbor {
     }
 
     @Override
+    public @Nullable CommitPath commitPath() {
+        return hasResumed ? backend.path() : null;
+    }
+
+    @Override
     public boolean protect(EpochInputs inputs) {
-        return commits.protect(this, inputs);
+        return backend.protect(inputs);
     }
 
     @Override
     public void sync() throws IOException {
-        if (route != null) {
-            route.log().sync();
+        CommitLog log = target.log();
+        if (log != null && obstacle == null) {
+            log.sync();
         }
     }
 
     @Override
     public void finish() throws InterruptedException {
-        commits.finish();
-        kafka.finish();
+        backend.endEpoch();
+        backend.finish();
     }
 
     @Override

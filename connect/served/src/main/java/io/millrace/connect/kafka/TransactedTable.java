@@ -9,6 +9,7 @@ import io.millrace.kafka.ServedFormat.EpochHeader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,7 +66,7 @@ final class TransactedTable implements CommitListener {
             EpochHeader header, List<TransactionPart> parts, Map<TransactionalTable, CommitListener> listeners) {
         List<CommitSubscriber.Topic> before = new ArrayList<>();
         List<CommitSubscriber.Topic> after = new ArrayList<>();
-        List<CommitSubscriber.Rows> rows = new ArrayList<>();
+        List<Iterable<CommitSubscriber.Rows>> rows = new ArrayList<>();
         boolean hasAllRows = listeners.size() == header.topics().size();
         for (Map.Entry<TransactionalTable, CommitListener> each : listeners.entrySet()) {
             TransactedTable table = (TransactedTable) each.getValue();
@@ -83,7 +84,7 @@ final class TransactedTable implements CommitListener {
         if (tables == null
                 || !hasAllRows
                 || rows.isEmpty()
-                || tables.apply(new CommitSubscriber.Epoch(header, before, rows))) {
+                || tables.apply(new CommitSubscriber.Epoch(header, before, () -> new Concatenation<>(rows)))) {
             return DONE;
         }
         return tables.readUpTo(after);
@@ -94,7 +95,7 @@ final class TransactedTable implements CommitListener {
      *
      * @return by partition, how far the table must have read its topic to take them; null if it has to read them too
      */
-    private long @Nullable [] advance(List<TransactionPart> parts, List<CommitSubscriber.Rows> rows) {
+    private long @Nullable [] advance(List<TransactionPart> parts, List<Iterable<CommitSubscriber.Rows>> rows) {
         Map<Integer, Long> written = new HashMap<>();
         parts.forEach(
                 part -> part.ends().forEach((partition, end) -> written.merge(partition.partition(), end, Math::max)));
@@ -138,21 +139,44 @@ final class TransactedTable implements CommitListener {
         return starts;
     }
 
-    private void addRows(TransactionPart part, List<CommitSubscriber.Rows> rows) {
+    private void addRows(TransactionPart part, List<Iterable<CommitSubscriber.Rows>> rows) {
         TransactionPart.Placement placement = Objects.requireNonNull(part.placement());
-        int first = 0;
-        for (Batch batch : SmallBatches.join(part.staged().stream()
-                .map(events -> Objects.requireNonNull(events.columns()))
-                .toList())) {
-            int end = first + batch.size();
-            rows.add(new CommitSubscriber.Rows(
+        List<Iterable<Batch>> batches = Objects.requireNonNull(part.columns()).stream()
+                .map(StagedColumns::batches)
+                .toList();
+        if (part.eventCount() > 0) {
+            rows.add(() -> new PlacedRows(new Concatenation<>(batches), placement));
+        }
+    }
+
+    /** Reads one batch at a time, since they may wait in a file. */
+    private final class PlacedRows implements Iterator<CommitSubscriber.Rows> {
+        private final Iterator<Batch> batches;
+        private final TransactionPart.Placement placement;
+        private int end;
+
+        PlacedRows(Iterator<Batch> batches, TransactionPart.Placement placement) {
+            this.batches = batches;
+            this.placement = placement;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return batches.hasNext();
+        }
+
+        @Override
+        public CommitSubscriber.Rows next() {
+            Batch batch = batches.next();
+            int first = end;
+            end += batch.size();
+            return new CommitSubscriber.Rows(
                     topic,
                     layout.type(),
                     batch,
                     ends.length == 1 ? null : Arrays.copyOfRange(placement.partitions(), first, end),
                     Arrays.copyOfRange(placement.offsets(), first, end),
-                    encoder));
-            first = end;
+                    encoder);
         }
     }
 }

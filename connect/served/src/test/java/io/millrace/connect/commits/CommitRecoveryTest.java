@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.base.FileAppend;
 import io.millrace.base.FrameFormat;
 import io.millrace.connect.format.ByteSink;
+import io.millrace.connect.records.RecordBatchWriter;
 import io.millrace.dataflow.EpochInputs;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.LocalLog;

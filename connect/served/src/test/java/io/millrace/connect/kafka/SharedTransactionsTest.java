@@ -79,6 +79,14 @@ class SharedTransactionsTest {
         broker.close();
     }
 
+    /** Called before a pipeline starts. */
+    void prepare(EmbeddedBroker on) {}
+
+    /** How many of Kafka's own producers the shared transactions take. */
+    int sharedRecordProducers() {
+        return 1;
+    }
+
     @AfterEach
     void stopPipelines() {
         started.forEach(pipeline -> pipeline.sink.close());
@@ -96,6 +104,7 @@ class SharedTransactionsTest {
         }
 
         Pipeline(EmbeddedBroker on, String name, String... options) throws Exception {
+            prepare(on);
             this.name = name;
             this.topic = ServedFormat.topic(name);
             Map<String, String> required =
@@ -149,8 +158,8 @@ class SharedTransactionsTest {
                 .count();
     }
 
-    private static void awaitOneProducer() throws Exception {
-        Await.until("the pipelines close their own producers", () -> producers() == 1);
+    private void awaitOneProducer() throws Exception {
+        Await.until("the pipelines close their own producers", () -> producers() == sharedRecordProducers());
     }
 
     /** What another process does, also one of the last release, up to its announcement. */
@@ -195,7 +204,7 @@ class SharedTransactionsTest {
                     .get();
         }
 
-        assertThat(producers()).isEqualTo(1);
+        assertThat(producers()).isEqualTo(sharedRecordProducers());
         long transactions = topics.describe(EpochMarkers.TOPIC).endOffsets().get(0) - before - 120;
         assertThat(transactions).isLessThan(100);
         for (Pipeline pipeline : pipelines) {

@@ -365,6 +365,27 @@ class TransactionalSinkTest {
         }
     }
 
+    @Test
+    void invalidRowsOfOneTableCostNoRowOfAnother() throws Exception {
+        String compacted = "exact-compacted-" + TOPIC_NUMBER.incrementAndGet();
+        topics.create(TopicSpec.of(compacted).with("cleanup.policy", "compact"));
+        String other = newTopic();
+        String[] names =
+                IntStream.range(0, 600).mapToObj(i -> i + "x".repeat(1_000)).toArray(String[]::new);
+        try (Sink keyless = open(events(broker, compacted));
+                Sink valid = open(events(broker, other))) {
+            keyless.resume(LINEAGE);
+            valid.resume(LINEAGE);
+            CompletableFuture<Void> both = CompletableFuture.allOf(stage(valid, 1, "a"), stage(keyless, 1, names));
+            valid.advanceTime(0, 0);
+            both.get();
+
+            assertThat(keyless.takeRefused()).hasSize(names.length);
+            assertThat(valid.takeRefused()).isEmpty();
+        }
+        assertThat(names(broker, other)).containsExactly("a");
+    }
+
     /** The producer still has many rows queued when it refuses one, and fails them with the same exception. */
     @Test
     void anEpochThatWaitsOnDiskArrivesInOrderWithoutItsRefusedRow() throws Exception {

@@ -1,5 +1,6 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.dataflow.CommitPath;
 import io.millrace.engine.epoch.Watermarks;
 import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphEdge;
@@ -63,7 +64,8 @@ final class GraphView {
                         own.stateBytes(),
                         times.of(node, own.watermarkMillis()),
                         includesEventsSinceMillis(node),
-                        node instanceof GraphNode.SinkNode sink ? leftOutRows.getOrDefault(sink.table(), 0L) : 0));
+                        node instanceof GraphNode.SinkNode sink ? leftOutRows.getOrDefault(sink.table(), 0L) : 0,
+                        commitPath(node)));
             }
         }
         return nodes;
@@ -74,6 +76,11 @@ final class GraphView {
                 ? source.source().includesEventsSinceMillis()
                 : OptionalLong.empty();
         return since.isPresent() ? since.getAsLong() : null;
+    }
+
+    private static PipelineStatus.@Nullable CommitPath commitPath(GraphNode node) {
+        CommitPath path = node instanceof GraphNode.SinkNode sink ? sink.sink().commitPath() : null;
+        return path == null ? null : new PipelineStatus.CommitPath(path.backend(), path.reason());
     }
 
     private static PipelineStatus.Kind kind(GraphNode node) {

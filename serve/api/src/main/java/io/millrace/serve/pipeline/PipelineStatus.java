@@ -303,6 +303,7 @@ public record PipelineStatus(
      * @param eventTime null for a node that does not wait for the watermark
      * @param includesEventsSinceMillis null unless it is a source that was not read from its beginning
      * @param leftOutRows of a sink, how many rows an error leaves out of its table at present
+     * @param commitPath null unless it is the sink of a served table, and has resumed
      */
     public record Node(
             String id,
@@ -317,7 +318,8 @@ public record PipelineStatus(
             long stateBytes,
             @Nullable EventTime eventTime,
             @Nullable Long includesEventsSinceMillis,
-            long leftOutRows) {
+            long leftOutRows,
+            @Nullable CommitPath commitPath) {
         /** One that does not wait for the watermark, as far as is known. */
         public Node(
                 String id,
@@ -329,9 +331,26 @@ public record PipelineStatus(
                 long lateRows,
                 long stateRows,
                 long stateBytes) {
-            this(id, name, name, kind, runsNatively, rowsIn, rowsOut, lateRows, stateRows, stateBytes, null, null, 0);
+            this(
+                    id,
+                    name,
+                    name,
+                    kind,
+                    runsNatively,
+                    rowsIn,
+                    rowsOut,
+                    lateRows,
+                    stateRows,
+                    stateBytes,
+                    null,
+                    null,
+                    0,
+                    null);
         }
     }
+
+    /** Where the epochs of a served table become durable, and why there. */
+    public record CommitPath(String backend, String reason) {}
 
     /**
      * How far a node is in event time.

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param cpu null if it is not measured, as on Flink
  * @param includesEventsSinceMillis see {@link TableCoverage#of}
  * @param leftOutRows by table, if an error leaves rows out of it
+ * @param commitPaths by served table
  */
 public record PipelineView(
         @JsonUnwrapped Summary summary,
@@ -24,7 +25,8 @@ public record PipelineView(
         List<SplitView> sources,
         @Nullable CpuUse cpu,
         Map<String, Long> includesEventsSinceMillis,
-        Map<String, Long> leftOutRows) {
+        Map<String, Long> leftOutRows,
+        Map<String, PipelineStatus.CommitPath> commitPaths) {
     /** Counters restart with the pipeline, and its first few rows may well be late. */
     private static final long MIN_ALARMING_LATE_ROWS = 100;
 
@@ -174,7 +176,19 @@ public record PipelineView(
                 now.restarts(),
                 now.next(),
                 now.stalledSinceMillis());
-        return new PipelineView(summary, nodes, edges, splits, cpu, coverage.of(now), leftOutRows(now));
+        return new PipelineView(
+                summary, nodes, edges, splits, cpu, coverage.of(now), leftOutRows(now), commitPaths(now));
+    }
+
+    private static Map<String, PipelineStatus.CommitPath> commitPaths(PipelineStatus status) {
+        Map<String, PipelineStatus.CommitPath> paths = new TreeMap<>();
+        for (PipelineStatus.Node node : status.nodes()) {
+            PipelineStatus.CommitPath path = node.commitPath();
+            if (path != null) {
+                paths.put(node.name(), path);
+            }
+        }
+        return paths;
     }
 
     private static Map<String, Long> leftOutRows(PipelineStatus status) {

@@ -1,4 +1,4 @@
-package io.millrace.connect.commits;
+package io.millrace.connect.records;
 
 import io.millrace.connect.format.ByteSink;
 import io.millrace.kafka.InternalTopics;
@@ -6,10 +6,11 @@ import io.millrace.kafka.RecordBatches;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the {@linkplain RecordBatches record batches} of one partition, uncompressed and outside any transaction. For one thread. */
-final class RecordBatchWriter {
+public final class RecordBatchWriter {
     private static final byte[] EMPTY_HEADER = new byte[RecordBatches.HEADER_BYTES];
     private static final int NO_PRODUCER = -1;
     private static final byte[] EPOCH_HEADER_NAME = InternalTopics.EPOCH_HEADER.getBytes(StandardCharsets.US_ASCII);
@@ -17,10 +18,7 @@ final class RecordBatchWriter {
     private static final byte[] VERSION_HEADER_NAME = InternalTopics.VERSION_HEADER.getBytes(StandardCharsets.US_ASCII);
 
     /** The headers of a record that has none. */
-    static final byte[] NO_HEADERS = {0};
-
-    /** Readers in the process take whole batches, and decode them from a core's cache. */
-    private static final int MAX_BATCH_BYTES = 256 << 10;
+    public static final byte[] NO_HEADERS = {0};
 
     private final ByteSink out = new ByteSink();
     private final CRC32C crc = new CRC32C();
@@ -32,15 +30,16 @@ final class RecordBatchWriter {
     private long firstOffset;
     private long lastOffset;
     private long timestampMillis;
+    private long maxTimestampMillis;
     private int leaderEpoch;
 
     /** @param maxBatchBytes is exceeded only by a batch of one record */
-    RecordBatchWriter(int maxBatchBytes) {
-        this.maxBatchBytes = Math.min(maxBatchBytes, MAX_BATCH_BYTES);
+    public RecordBatchWriter(int maxBatchBytes) {
+        this.maxBatchBytes = maxBatchBytes;
     }
 
     /** The headers of a row, given their values: {@link InternalTopics#VERSION_HEADER} if it has one, and {@link InternalTopics#EPOCH_HEADER}. */
-    static byte[] headers(byte @Nullable [] version, byte[] epoch) {
+    public static byte[] headers(byte @Nullable [] version, byte[] epoch) {
         ByteSink headers = new ByteSink();
         headers.putVarint(zigzag(version == null ? 1 : 2));
         if (version != null) {
@@ -50,15 +49,27 @@ final class RecordBatchWriter {
         return headers.toByteArray();
     }
 
-    private static void putHeader(byte[] name, byte[] value, ByteSink headers) {
+    /** Any headers, as {@link #add} takes them. */
+    public static byte[] headers(Header... all) {
+        ByteSink headers = new ByteSink();
+        headers.putVarint(zigzag(all.length));
+        for (Header header : all) {
+            putHeader(header.key().getBytes(StandardCharsets.UTF_8), header.value(), headers);
+        }
+        return headers.toByteArray();
+    }
+
+    private static void putHeader(byte[] name, byte @Nullable [] value, ByteSink headers) {
         headers.putVarint(zigzag(name.length));
         headers.put(name);
-        headers.putVarint(zigzag(value.length));
-        headers.put(value);
+        headers.putVarint(zigzag(value == null ? -1 : value.length));
+        if (value != null) {
+            headers.put(value);
+        }
     }
 
     /** Sets what the next records have in common. */
-    void use(long newTimestampMillis, int newLeaderEpoch) {
+    public void use(long newTimestampMillis, int newLeaderEpoch) {
         if (newTimestampMillis != timestampMillis || newLeaderEpoch != leaderEpoch) {
             endBatch();
             timestampMillis = newTimestampMillis;
@@ -67,26 +78,38 @@ final class RecordBatchWriter {
     }
 
     /** @param headers their number, and all of them */
-    void add(long offset, @Nullable ByteSink key, @Nullable ByteSink value, byte[] headers) {
-        int contentBytes = fieldSize(key) + fieldSize(value) + headers.length;
-        int maxRecordBytes = contentBytes + 12;
-        if (records > 0 && out.size() - start + maxRecordBytes > maxBatchBytes) {
+    public void add(long offset, @Nullable ByteSink key, @Nullable ByteSink value, byte[] headers) {
+        while (!tryAdd(offset, timestampMillis, key, value, headers)) {
             endBatch();
+        }
+    }
+
+    /** Adds a record to the open batch, or opens one. Returns false if the open batch is full. */
+    public boolean tryAdd(long offset, long millis, @Nullable ByteSink key, @Nullable ByteSink value, byte[] headers) {
+        long millisDelta = records == 0 ? 0 : millis - timestampMillis;
+        int contentBytes = varintSize(millisDelta) + fieldSize(key) + fieldSize(value) + headers.length;
+        int maxRecordBytes = contentBytes + 11;
+        if (records > 0 && out.size() - start + maxRecordBytes > maxBatchBytes) {
+            return false;
         }
         if (records++ == 0) {
             start = out.size();
             firstOffset = offset;
+            timestampMillis = millis;
+            maxTimestampMillis = millis;
             out.put(EMPTY_HEADER);
         }
         lastOffset = offset;
+        maxTimestampMillis = Math.max(maxTimestampMillis, millis);
         int offsetDelta = Math.toIntExact(offset - firstOffset);
-        out.putVarint(zigzag(2 + varintSize(offsetDelta) + contentBytes));
+        out.putVarint(zigzag(1 + varintSize(offsetDelta) + contentBytes));
         out.put((byte) 0); // attributes
-        out.put((byte) 0); // the difference to the batch's timestamp
+        out.putVarint(zigzag(millisDelta));
         out.putVarint(zigzag(offsetDelta));
         putField(key);
         putField(value);
         out.put(headers);
+        return true;
     }
 
     private void putField(@Nullable ByteSink field) {
@@ -104,12 +127,12 @@ final class RecordBatchWriter {
         return (value << 1) ^ (value >> 63);
     }
 
-    private static int varintSize(int value) {
+    private static int varintSize(long value) {
         return (Long.SIZE - Long.numberOfLeadingZeros(zigzag(value) | 1) + 6) / 7;
     }
 
     /** Adds complete batches. */
-    void addBatches(byte[] batches) {
+    public void addBatches(byte[] batches) {
         endBatch();
         out.put(batches);
     }
@@ -125,7 +148,7 @@ final class RecordBatchWriter {
                 .putInt(leaderEpoch)
                 .put(RecordBatches.VERSION);
         batch.position(RecordBatches.ATTRIBUTES).putShort((short) 0).putInt((int) (lastOffset - firstOffset));
-        batch.putLong(timestampMillis).putLong(timestampMillis);
+        batch.putLong(timestampMillis).putLong(maxTimestampMillis);
         batch.putLong(NO_PRODUCER)
                 .putShort((short) NO_PRODUCER)
                 .putInt(NO_PRODUCER)
@@ -136,28 +159,28 @@ final class RecordBatchWriter {
         records = 0;
     }
 
-    int sizeBytes() {
+    public int sizeBytes() {
         return out.size();
     }
 
     /** All batches so far, valid until the next change. */
-    ByteBuffer batches() {
+    public ByteBuffer batches() {
         endBatch();
         return ByteBuffer.wrap(out.bytes(), 0, out.size()).slice();
     }
 
-    byte[] toByteArray() {
+    public byte[] toByteArray() {
         endBatch();
         return out.toByteArray();
     }
 
-    void clear() {
+    public void clear() {
         records = 0;
         out.clear();
     }
 
     /** Adds a distance to all offsets of these batches. Their checksums do not cover the offsets. */
-    static void shift(ByteBuffer batches, long distance) {
+    public static void shift(ByteBuffer batches, long distance) {
         for (int at = 0;
                 at < batches.limit();
                 at += RecordBatches.LEADER_EPOCH + batches.getInt(at + RecordBatches.LENGTH)) {

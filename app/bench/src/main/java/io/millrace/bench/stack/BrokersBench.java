@@ -1,0 +1,150 @@
+package io.millrace.bench.stack;
+
+import io.millrace.backbone.TopicSpec;
+import io.millrace.backbone.Topics;
+import io.millrace.base.FileTrees;
+import io.millrace.data.ErrorCode;
+import io.millrace.data.MillraceException;
+import io.millrace.kafka.KafkaClients;
+import io.millrace.kafka.ProducerProfile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+
+/** Measures the CPU time of three layers of views with the embedded broker, and with a broker in another process, whose time counts too. */
+public final class BrokersBench {
+    private static final String TOPIC = "sales";
+    private static final String SQL = """
+            CREATE TABLE sales (id BIGINT, shop STRING, cents BIGINT) WITH ('connector' = 'kafka', 'topic' = 'sales', 'format' = 'json',
+              'properties.bootstrap.servers' = '${BROKER}', 'scan.startup.mode' = 'earliest-offset');
+            CREATE MATERIALIZED VIEW paid AS SELECT * FROM sales WHERE cents > 0;
+            CREATE MATERIALIZED VIEW sums AS SELECT shop, COUNT(*) AS n, SUM(cents) AS cents FROM paid GROUP BY shop;
+            CREATE MATERIALIZED VIEW total AS SELECT SUM(n) AS n FROM sums;
+            """;
+    private static final int CUSTOMERS = 100_000;
+    private static final long CHECK_MILLIS = 500;
+    private static final Duration LIMIT = Duration.ofMinutes(15);
+
+    /** The longest interval of the commit log's export, which has to be counted. */
+    private static final long EXPORT_SECONDS = 5;
+
+    private final ServerSettings settings;
+    private final int events;
+    private final Consumer<String> progress;
+
+    public record Pair(double embeddedCpuSeconds, double externalCpuSeconds) {
+        double ratio() {
+            return externalCpuSeconds / embeddedCpuSeconds;
+        }
+    }
+
+    public record Result(int events, List<Pair> pairs, double medianRatio) {
+        /** For people. */
+        public String text() {
+            StringBuilder text = new StringBuilder(String.format(
+                    Locale.ROOT,
+                    "CPU seconds for %,d events%n%10s %10s %8s%n",
+                    events,
+                    "embedded",
+                    "external",
+                    "ratio"));
+            pairs.forEach(pair -> text.append(String.format(
+                    Locale.ROOT,
+                    "%10.1f %10.1f %8.2f%n",
+                    pair.embeddedCpuSeconds(),
+                    pair.externalCpuSeconds(),
+                    pair.ratio())));
+            return text + String.format(Locale.ROOT, "median ratio: %.2f%n", medianRatio);
+        }
+    }
+
+    /**
+     * @param events of each measurement, and of the warm-up before it
+     * @param progress told what is going on, a line at a time
+     */
+    public BrokersBench(ServerSettings settings, int events, Consumer<String> progress) {
+        this.settings = settings;
+        this.events = events;
+        this.progress = progress;
+    }
+
+    public Result run(int pairCount) throws IOException, SQLException, InterruptedException {
+        List<Pair> pairs = new ArrayList<>();
+        while (pairs.size() < pairCount) {
+            progress.accept("pair " + (pairs.size() + 1) + " of " + pairCount + " ...");
+            pairs.add(new Pair(cpuSeconds(false), cpuSeconds(true)));
+        }
+        double[] ratios = pairs.stream().mapToDouble(Pair::ratio).sorted().toArray();
+        return new Result(events, pairs, (ratios[(pairCount - 1) / 2] + ratios[pairCount / 2]) / 2);
+    }
+
+    private double cpuSeconds(boolean isExternal) throws IOException, SQLException, InterruptedException {
+        Path folder = Files.createTempDirectory("millrace-bench");
+        Path project = folder.resolve("views/project");
+        try (MillraceServer broker =
+                        new MillraceServer(settings, Files.createDirectories(folder.resolve("broker/project")));
+                MillraceServer server = new MillraceServer(settings, Files.createDirectories(project))) {
+            Map<String, ProcessHandle> processes = new HashMap<>();
+            if (isExternal) {
+                broker.start(List.of());
+                server.useBrokerOf(broker);
+                processes.put("The broker", broker.process());
+            }
+            Files.writeString(project.resolve("shop.sql"), SQL);
+            server.start(List.of());
+            processes.put("Millrace", server.process());
+            try (Topics topics = new Topics(server.bootstrapServers(), Duration.ofMinutes(1))) {
+                topics.create(TopicSpec.of(TOPIC));
+            }
+            ProcessTrees measured = new ProcessTrees(processes);
+            load(server, measured, 0, 1); // returns when all views run
+            load(server, measured, 1, 1L + events);
+            long before = StackResult.sum(measured.cpuMillis());
+            load(server, measured, 1L + events, 1 + 2L * events);
+            return (StackResult.sum(measured.cpuMillis()) - before) / 1e3;
+        } finally {
+            FileTrees.delete(folder);
+        }
+    }
+
+    /** Sends the events {@code [first, end)}, and waits until the views and their topics have them. */
+    private static void load(MillraceServer server, ProcessTrees processes, long first, long end)
+            throws SQLException, InterruptedException {
+        try (Producer<byte[], byte[]> producer =
+                KafkaClients.of(server.bootstrapServers(), "millrace-bench").producer(ProducerProfile.BULK)) {
+            for (long id = first; id < end; id++) {
+                String event = "{\"id\":" + id + ",\"shop\":\"customer-" + (id * 7919 % CUSTOMERS) + "\",\"cents\":"
+                        + (id % 997 + 1) + "}";
+                var unused = producer.send(new ProducerRecord<>(TOPIC, event.getBytes(StandardCharsets.UTF_8)));
+            }
+        }
+        long startNanos = System.nanoTime();
+        try (Connection connection = server.connect();
+                Statement statement = connection.createStatement()) {
+            while (!Long.valueOf(end).equals(ProjectRun.total(statement, "SELECT n FROM total"))) {
+                processes.checkAlive();
+                if (ProjectRun.secondsSince(startNanos) > LIMIT.toSeconds()) {
+                    throw new MillraceException(
+                            ErrorCode.UNAVAILABLE,
+                            "After " + LIMIT.toMinutes() + " minutes, the views have not counted " + end + " events");
+                }
+                TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
+            }
+        }
+        TimeUnit.SECONDS.sleep(EXPORT_SECONDS);
+    }
+}
