@@ -1,7 +1,9 @@
 package io.millrace.engine.run;
 
 import io.millrace.data.Limits;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Gives a pipeline mini-batches while it has a backlog, if they reduce what its sinks have to write. Folding starts after an epoch that has
@@ -9,6 +11,9 @@ import java.util.concurrent.TimeUnit;
  * a pipeline that keeps up does not continue to wait. It reads no clock, and is used by the epoch loop's thread.
  */
 final class BacklogFolding {
+    /** Each pipeline that folds enlarges its queues by a share of the heap, so only a few may. */
+    static final Semaphore SLOTS_OF_PROCESS = new Semaphore(4);
+
     static final int BACKLOG_ROWS = 2 * Limits.BATCH_ROWS;
 
     static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -39,6 +44,9 @@ final class BacklogFolding {
         SUSPENDED
     }
 
+    private final Semaphore slots;
+    private final AtomicBoolean hasSlot = new AtomicBoolean();
+
     private State state = State.READY;
     private long sinceNanos;
     private long firstRows;
@@ -49,6 +57,22 @@ final class BacklogFolding {
     private long seenRows;
 
     private long slowAtNanos;
+
+    BacklogFolding(Semaphore slots) {
+        this.slots = slots;
+    }
+
+    private boolean tryTakeSlot() {
+        hasSlot.set(slots.tryAcquire());
+        return hasSlot.get();
+    }
+
+    /** From any thread. */
+    void releaseSlot() {
+        if (hasSlot.getAndSet(false)) {
+            slots.release();
+        }
+    }
 
     boolean isActive() {
         return state == State.FOLDING;
@@ -63,6 +87,7 @@ final class BacklogFolding {
         extend(queuedRows, nowNanos);
         if (slowAtNanos - nowNanos <= 0) {
             state = State.ENDING;
+            releaseSlot();
             return 0;
         }
         return Math.max(0, Math.min(MAX_WAIT_NANOS - waitedNanos, slowAtNanos - nowNanos));
@@ -85,7 +110,7 @@ final class BacklogFolding {
         State next =
                 switch (state) {
                     case READY ->
-                        inputRows >= BACKLOG_ROWS && isOutputLarge && outputRows != inputRows
+                        inputRows >= BACKLOG_ROWS && isOutputLarge && outputRows != inputRows && tryTakeSlot()
                                 ? State.FOLDING
                                 : State.READY;
                     case FOLDING -> {
@@ -102,6 +127,9 @@ final class BacklogFolding {
             sinceNanos = startNanos;
             firstRows = inputRows;
             firstOutputPerRow = outputPerRow;
+        }
+        if (!isActive()) {
+            releaseSlot();
         }
         seenRows = 0;
         slowAtNanos = startNanos + MAX_GAP_NANOS;

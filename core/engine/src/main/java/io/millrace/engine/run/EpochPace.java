@@ -10,7 +10,7 @@ final class EpochPace {
     static final int MAX_FOLDED_ROWS = 1 << 19;
 
     private final MiniBatch miniBatch;
-    private final BacklogFolding folding = new BacklogFolding();
+    private final BacklogFolding folding;
     private final int usualRows;
     private final long heapBytes;
     private int rows;
@@ -27,6 +27,11 @@ final class EpochPace {
     record Backlog(long rows, long ageNanos, boolean isUrgent) {}
 
     EpochPace(PipelineSettings settings, long heapBytes) {
+        this(settings, heapBytes, new BacklogFolding(BacklogFolding.SLOTS_OF_PROCESS));
+    }
+
+    EpochPace(PipelineSettings settings, long heapBytes, BacklogFolding folding) {
+        this.folding = folding;
         this.miniBatch = settings.miniBatch();
         this.usualRows = settings.maxEpochRows();
         this.heapBytes = heapBytes;
@@ -89,11 +94,16 @@ final class EpochPace {
         if (miniBatch.latencyMillis() == 0 && !helpsSinks) {
             wanted = rows - rows / 8;
         } else if (inputRows > rows / 2) {
-            wanted = Math.min(2 * rows, maxRows());
+            wanted = 2 * rows;
         }
+        wanted = Math.min(wanted, Math.max(usualRows, maxRows()));
         // A sink that does not report its bytes must not let an epoch with a large fan-out grow.
         OutputSize counted = wanted > usualRows ? output.withEstimatedBytes() : output;
         rows = counted.nextEpochRows(inputRows, Math.max(usualRows, wanted), heapBytes);
+    }
+
+    void close() {
+        folding.releaseSlot();
     }
 
     private int maxRows() {

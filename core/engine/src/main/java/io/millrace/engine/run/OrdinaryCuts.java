@@ -187,6 +187,7 @@ final class OrdinaryCuts {
     }
 
     void close(boolean hasFinished) {
+        pace.close();
         AlignedCuts cuts = aligned;
         if (cuts != null) {
             cuts.close(hasFinished);

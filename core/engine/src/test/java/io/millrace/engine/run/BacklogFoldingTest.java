@@ -2,6 +2,7 @@ package io.millrace.engine.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,7 @@ class BacklogFoldingTest {
     private static final int STEP_MILLIS = 10;
     private static final int BACKLOG = 20_000;
 
+    private final Semaphore slots = new Semaphore(1);
     private EpochPace pace = pace(MiniBatch.FOR_BACKLOG);
     private LongUnaryOperator output = groups(100_000);
     private long nowMillis;
@@ -18,8 +20,9 @@ class BacklogFoldingTest {
     private long queuedSinceMillis;
     private long written;
 
-    private static EpochPace pace(MiniBatch miniBatch) {
-        return new EpochPace(PipelineSettings.of(1, letters -> {}).withMiniBatch(miniBatch), 1L << 30);
+    private EpochPace pace(MiniBatch miniBatch) {
+        return new EpochPace(
+                PipelineSettings.of(1, letters -> {}).withMiniBatch(miniBatch), 1L << 30, new BacklogFolding(slots));
     }
 
     /** How many groups so many random rows change. */
@@ -100,5 +103,19 @@ class BacklogFoldingTest {
         assertThat(run(BACKLOG, 400_000, 1_000)).isZero();
         pace = pace(MiniBatch.WITHOUT_WAITING);
         assertThat(run(BACKLOG, 400_000, 1_000)).isZero();
+    }
+
+    @Test
+    void itNeedsASlotAndReturnsIt() {
+        EpochPace first = pace;
+        run(BACKLOG, 0, STEP_MILLIS);
+        pace = pace(MiniBatch.FOR_BACKLOG);
+        assertThat(run(BACKLOG, 400_000, 1_000)).isZero();
+        first.close();
+        assertThat(run(BACKLOG, 400_000, 1_000)).isPositive();
+        run(0, 0, 200);
+        assertThat(slots.availablePermits()).isOne();
+        pace.close();
+        assertThat(slots.availablePermits()).isOne();
     }
 }
