@@ -68,7 +68,11 @@ final class GeneratedCalc implements CompiledCalc {
             }
         }
         lastSelected = rows;
-        return count == 0 ? null : project(input, rows, count);
+        Batch projected = count == 0 ? null : project(input, rows, count);
+        if (code != null) {
+            code.unbind();
+        }
+        return projected;
     }
 
     @Override

@@ -7,6 +7,9 @@ import java.util.Arrays;
 
 /** Ints and longs by slot of a table: links between rows, first row of a key, times, and the like. */
 public final class SlotArrays {
+    /** The largest scratch array that is kept from one epoch to the next. */
+    public static final int RETAINED_SCRATCH = 256;
+
     private SlotArrays() {}
 
     /** The array, or a longer copy so that slots below {@code slots} exist; new entries hold {@code fill}. */
@@ -54,6 +57,11 @@ public final class SlotArrays {
     /** About the heap that lists with so many values take, with their headers, their sizes and their spare room. */
     public static long listBytes(int[][] lists, int values) {
         return (2L * lists.length + 6L * Math.min(lists.length, values) + 3L * values / 2) * Integer.BYTES;
+    }
+
+    /** Scratch space for the time between epochs. */
+    public static int[] trimmed(int[] scratch) {
+        return scratch.length > RETAINED_SCRATCH ? new int[0] : scratch;
     }
 
     /** Room for {@code size} values whose content does not matter. */

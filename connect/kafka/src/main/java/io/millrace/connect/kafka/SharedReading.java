@@ -69,9 +69,13 @@ final class SharedReading implements AutoCloseable {
             tail = current;
             lastChunk = 0;
         }
+        return current.roleOf(this, positions());
+    }
+
+    private Map<TopicPartition, Long> positions() {
         Map<TopicPartition, Long> positions = new HashMap<>();
         splits.forEach((partition, split) -> positions.put(partition, split.position()));
-        return current.roleOf(this, positions);
+        return positions;
     }
 
     private boolean canShare() {
@@ -106,6 +110,7 @@ final class SharedReading implements AutoCloseable {
         tail().setLag(wake == null || hasBacklog ? source.lag() : Map.of());
         List<SourceBatch> batches = new ArrayList<>();
         take(new SharedTail.Chunk(0, decodedColumns, parts), batches);
+        tail().advance(this, positions());
         return batches;
     }
 
@@ -122,6 +127,7 @@ final class SharedReading implements AutoCloseable {
             }
             lastChunk = chunk.number();
         }
+        tail().advance(this, positions());
         Map<String, Long> lag = tail().lag();
         for (PartitionSplit split : splits.values()) {
             Long events = lag.get(split.name());

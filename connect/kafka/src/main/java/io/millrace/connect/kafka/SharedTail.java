@@ -38,6 +38,7 @@ final class SharedTail {
     /** Wakes each reader that has no thread. */
     private final Map<Object, Runnable> polled = new LinkedHashMap<>();
 
+    private final Map<Object, Map<TopicPartition, Long>> positionsOfReaders = new HashMap<>();
     private final ArrayDeque<Chunk> chunks = new ArrayDeque<>();
     private final Map<TopicPartition, Long> ends = new HashMap<>();
     private @Nullable List<Boolean> union;
@@ -92,6 +93,8 @@ final class SharedTail {
                 resign(reader);
                 readers.remove(reader);
                 polled.remove(reader);
+                positionsOfReaders.remove(reader);
+                dropPassedChunks();
                 union = null;
                 if (readers.isEmpty()) {
                     TAILS.remove(key);
@@ -102,6 +105,7 @@ final class SharedTail {
 
     /** What a reader at these positions is to do next. */
     synchronized Role roleOf(Object reader, Map<TopicPartition, Long> positions) {
+        advance(reader, positions);
         if (readers.size() < 2) {
             resign(reader);
             return Role.ALONE;
@@ -129,6 +133,29 @@ final class SharedTail {
         leader = reader;
         heardNanos = System.nanoTime();
         return Role.LEADER;
+    }
+
+    /** Notes where a reader is, so that an idle tail keeps no events. */
+    synchronized void advance(Object reader, Map<TopicPartition, Long> positions) {
+        positionsOfReaders.put(reader, positions);
+        dropPassedChunks();
+    }
+
+    private void dropPassedChunks() {
+        while (!chunks.isEmpty() && positionsOfReaders.size() == readers.size() && isPassed(chunks.element())) {
+            chunks.remove();
+        }
+    }
+
+    private boolean isPassed(Chunk chunk) {
+        for (Map.Entry<TopicPartition, Part> part : chunk.parts().entrySet()) {
+            for (Map<TopicPartition, Long> positions : positionsOfReaders.values()) {
+                if (positions.getOrDefault(part.getKey(), 0L) < part.getValue().to()) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     private long end(TopicPartition partition) {

@@ -18,6 +18,9 @@ import java.util.stream.IntStream;
  * before it, so that the receiver gets batches that are worth their overhead. These wait in a {@link BatchStore}.
  */
 final class Outbox {
+    /** Larger scratch arrays last for one epoch: a project has thousands of outboxes. */
+    private static final int RETAINED_ROWS = 256;
+
     private final Routing routing;
     private final int depth;
     private final Parcel[] byShard;
@@ -103,6 +106,11 @@ final class Outbox {
             byShard[shard].finish(receivers.get(shard));
         }
         isCollecting = false;
+        if (hashes.length > RETAINED_ROWS) {
+            hashes = new int[0];
+            shardOfRow = new int[0];
+            rows = new int[0];
+        }
     }
 
     /** Another hash of the same key for each depth, whose bits say nothing about those of the others. */

@@ -120,11 +120,15 @@ final class ClassBody {
                 : "((ColumnPath) constants[" + addConstant(path) + "]).in(input)";
     }
 
-    /** Adds the method that takes the columns of a batch. */
+    /** Adds the methods that take the columns of a batch, and release them. */
     private void bind() {
         List<String> steps = new ArrayList<>(arraysByRow);
         columns.forEach((name, type) -> steps.add(binding(name, type)));
         method("bind", "Batch input", "input", steps, BINDINGS);
+        List<String> releases = new ArrayList<>();
+        columns.forEach((name, type) -> (type == PhysicalType.BYTES ? List.of("c", "n", "s", "e") : List.of("c", "n"))
+                .forEach(array -> releases.add(array + name + " = null;")));
+        method("unbind", "", "", releases, BINDINGS);
     }
 
     private String binding(String name, PhysicalType type) {

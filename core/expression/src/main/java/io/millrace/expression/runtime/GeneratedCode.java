@@ -54,6 +54,9 @@ public abstract class GeneratedCode {
     /** Takes the arrays of the columns that the expressions read. */
     public abstract void bind(Batch input);
 
+    /** Releases them, so that an idle operator does not keep its last batch alive. */
+    public abstract void unbind();
+
     /** Writes the numbers of the rows that meet the condition and returns how many there are. */
     public abstract int select(int[] selected, int size);
 

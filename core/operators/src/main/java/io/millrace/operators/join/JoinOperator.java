@@ -321,6 +321,17 @@ public final class JoinOperator implements Spillable {
     }
 
     @Override
+    public void endEpoch(Output output) {
+        keySlots = SlotArrays.trimmed(keySlots);
+        matchable = SlotArrays.trimmed(matchable);
+        degrees = SlotArrays.trimmed(degrees);
+        matches.trim();
+        changes.trim();
+        sides[0].trimScratch();
+        sides[1].trimScratch();
+    }
+
+    @Override
     public long nextTimerMillis() {
         return Math.min(sides[0].nextTimerMillis(), sides[1].nextTimerMillis());
     }

@@ -294,6 +294,12 @@ final class JoinSide implements ColdLists.Rows {
         }
     }
 
+    void trimScratch() {
+        newRows = SlotArrays.trimmed(newRows);
+        newSlots = SlotArrays.trimmed(newSlots);
+        uniqueSlots = SlotArrays.trimmed(uniqueSlots);
+    }
+
     RowChains chains() {
         return chains;
     }

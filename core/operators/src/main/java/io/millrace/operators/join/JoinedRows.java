@@ -3,6 +3,7 @@ package io.millrace.operators.join;
 import io.millrace.data.Batch;
 import io.millrace.data.BooleanColumn;
 import io.millrace.data.Column;
+import io.millrace.operators.SlotArrays;
 import io.millrace.state.RowTable;
 import io.millrace.state.StateColumn;
 import java.util.Arrays;
@@ -82,6 +83,15 @@ final class JoinedRows {
             pair += isHere[i] ? 1 : 0;
         }
         return isHere;
+    }
+
+    /** Frees large arrays, while it has no pairs. */
+    void trim() {
+        if (kinds.length > SlotArrays.RETAINED_SCRATCH) {
+            inputRows = new int[SlotArrays.RETAINED_SCRATCH];
+            otherRows = new int[SlotArrays.RETAINED_SCRATCH];
+            kinds = new byte[SlotArrays.RETAINED_SCRATCH];
+        }
     }
 
     void clear() {
