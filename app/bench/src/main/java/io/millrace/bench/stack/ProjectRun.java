@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
@@ -104,19 +105,26 @@ final class ProjectRun implements AutoCloseable {
     }
 
     private void awaitTotals() throws SQLException, InterruptedException {
+        awaitTotals(server, project.totals(), orders.cents());
+    }
+
+    /** Returns when each query has given this number. */
+    static void awaitTotals(MillraceServer server, List<String> queries, long cents)
+            throws SQLException, InterruptedException {
+        ProcessTrees process = new ProcessTrees(Map.of("Millrace", server.process()));
         long startNanos = System.nanoTime();
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
-            for (String query : project.totals()) {
+            for (String query : queries) {
                 for (Long total = total(statement, query);
-                        total == null || total != orders.cents();
+                        total == null || total != cents;
                         total = total(statement, query)) {
                     process.checkAlive();
                     if (secondsSince(startNanos) > LIMIT.toSeconds()) {
                         throw new MillraceException(
                                 ErrorCode.UNAVAILABLE,
                                 "After " + LIMIT.toMinutes() + " minutes, " + query + " gives " + total + " and not "
-                                        + orders.cents());
+                                        + cents);
                     }
                     TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
                 }

@@ -15,6 +15,7 @@ import picocli.CommandLine.Spec;
         subcommands = {
             BenchStackCommand.class,
             BenchBrokersCommand.class,
+            BenchReadersCommand.class,
             BenchLayersCommand.class,
             BenchViewsCommand.class,
             BenchSpillCommand.class,
