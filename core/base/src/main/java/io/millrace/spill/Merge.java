@@ -17,7 +17,7 @@ final class Merge {
     private static final Logger LOG = LoggerFactory.getLogger(Merge.class);
 
     private static final int MIN_INPUTS = 4;
-    private static final int MAX_INPUTS = 16;
+    static final int MAX_INPUTS = 16;
 
     /** A merge holds a little over two bytes for each entry. */
     private static final int MAX_ENTRIES = 1 << 23;
@@ -35,6 +35,7 @@ final class Merge {
     private final List<BitSet> takenBefore;
     private final int entryCount;
     private final long nowMillis;
+    private final Copier copier;
     private final AtomicBoolean isStarted = new AtomicBoolean();
     private final CompletableFuture<@Nullable Run> result = new CompletableFuture<>();
     private volatile boolean isCancelled;
@@ -42,7 +43,17 @@ final class Merge {
     /** For each entry in the order in which it was read: its input, plus {@link #DROPPED} if it is not in the result. */
     private byte[] origins = {};
 
-    Merge(SpillFolder folder, RunStore.Sizes sizes, List<Run> inputs, long nowMillis) {
+    /** Gets the entries of all inputs in the order of their keys. */
+    interface Copier {
+        /** Returns whether the entry at the cursor adds one to the result. */
+        boolean copy(int input, RunCursor cursor, RunWriter writer) throws IOException;
+
+        /** Writes what it has held back. */
+        default void flush(RunWriter writer) throws IOException {}
+    }
+
+    Merge(SpillFolder folder, RunStore.Sizes sizes, List<Run> inputs, long nowMillis, Copier copier) {
+        this.copier = copier;
         this.folder = folder;
         this.sizes = sizes;
         this.inputs = inputs;
@@ -52,26 +63,38 @@ final class Merge {
         inputs.forEach(run -> run.file().retain());
     }
 
-    /** The runs that are worth merging: several of which none is larger than the others together, or those that are mostly gone. */
-    static List<Run> choose(List<Run> runs, long nowMillis, long minSparseBytes) {
+    /** The smallest runs in ascending order, as many as one merge takes. */
+    static List<Run> smallest(List<Run> runs, long nowMillis) {
         List<Run> bySize = new ArrayList<>(runs);
         bySize.sort(Comparator.comparingLong(run -> run.liveBytes(nowMillis)));
-        int balanced = 0;
+        int count = 0;
         long bytes = 0;
         long entries = 0;
-        for (int i = 0; i < Math.min(MAX_INPUTS, bySize.size()); i++) {
-            long size = bySize.get(i).liveBytes(nowMillis);
-            entries += bySize.get(i).liveCount();
-            if (entries > MAX_ENTRIES || bytes + size > MAX_BYTES) {
+        for (; count < Math.min(MAX_INPUTS, bySize.size()); count++) {
+            bytes += bySize.get(count).liveBytes(nowMillis);
+            entries += bySize.get(count).liveCount();
+            if (entries > MAX_ENTRIES || bytes > MAX_BYTES) {
                 break;
             }
+        }
+        return bySize.subList(0, count);
+    }
+
+    /** The runs that are worth merging: several of which none is larger than the others together, or those that are mostly gone. */
+    static List<Run> choose(List<Run> runs, long nowMillis, long minSparseBytes) {
+        List<Run> bySize = smallest(runs, nowMillis);
+        int balanced = 0;
+        long bytes = 0;
+        for (int i = 0; i < bySize.size(); i++) {
+            long size = bySize.get(i).liveBytes(nowMillis);
             balanced = i + 1 >= MIN_INPUTS && 2 * size <= bytes ? i + 1 : balanced;
             bytes += size;
         }
         if (balanced > 0) {
             return List.copyOf(bySize.subList(0, balanced));
         }
-        return bySize.stream()
+        return runs.stream()
+                .sorted(Comparator.comparingLong(run -> run.liveBytes(nowMillis)))
                 .filter(run -> run.file().size() >= minSparseBytes
                         && run.liveBytes(nowMillis) < run.file().size() / SPARSE_DIVISOR)
                 .limit(1)
@@ -84,6 +107,14 @@ final class Merge {
 
     boolean isDone() {
         return result.isDone();
+    }
+
+    void start() {
+        if (inputs.stream().mapToLong(run -> run.file().size()).sum() < sizes.bufferBytes() / 2) {
+            run(); // quicker than a hand-over
+        } else {
+            folder.mergers().execute(this::run);
+        }
     }
 
     /** Does the work, unless another thread has begun. */
@@ -140,7 +171,7 @@ final class Merge {
         }
         for (int read = 0; open > 0 && !isCancelled; read++) {
             RunCursor first = cursors[order[0]];
-            boolean isKept = first.expiresAtMillis() > nowMillis && first.copyTo(writer);
+            boolean isKept = first.expiresAtMillis() > nowMillis && copier.copy(order[0], first, writer);
             origins[read] = (byte) (order[0] | (isKept ? 0 : DROPPED));
             if (first.next()) {
                 sinkFirst(order, open, cursors);
@@ -148,6 +179,7 @@ final class Merge {
                 System.arraycopy(order, 1, order, 0, --open);
             }
         }
+        copier.flush(writer);
         return open == 0;
     }
 

@@ -17,6 +17,8 @@ final class Run {
     private final long latestExpiryMillis;
     private final BitSet taken = new BitSet(0);
     private int takenCount;
+    /** Null unless the file is that of {@link SharedRows}, and this run is what one reader holds of it. */
+    private @Nullable RowProjection projection;
 
     /** Both null until the file is first read. */
     private @Nullable RunFile parts;
@@ -32,6 +34,24 @@ final class Run {
 
     SpillFile file() {
         return file;
+    }
+
+    int entryCount() {
+        return entryCount;
+    }
+
+    @Nullable
+    RowProjection projection() {
+        return projection;
+    }
+
+    /** Another run of the same file, which is not retained for it. */
+    Run view(@Nullable RowProjection newProjection, BitSet gone) {
+        Run view = new Run(file, entryCount, earliestExpiryMillis, latestExpiryMillis);
+        view.projection = newProjection;
+        view.taken.or(gone);
+        view.takenCount = gone.cardinality();
+        return view;
     }
 
     int liveCount() {
@@ -68,7 +88,7 @@ final class Run {
     RunCursor cursor(RunFile.Cache cache) {
         RunCursor known = cursor;
         if (known == null) {
-            known = new RunCursor(parts(cache), taken, entryCount, 0);
+            known = new RunCursor(parts(cache), taken, entryCount, 0, projection);
             cursor = known;
         }
         return known;
@@ -90,7 +110,8 @@ final class Run {
 
     /** A cursor for any thread, before the first entry. */
     RunCursor readAll(BitSet skipped) {
-        return new RunCursor(new RunFile(file, new RunFile.Cache(0)), skipped, entryCount, SEQUENTIAL_BYTES);
+        return new RunCursor(
+                new RunFile(file, new RunFile.Cache(0)), skipped, entryCount, SEQUENTIAL_BYTES, projection);
     }
 
     /** Without what is in the cache. */
@@ -120,17 +141,26 @@ final class Run {
         file.release();
     }
 
-    /** Bytes: name, size (long), entries (int), earliest and latest expiry (longs), the number of bytes with bits (int), and these. */
-    void snapshot(DataOutput out) throws IOException {
+    /**
+     * Bytes: name, size (long), entries (int), earliest and latest expiry (longs), the number of bytes with bits (int), and these. With
+     * {@code hasProjections}, then whether it has a projection (boolean), and that.
+     */
+    void snapshot(DataOutput out, boolean hasProjections) throws IOException {
         out.writeUTF(file.name());
         out.writeLong(file.size());
         out.writeInt(entryCount);
         out.writeLong(earliestExpiryMillis);
         out.writeLong(latestExpiryMillis);
         LengthPrefixed.write(taken.toByteArray(), out);
+        if (hasProjections) {
+            out.writeBoolean(projection != null);
+        }
+        if (projection != null) {
+            projection.write(out);
+        }
     }
 
-    static Run restore(DataInput in, Function<String, SpillFile> files) throws IOException {
+    static Run restore(DataInput in, Function<String, SpillFile> files, boolean hasProjections) throws IOException {
         SpillFile file = files.apply(in.readUTF());
         try {
             long size = in.readLong();
@@ -138,9 +168,8 @@ final class Run {
                 throw file.damaged("it has " + file.size() + " bytes instead of " + size, null);
             }
             Run run = new Run(file, in.readInt(), in.readLong(), in.readLong());
-            run.taken.or(BitSet.valueOf(LengthPrefixed.read(in)));
-            run.takenCount = run.taken.cardinality();
-            return run;
+            BitSet taken = BitSet.valueOf(LengthPrefixed.read(in));
+            return run.view(hasProjections && in.readBoolean() ? RowProjection.read(in) : null, taken);
         } catch (IOException | RuntimeException e) {
             file.release();
             throw e;

@@ -3,6 +3,8 @@ package io.millrace.spill;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Walks over the entries of a run that were not taken out. */
 final class RunCursor {
@@ -12,6 +14,8 @@ final class RunCursor {
     private final BitSet taken;
     private final int entryCount;
     private final int readAheadBytes;
+    /** Null if values are used as they are in the file. */
+    private final @Nullable UnaryOperator<byte[]> decoder;
 
     private byte[] buffer = {};
     private long bufferPosition;
@@ -30,7 +34,8 @@ final class RunCursor {
     private int valueLength;
     private long expiresAtMillis;
 
-    RunCursor(RunFile file, BitSet taken, int entryCount, int readAheadBytes) {
+    RunCursor(RunFile file, BitSet taken, int entryCount, int readAheadBytes, @Nullable RowProjection projection) {
+        this.decoder = projection == null ? null : projection.newDecoder();
         this.file = file;
         this.taken = taken;
         this.entryCount = entryCount;
@@ -146,16 +151,25 @@ final class RunCursor {
         return expiresAtMillis;
     }
 
+    byte[] key() {
+        return Arrays.copyOf(key, keyLength);
+    }
+
     byte[] value() {
-        return Arrays.copyOfRange(buffer, valueStart, valueStart + valueLength);
+        byte[] value = Arrays.copyOfRange(buffer, valueStart, valueStart + valueLength);
+        return decoder == null ? value : decoder.apply(value);
     }
 
     ColdStore.Entry entry() {
-        return new ColdStore.Entry(Arrays.copyOf(key, keyLength), value(), expiresAtMillis);
+        return new ColdStore.Entry(key(), value(), expiresAtMillis);
     }
 
     /** Returns whether the writer took the entry. */
     boolean copyTo(RunWriter writer) throws IOException {
+        if (decoder != null) {
+            byte[] value = value();
+            return writer.add(key, keyLength, value, 0, value.length, expiresAtMillis);
+        }
         return writer.add(key, keyLength, buffer, valueStart, valueLength, expiresAtMillis);
     }
 }

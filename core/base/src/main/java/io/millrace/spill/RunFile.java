@@ -2,6 +2,7 @@ package io.millrace.spill;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,17 @@ final class RunFile {
 
         Cache(long limitBytes) {
             this.limitBytes = limitBytes;
+        }
+
+        /** Drops what exceeds the limit. */
+        void trim(List<Run> runs) {
+            allFilterBytes = runs.stream().mapToLong(Run::filterBytes).sum();
+            for (int i = runs.size() - 1; i >= 0 && indexBytes > indexLimitBytes(); i--) {
+                runs.get(i).dropIndexPages();
+            }
+            for (int i = 0; i < runs.size() && filterBytes > limitBytes; i++) {
+                runs.get(i).dropCache();
+            }
         }
 
         long indexLimitBytes() {

@@ -20,10 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunStore implements ColdStore {
     private static final int VERSION = 1;
+    /** Only written if a run is the file of {@link SharedRows}. */
+    private static final int VERSION_WITH_PROJECTIONS = 2;
+
     private static final int BUFFERED_ENTRY_BYTES = 112;
 
     /** With so many runs more than when a merge began, writers wait for it. */
-    private static final int MAX_RUNS_BEHIND = 8;
+    static final int MAX_RUNS_BEHIND = 8;
 
     private final SpillFolder folder;
     private final Sizes sizes;
@@ -46,6 +49,21 @@ final class RunStore implements ColdStore {
     RunStore(SpillFolder folder, Sizes sizes) {
         this.folder = folder;
         this.sizes = sizes;
+    }
+
+    /** It takes the runs over. */
+    RunStore(SpillFolder folder, Sizes sizes, List<Run> runs, List<Entry> buffered) {
+        this(folder, sizes);
+        this.runs.addAll(runs);
+        buffered.forEach(this::addToBuffer);
+    }
+
+    List<Run> runs() {
+        return List.copyOf(runs);
+    }
+
+    List<Entry> buffered() {
+        return List.copyOf(buffer.values());
     }
 
     @Override
@@ -84,17 +102,7 @@ final class RunStore implements ColdStore {
         bufferedBytes = 0;
         hasChanged = true;
         maintain();
-        trimCache();
-    }
-
-    private void trimCache() {
-        cache.allFilterBytes = runs.stream().mapToLong(Run::filterBytes).sum();
-        for (int i = runs.size() - 1; i >= 0 && cache.indexBytes > cache.indexLimitBytes(); i--) {
-            runs.get(i).dropIndexPages();
-        }
-        for (int i = 0; i < runs.size() && cache.filterBytes > cache.limitBytes; i++) {
-            runs.get(i).dropCache();
-        }
+        cache.trim(runs);
     }
 
     private Run write(List<Entry> entries, int[] order) throws IOException {
@@ -278,14 +286,11 @@ final class RunStore implements ColdStore {
     private void startMerge() {
         List<Run> inputs = Merge.choose(runs, nowMillis, 4L * sizes.bufferBytes());
         if (!inputs.isEmpty()) {
-            Merge started = new Merge(folder, sizes, inputs, nowMillis);
+            Merge started =
+                    new Merge(folder, sizes, inputs, nowMillis, (input, cursor, writer) -> cursor.copyTo(writer));
             merge = started;
             runsSinceMerge = 0;
-            if (inputs.stream().mapToLong(run -> run.file().size()).sum() < sizes.bufferBytes() / 2) {
-                started.run(); // quicker than a hand-over
-            } else {
-                folder.mergers().execute(started::run);
-            }
+            started.start();
         }
     }
 
@@ -323,7 +328,7 @@ final class RunStore implements ColdStore {
     @Override
     public void limitMemory(long bytes) {
         cache.limitBytes = bytes;
-        trimCache();
+        cache.trim(runs);
         if (bufferedBytes > bytes) {
             flush(List.of());
         }
@@ -332,11 +337,12 @@ final class RunStore implements ColdStore {
     /** Bytes: version, the clock, the number of runs and these, the number of buffered entries, and for each its key, value and expiry. */
     @Override
     public List<SpillFile> snapshot(DataOutput out) throws IOException {
-        out.writeByte(VERSION);
+        boolean hasProjections = runs.stream().anyMatch(run -> run.projection() != null);
+        out.writeByte(hasProjections ? VERSION_WITH_PROJECTIONS : VERSION);
         out.writeLong(nowMillis);
         out.writeInt(runs.size());
         for (Run run : runs) {
-            run.snapshot(out);
+            run.snapshot(out, hasProjections);
         }
         out.writeInt(buffer.size());
         for (Entry entry : buffer.values()) {
@@ -350,12 +356,13 @@ final class RunStore implements ColdStore {
     @Override
     public void restore(DataInput in, Function<String, SpillFile> files) throws IOException {
         int version = in.readUnsignedByte();
-        if (version != VERSION) {
-            throw new IOException("spilled state of version " + version + "; this program reads " + VERSION);
+        if (version != VERSION && version != VERSION_WITH_PROJECTIONS) {
+            throw new IOException(
+                    "spilled state of version " + version + "; this program reads up to " + VERSION_WITH_PROJECTIONS);
         }
         nowMillis = in.readLong();
         for (int left = in.readInt(); left > 0; left--) {
-            runs.add(Run.restore(in, files));
+            runs.add(Run.restore(in, files, version == VERSION_WITH_PROJECTIONS));
         }
         for (int left = in.readInt(); left > 0; left--) {
             addToBuffer(new Entry(LengthPrefixed.read(in), LengthPrefixed.read(in), in.readLong()));

@@ -24,7 +24,7 @@ public final class SpillFile {
     private static final int COPY_BYTES = 1 << 16;
 
     private final String name;
-    private final Path path;
+    private volatile Path path;
     private final boolean ownsPath;
     private final RandomAccessFile file;
     private final AtomicInteger references = new AtomicInteger(1);
@@ -51,6 +51,11 @@ public final class SpillFile {
     /** Where it may still be found, to be linked; {@link #copyTo} always works. */
     public Path path() {
         return path;
+    }
+
+    /** Gives it another directory entry in place of its own. The old one stays, for a snapshot that is just linking it. */
+    void relink(Path link) throws IOException {
+        path = Files.createLink(link, path);
     }
 
     public SpillFile retain() {

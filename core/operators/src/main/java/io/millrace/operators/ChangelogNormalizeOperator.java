@@ -3,6 +3,7 @@ package io.millrace.operators;
 import io.millrace.data.Batch;
 import io.millrace.data.Column;
 import io.millrace.data.LongColumn;
+import io.millrace.dataflow.Operator;
 import io.millrace.dataflow.OperatorContext;
 import io.millrace.dataflow.OperatorFactory;
 import io.millrace.dataflow.Output;
@@ -22,6 +23,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.flink.table.types.logical.RowType;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,18 @@ public final class ChangelogNormalizeOperator implements Spillable {
     private int[] selected = {};
     private boolean[] passes = {};
 
+    private record Factory(List<String> copiedColumns, Supplier<Operator> operators) implements OperatorFactory {
+        @Override
+        public Operator create() {
+            return operators.get();
+        }
+
+        @Override
+        public String stateDescription() {
+            return "the last row of each key";
+        }
+    }
+
     private ChangelogNormalizeOperator(
             ChangelogNormalize node, RowType type, int[] uniqueKeys, @Nullable CompiledFilter filter, int timeColumn) {
         this.timeColumn = timeColumn;
@@ -63,8 +77,14 @@ public final class ChangelogNormalizeOperator implements Spillable {
         int[] keys = Columns.toArray(node.uniqueKeys());
         Compiled<CompiledFilter> filter =
                 node.filterCondition() == null ? null : compiler.compileFilter(inputType, node.filterCondition());
-        return OperatorFactory.withState(
-                        "the last row of each key",
+        // With a time to live, a record also has the time at which this reader got the row.
+        List<String> copied = StateTtl.isSet(node)
+                ? List.of()
+                : inputType.getFields().stream()
+                        .map(field -> field.getName() + " " + field.getType().getTypeRoot())
+                        .toList();
+        return new Factory(
+                        copied,
                         () -> new ChangelogNormalizeOperator(
                                 node, inputType, keys, filter == null ? null : filter.newInstance(), timeColumn))
                 .spilling()

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The part of one operator instance's state that is on disk. It has no store until something is evicted. */
@@ -35,8 +36,9 @@ public final class ColdState implements AutoCloseable {
 
     private final @Nullable SpillFolder folder;
     private final Sizes sizes;
-    private final List<ColdStore.Entry> pending = new ArrayList<>();
+    private List<ColdStore.Entry> pending = new ArrayList<>();
     private long pendingBytes;
+    private Function<SpillFolder, ColdStore> opener = ColdStore::in;
     private @Nullable ColdStore store;
     private long nextId = 1;
     private boolean isEvicting;
@@ -77,13 +79,18 @@ public final class ColdState implements AutoCloseable {
         return store != null;
     }
 
+    /** Replaces the private store, before that is used. */
+    public void openStoreWith(Function<SpillFolder, ColdStore> newOpener) {
+        opener = newOpener;
+    }
+
     public ColdStore store() {
         ColdStore known = store;
         if (known == null) {
             if (folder == null) {
                 throw new IllegalStateException("this instance has no place to spill to");
             }
-            known = ColdStore.in(folder);
+            known = opener.apply(folder);
             store = known;
         }
         return known;
@@ -153,7 +160,7 @@ public final class ColdState implements AutoCloseable {
 
     public void flush() {
         store().put(pending);
-        pending.clear();
+        pending = new ArrayList<>();
         pendingBytes = 0;
     }
 

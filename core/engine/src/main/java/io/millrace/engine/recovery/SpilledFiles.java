@@ -9,10 +9,12 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -40,6 +42,13 @@ public final class SpilledFiles {
         if (files instanceof FilesOnDisk) {
             spill.moveTo(folder.path(DIRECTORY + UUID.randomUUID() + StateFolder.NEW));
         }
+    }
+
+    /** The directory with the folders of all pipelines, between which files can be linked; empty if they are not in the file system. */
+    public Optional<Path> project() {
+        return files instanceof FilesOnDisk
+                ? Optional.of(folder.path().resolve("../..").toAbsolutePath().normalize())
+                : Optional.empty();
     }
 
     /** Opens a file of a snapshot for a cold store. */

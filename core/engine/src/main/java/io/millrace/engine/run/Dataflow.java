@@ -187,7 +187,7 @@ public final class Dataflow implements AutoCloseable {
                 graph.onError() == OnError.DEAD_LETTER,
                 leftOut,
                 memory,
-                stateMemory.add(node, operator),
+                stateMemory.add(graph, node, id, operator),
                 () -> keepsAnswers);
     }
 
@@ -316,6 +316,7 @@ public final class Dataflow implements AutoCloseable {
     void spillBeside(StateFolder folder) {
         SpilledFiles files = folder.spilledFiles();
         files.attach(stateMemory.folder());
+        files.project().ifPresent(stateMemory.rowCaches()::shareWithin);
         parts.findFiles(name -> files.open(name, stateMemory.folder()));
     }
 

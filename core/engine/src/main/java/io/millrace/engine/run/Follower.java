@@ -142,6 +142,7 @@ public final class Follower implements AutoCloseable {
     }
 
     private void step(SnapshotExtent restored) throws Exception {
+        dataflow.stateMemory().sweep(System.currentTimeMillis());
         if (pending.isEmpty()) {
             List<EpochRecord> arrived = folder.takeArrived();
             arrived.forEach(ends::add);

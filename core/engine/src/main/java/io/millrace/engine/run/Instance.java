@@ -524,7 +524,7 @@ final class Instance implements OperatorContext, Output {
 
     /** A snapshot may have been written with a larger budget, or by a release without one. */
     void fitRestoredState() {
-        share.fit();
+        share.afterRestore();
     }
 
     /** Sets what a snapshot says of the watermark. */

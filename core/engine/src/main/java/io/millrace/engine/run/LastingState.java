@@ -455,11 +455,14 @@ final class LastingState implements AutoCloseable, StateKeeper.Listener {
 
     /** When {@link #betweenEpochs} is to be called though no epoch is due. */
     long nextTimerMillis() {
-        return snapshot != null || hasNews() ? nextSnapshotMillis : Long.MAX_VALUE;
+        return Math.min(
+                snapshot != null || hasNews() ? nextSnapshotMillis : Long.MAX_VALUE,
+                dataflow.stateMemory().rowCaches().nextSweepMillis());
     }
 
     /** Takes some of the state, if that is due. */
     void betweenEpochs(long nowMillis) {
+        dataflow.stateMemory().sweep(nowMillis);
         dataflow.stateMemory().relieve();
         if (nextSnapshotMillis == Long.MIN_VALUE) {
             nextSnapshotMillis = nowMillis + settings.snapshotIntervalMillis();

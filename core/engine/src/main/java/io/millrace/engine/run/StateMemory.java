@@ -1,6 +1,7 @@
 package io.millrace.engine.run;
 
 import io.millrace.dataflow.Operator;
+import io.millrace.engine.graph.Graph;
 import io.millrace.engine.graph.GraphNode;
 import io.millrace.spill.MemoryBudget;
 import io.millrace.spill.SpillFolder;
@@ -45,6 +46,7 @@ final class StateMemory implements AutoCloseable {
     private final String pipeline;
     private final SpillFolder folder = new SpillFolder();
     private final Map<Integer, Node> nodes = new TreeMap<>();
+    private final RowCaches rowCaches = new RowCaches();
     private MemoryBudget budget = MemoryBudget.ofProcess();
     private final BatchStore batches = new BatchStore(folder, () -> budget.limitBytes() / WAITING_ROWS_DIVISOR);
     private volatile boolean isPressed;
@@ -72,9 +74,21 @@ final class StateMemory implements AutoCloseable {
         onPressure = wake;
     }
 
-    Share add(GraphNode node, Operator operator) {
+    RowCaches rowCaches() {
+        return rowCaches;
+    }
+
+    /** See {@link RowCaches#sweep}. */
+    void sweep(long nowMillis) {
+        if (rowCaches.sweep(nowMillis)) {
+            measureAll();
+        }
+    }
+
+    Share add(Graph graph, GraphNode node, InstanceId id, Operator operator) {
         Node ofNode = nodes.computeIfAbsent(node.index(), index -> new Node(node));
         Share share = new Share(ofNode, operator);
+        share.cache = rowCaches.add(graph, node, id, operator, share.cold);
         ofNode.shares.add(share);
         return share;
     }
@@ -186,6 +200,7 @@ final class StateMemory implements AutoCloseable {
         private final Node node;
         private final Operator operator;
         private final ColdState cold = new ColdState(folder, ColdState.Sizes.DEFAULT);
+        private RowCaches.@Nullable Cache cache;
         private Operator.Eviction eviction = Operator.Eviction.NEVER;
         private long bytes;
         private long diskBytes;
@@ -222,6 +237,9 @@ final class StateMemory implements AutoCloseable {
         /** Its instance is removed. Between epochs. */
         void release() {
             node.shares.remove(this);
+            if (cache != null) {
+                cache.release();
+            }
             node.change(-bytes, eviction == Operator.Eviction.NEVER, -diskBytes);
             cold.close();
         }
@@ -235,13 +253,26 @@ final class StateMemory implements AutoCloseable {
         }
 
         void afterBatch(int rows) {
+            if (cache != null) {
+                cache.afterBatch(rows);
+            }
             unmeasuredRows += cold.isUsed() ? (long) rows * SPILLED_ROW_WEIGHT : rows;
             if (eviction == Operator.Eviction.BETWEEN_BATCHES) {
                 afterEpoch();
             }
         }
 
+        void afterRestore() {
+            if (cache != null) {
+                cache.fit();
+            }
+            fit();
+        }
+
         void afterEpoch() {
+            if (cache != null) {
+                cache.afterEpoch();
+            }
             if (eviction == Operator.Eviction.NEVER) {
                 return;
             } else if (budget.limitBytes() < MIN_EVICTED_DIVISOR) { // nothing fits
@@ -253,7 +284,7 @@ final class StateMemory implements AutoCloseable {
         }
 
         /** Evicts if its node holds too much, unless other instances hold much more. */
-        void fit() {
+        private void fit() {
             measure();
             node.report();
             if (bytes * node.shares.size() >= node.bytes() / 4 * 3) {
