@@ -238,6 +238,20 @@ final class SharedRows {
         maintain(reader);
     }
 
+    /** Whether the buffer has more of a reader's rows than its snapshot may contain. */
+    boolean hasManyBuffered(Reader reader) {
+        long bytes = 0;
+        for (byte[] versions : buffer.values()) {
+            if ((RowVersions.holders(versions) & reader.projection.bit()) != 0) {
+                bytes += BUFFERED_ENTRY_BYTES + versions.length;
+            }
+            if (bytes > sizes.bufferBytes() / INLINE_DIVISOR) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     boolean isMerging() {
         return merge != null;
     }

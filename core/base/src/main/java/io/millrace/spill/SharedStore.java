@@ -41,20 +41,24 @@ public final class SharedStore implements ColdStore {
     /** After an unexpected failure, all readers fail, and resume from their snapshots in a new group. */
     private <E extends Exception> void locked(Action<E> action) throws E {
         synchronized (group) {
-            Throwable failure = group.failure;
-            if (failure != null) {
-                throw new MillraceException(
-                        ErrorCode.UNAVAILABLE,
-                        "The rows that this pipeline shares with other readers of a table cannot be used: " + failure,
-                        "It resumes from its last snapshot when it restarts.",
-                        null);
-            }
+            requireIntact();
             try {
                 action.run();
             } catch (RuntimeException | Error e) {
                 group.failure = e;
                 throw e;
             }
+        }
+    }
+
+    private void requireIntact() {
+        Throwable failure = group.failure;
+        if (failure != null) {
+            throw new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "The rows that this pipeline shares with other readers of a table cannot be used: " + failure,
+                    "It resumes from its last snapshot when it restarts.",
+                    null);
         }
     }
 
@@ -108,9 +112,13 @@ public final class SharedStore implements ColdStore {
         return values;
     }
 
+    /** It leaves the buffer alone if it can: the other readers may be about to take what is there. */
     private RunStore view() {
         synchronized (group) {
-            var unused = settle();
+            requireIntact();
+            if (rows.hasManyBuffered(reader)) {
+                var unused = settle();
+            }
             return rows.viewOf(reader);
         }
     }

@@ -12,6 +12,7 @@ import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.kafka.ServedFormat;
 import io.millrace.serve.log.ExactJson;
+import io.millrace.spill.MemoryBudget;
 import io.millrace.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
@@ -50,6 +51,8 @@ final class Server implements AutoCloseable {
 
     /** Whether the commit log is trimmed after every export, so that recoveries depend on the topics. */
     private static final boolean TRIMS_LOG = Boolean.getBoolean("oracle.trim");
+    /** Whether all state is evicted after every epoch, so that even the readers of small tables share their rows. */
+    private static final boolean SPILLS = Boolean.getBoolean("oracle.spill");
 
     /** Whether the broker is outside the server's process, so that tables are written in Kafka transactions. It stops after the server. */
     static final boolean HAS_EXTERNAL_BROKER = Boolean.getBoolean("oracle.external");
@@ -76,6 +79,9 @@ final class Server implements AutoCloseable {
     Server(Path folder, int brokerPort, List<String> givenOptions, Map<String, String> environment) throws Exception {
         this.folder = folder;
         List<String> jvmOptions = new ArrayList<>(givenOptions);
+        if (SPILLS) {
+            jvmOptions.add("-D" + MemoryBudget.PROPERTY + "=1");
+        }
         if (TRIMS_LOG) {
             jvmOptions.add("-Dmillrace.commit-file-bytes=0");
         }

@@ -174,7 +174,8 @@ final class RowCaches {
             updates = 0;
             long evicted = evictBeyond(cold.isUsed() && !hasGotRows ? 0 : IDLE_BYTES);
             SharedStore store = store();
-            if (hasGotRows || (store != null && !store.settle())) {
+            // Many evicted rows wait for the next sweep, by which the other readers have evicted the same.
+            if (hasGotRows || evicted > ROWS_PER_CHECK || (store != null && !store.settle())) {
                 hasWork = true;
             }
             hasGotRows = false;
