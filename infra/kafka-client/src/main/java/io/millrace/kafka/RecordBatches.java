@@ -327,9 +327,9 @@ public final class RecordBatches {
         /** Nearly all have one or two bytes. */
         long varlong() {
             int at = position;
-            int zigzag = array[at++];
+            long zigzag = array[at++];
             if (zigzag < 0) {
-                zigzag = (zigzag & 0x7f) | (array[at++] << 7);
+                zigzag = (zigzag & 0x7f) | ((long) array[at++] << 7);
                 if (zigzag < 0) {
                     return longVarlong();
                 }
