@@ -16,6 +16,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +76,10 @@ class BrokerFailoverTest {
                 }
 
                 send(producer);
+                moveLeaders(brokers);
+                checkResults(up, producer, brokers);
+
+                send(producer);
                 cluster.kill(0);
                 cluster.kill(1);
                 send(producer);
@@ -85,6 +90,17 @@ class BrokerFailoverTest {
                 checkResults(up, producer, brokers);
                 RunningFolder.until("it is healthy again", () -> isHealthy(up));
             }
+        }
+    }
+
+    /** The node that started last leads nothing. It gets its partitions back from brokers that keep their connections. */
+    private static void moveLeaders(String brokers) throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", brokers))) {
+            RunningFolder.until("the preferred replicas lead", () -> {
+                admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
+                return admin.describeTopics(List.of("orders")).allTopicNames().get().get("orders").partitions().stream()
+                        .allMatch(partition -> partition.replicas().get(0).equals(partition.leader()));
+            });
         }
     }
 
