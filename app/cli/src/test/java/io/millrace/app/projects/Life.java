@@ -280,7 +280,8 @@ final class Life {
     }
 
     private Path states() {
-        return project.resolve(".millrace/broker/pipelines").resolve(name);
+        return project.resolve(Server.HAS_EXTERNAL_BROKER ? ".millrace/pipelines" : ".millrace/broker/pipelines")
+                .resolve(name);
     }
 
     /** The folder of the version that is "current", or of the one "before" it. */

@@ -17,7 +17,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -195,13 +194,15 @@ final class PipelineTransactions {
 
     /** @param wasShared whether a shared transaction with these parts has failed */
     private CompletableFuture<Void> commitAlone(List<TransactionPart> parts, boolean wasShared) {
-        Supplier<CompletableFuture<Void>> commit = () -> {
-            // The tables come first: they refuse a commit of which they have fetched a part.
-            CompletableFuture<Void> shown = show(commitOnThisThread(parts, wasShared), parts);
-            transactions.handOver();
-            return shown;
-        };
-        return CompletableFuture.supplyAsync(commit, alone).thenCompose(shown -> shown);
+        return CompletableFuture.completedFuture(parts)
+                .thenComposeAsync(
+                        same -> {
+                            // The tables come first: they refuse a commit of which they have fetched a part.
+                            CompletableFuture<Void> shown = show(commitOnThisThread(parts, wasShared), parts);
+                            transactions.handOver();
+                            return shown;
+                        },
+                        alone);
     }
 
     private EpochHeader commitOnThisThread(List<TransactionPart> parts, boolean wasShared) {

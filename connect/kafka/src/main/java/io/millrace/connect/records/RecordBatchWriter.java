@@ -17,9 +17,6 @@ public final class RecordBatchWriter {
 
     private static final byte[] VERSION_HEADER_NAME = InternalTopics.VERSION_HEADER.getBytes(StandardCharsets.US_ASCII);
 
-    /** The headers of a record that has none. */
-    public static final byte[] NO_HEADERS = {0};
-
     private final ByteSink out = new ByteSink();
     private final CRC32C crc = new CRC32C();
     private final int maxBatchBytes;

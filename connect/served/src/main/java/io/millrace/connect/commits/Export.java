@@ -132,7 +132,7 @@ final class Export {
             RecordBatchWriter batch = new RecordBatchWriter(TopicExport.MAX_BATCH_BYTES);
             batch.use(System.currentTimeMillis(), epochs.leaderEpoch());
             for (int i = first; i < Math.min(all.size(), first + MARKERS_PER_BATCH); i++) {
-                batch.add(i - first, field(all.get(i).key()), field(all.get(i).value()), RecordBatchWriter.NO_HEADERS);
+                batch.add(i - first, field(all.get(i).key()), field(all.get(i).value()), RecordBatchWriter.headers());
             }
             epochs.produce(batch.batches());
         }

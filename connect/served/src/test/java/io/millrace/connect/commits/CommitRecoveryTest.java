@@ -84,7 +84,7 @@ class CommitRecoveryTest {
         for (int i = 0; i < events; i++) {
             RecordBatchWriter batch = new RecordBatchWriter(Integer.MAX_VALUE);
             batch.use(0, 0);
-            batch.add(0, new ByteSink(), new ByteSink(), RecordBatchWriter.NO_HEADERS);
+            batch.add(0, new ByteSink(), new ByteSink(), RecordBatchWriter.headers());
             memory.appender(new TopicPartition("sales", 0)).produce(batch.batches());
         }
         return memory;

@@ -38,7 +38,14 @@ class ColumnCopierTest {
         assertCopied("INT", Integer.MIN_VALUE, Integer.MAX_VALUE, null);
         assertCopied("BIGINT NOT NULL", Long.MIN_VALUE, Long.MAX_VALUE);
         assertCopied("FLOAT", -0f, 0.1f, Float.MIN_VALUE, Float.MAX_VALUE, Float.NEGATIVE_INFINITY);
-        assertCopied("DOUBLE", -0d, 0.1 + 0.2, 2e23, Double.MIN_VALUE, Double.MAX_VALUE, Double.POSITIVE_INFINITY);
+        assertCopied(
+                "DOUBLE",
+                -0d,
+                0.1 + 0.2,
+                Double.parseDouble("2e23"),
+                Double.MIN_VALUE,
+                Double.MAX_VALUE,
+                Double.POSITIVE_INFINITY);
         assertCopied(
                 "DECIMAL(18, 2)",
                 DecimalData.fromUnscaledLong(-999_999_999_999_999_999L, 18, 2),
