@@ -491,6 +491,15 @@ class JdbcTest {
                 .allSatisfy(query -> assertThat(warningOf(query)).isEmpty());
     }
 
+    @Test
+    void warnsOfFramesThatDuckDbCanGetWrong() throws Exception {
+        String query = "SELECT count(*) OVER (ORDER BY id::float8 %s) FROM shop_customers";
+        assertThat(warningOf(query.formatted("RANGE 1 PRECEDING EXCLUDE TIES"))).contains("RANGE frame");
+        assertThat(warningOf(query.formatted("RANGE 'inf'::float8 PRECEDING"))).contains("RANGE frame");
+        assertThat(warningOf(query.formatted("RANGE 1 PRECEDING"))).isEmpty();
+        assertThat(warningOf(query.formatted("ROWS 1 PRECEDING EXCLUDE TIES"))).isEmpty();
+    }
+
     private String warningOf(String query) throws SQLException {
         try (Statement statement = db.createStatement()) {
             assertThat(rows(statement.executeQuery(query))).isNotEmpty();

@@ -249,6 +249,10 @@ final class PreparedQuery implements Prepared {
             session.warn("DuckDB has run this query with its own functions in place of the project's: "
                     + refusal.getMessage());
         }
+        if (hasDoubtfulFrame(expressions)) {
+            session.warn(
+                    "DuckDB has run this query, and can give wrong aggregates for a RANGE frame with EXCLUDE or an infinite distance. A view of the query is exact.");
+        }
         TypedColumns typed = new TypedColumns(expressions, planner.namedTables());
         try {
             typed.misread(texts.stream().filter(Objects::nonNull).toList()).forEach(this::reportMisread);
@@ -263,6 +267,22 @@ final class PreparedQuery implements Prepared {
             throw e;
         }
         return rows;
+    }
+
+    private static boolean hasDoubtfulFrame(List<Token> tokens) {
+        boolean isRange = false;
+        for (int i = 0; i + 1 < tokens.size(); i++) {
+            Token token = tokens.get(i);
+            Token next = tokens.get(i + 1);
+            isRange = token.is("range") ? !next.is("(") : isRange && !token.is("rows") && !token.is("groups");
+            boolean excludes = token.is("exclude") && (next.is("current") || next.is("group") || next.is("ties"));
+            boolean isInfinite =
+                    token.kind() == Token.Kind.STRING && token.text().matches("(?i)\\+?inf(inity)?");
+            if (isRange && (excludes || isInfinite)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** An error, unless such a query has been answered before the project had the column's type. */
