@@ -56,7 +56,8 @@ final class LargeProject {
                                 900,
                                 null,
                                 null,
-                                0),
+                                0,
+                                null),
                         new Node("2", name, Kind.SINK, true, rowsOut, 0, 0, 0, 0)),
                 List.of(new Edge("0", "1", rowsIn), new Edge("1", "2", rowsOut)),
                 List.of(new Split(
