@@ -2,6 +2,8 @@ package io.millrace.engine.align;
 
 import io.millrace.dataflow.LogEnds;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What a pipeline has committed with one epoch.
@@ -23,6 +25,7 @@ record Point(
         Object schema,
         long atMillis) {
     private static final String OBSERVED = "observed ";
+    private static final String UNKNOWN_INPUT = "unknown input of ";
 
     record Table(LogEnds ends, long watermarkMillis) {}
 
@@ -36,6 +39,18 @@ record Point(
      */
     static String observedKeyOf(String partitionKey) {
         return OBSERVED + partitionKey;
+    }
+
+    /** Marks a frontier that lacks the tables and databases that a job has read. */
+    static String unknownInputKeyOf(String job) {
+        return UNKNOWN_INPUT + job;
+    }
+
+    /** Points that differ in these marks may disagree, although their frontiers do not show it. */
+    Set<String> unknownInputs() {
+        return frontier.keySet().stream()
+                .filter(key -> key.startsWith(UNKNOWN_INPUT))
+                .collect(Collectors.toSet());
     }
 
     /** The name of an observed partition as other pipelines have it; any other key as it is. */

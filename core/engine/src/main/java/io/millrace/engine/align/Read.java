@@ -51,7 +51,7 @@ public final class Read {
             Set<String> writers = writers();
             for (String writer : writers) {
                 Point last = timeline.history(writer).last();
-                if (last == null) {
+                if (last == null || !last.unknownInputs().isEmpty()) {
                     return writers.size() > 1;
                 }
                 Set<String> own =
@@ -242,11 +242,15 @@ public final class Read {
 
     private boolean haveAgreed(Set<String> writers) {
         Map<String, Long> all = new HashMap<>();
-        return writers.stream()
+        List<Point> points = writers.stream()
                 .map(writer -> Objects.requireNonNull(captured.get(writer)))
-                .flatMap(point -> point.frontier().entrySet().stream())
-                .allMatch(entry -> entry.getValue()
-                        .equals(all.computeIfAbsent(Point.plainKeyOf(entry.getKey()), first -> entry.getValue())));
+                .toList();
+        return points.stream().map(Point::unknownInputs).distinct().count() == 1
+                && points.stream()
+                        .flatMap(point -> point.frontier().entrySet().stream())
+                        .allMatch(entry -> entry.getValue()
+                                .equals(all.computeIfAbsent(
+                                        Point.plainKeyOf(entry.getKey()), first -> entry.getValue())));
     }
 
     /** One attempt of {@link Timeline#drain}. */

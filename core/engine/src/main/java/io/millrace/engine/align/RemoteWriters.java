@@ -27,6 +27,7 @@ public final class RemoteWriters {
      * @param watermarks by topic
      * @param offsets by key, of the partitions that it reads at its own pace
      * @param input the cut that it has taken of its other sources; null if there is none, or it is not known
+     * @param isInputUnknown whether it has taken a cut that this process has not issued, as after a restart of the server
      * @param isAligned whether all its pipelines are at these offsets
      */
     public record Delivery(
@@ -35,6 +36,7 @@ public final class RemoteWriters {
             Map<String, Long> watermarks,
             Map<String, Long> offsets,
             @Nullable Cut input,
+            boolean isInputUnknown,
             boolean isAligned,
             boolean hasCaughtUp) {}
 
@@ -83,6 +85,9 @@ public final class RemoteWriters {
                 frontier.put(Point.observedKeyOf(key), offset);
                 keys.add(Point.observedKeyOf(key));
             });
+            if (delivery.isInputUnknown()) {
+                frontier.put(Point.unknownInputKeyOf(job), 0L);
+            }
             writers.forEach(writer -> frontier.put(Point.keyOf(writer.pipeline()), id));
             for (int index = 0; index < writers.size(); index++) {
                 Map<String, Long> own = new HashMap<>(frontier);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.dataflow.LogEnds;
 import io.millrace.engine.epoch.SplitName;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,6 +104,36 @@ class TimelineTest {
         assertThat(timeline.mixesPoints("both")).isFalse();
     }
 
+    @Test
+    void aJobWhoseInputIsUnknownAgreesOnlyWithItself() throws InterruptedException {
+        Map<String, RemoteWriters> jobs = new HashMap<>();
+        for (String table : List.of("x1", "x2", "y1", "y2")) {
+            timeline.declare(table, Set.of(table), Set.of());
+        }
+        for (String job : List.of("x", "y")) {
+            jobs.put(
+                    job,
+                    new RemoteWriters(
+                            timeline,
+                            job,
+                            List.of(
+                                    new RemoteWriters.Writer(job + 1, Set.of(job + 1), ""),
+                                    new RemoteWriters.Writer(job + 2, Set.of(job + 2), "")),
+                            Map::of,
+                            Map::of));
+        }
+
+        for (boolean isUnknown : List.of(true, false)) {
+            jobs.forEach((name, job) -> job.publish(new RemoteWriters.Delivery(
+                    1, Map.of(), Map.of(), Map.of(), null, isUnknown && name.equals("x"), true, true)));
+            Read across = timeline.read(Set.of("x1", "y1"));
+            assertThat(across.needsPoint()).isEqualTo(isUnknown);
+            assertThat(across.awaitPoint((topic, at) -> {}, Duration.ZERO)).isEqualTo(!isUnknown);
+            assertThat(timeline.read(Set.of("x1", "x2")).awaitPoint((topic, at) -> {}, Duration.ZERO))
+                    .isTrue();
+        }
+    }
+
     /** Has a job deliver the table of a pipeline up to an offset of its source. */
     private LongConsumer jobOf(String name) {
         RemoteWriters job = new RemoteWriters(
@@ -114,6 +146,7 @@ class TimelineTest {
                     Map.of(),
                     Map.of(SplitState.keyOf("a", "0"), offset),
                     null,
+                    false,
                     true,
                     true));
         };

@@ -258,6 +258,7 @@ final class JobLink implements AutoCloseable {
                 watermarks,
                 point.offsets(),
                 cut == null ? null : cut.cut(),
+                cut == null && point.cut() != null,
                 point.isAligned(),
                 hasCaughtUp);
     }
