@@ -26,7 +26,6 @@ final class Workload {
     private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(15);
     private static final long LOOK_UP_MILLIS = 20;
     private static final long SCAN_MILLIS = 100;
-    private static final String UNDEFINED_TABLE = "42P01";
 
     private final StackSettings settings;
     private final Payments payments;
@@ -107,7 +106,7 @@ final class Workload {
             reader.probes();
             return true;
         } catch (SQLException e) {
-            if (UNDEFINED_TABLE.equals(e.getSQLState())) {
+            if (ProjectRun.NOT_YET.contains(String.valueOf(e.getSQLState()))) {
                 return false;
             }
             throw e;
