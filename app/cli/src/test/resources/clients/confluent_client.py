@@ -1,6 +1,7 @@
 """Confluent's client for Python against Millrace, with a login. Run by BrokerClientsTest; a failed assertion fails that test."""
 import json
 import sys
+import time
 
 from confluent_kafka import Consumer, KafkaError, KafkaException, Producer, TopicPartition
 from confluent_kafka.schema_registry import Schema, SchemaRegistryClient, header_schema_id_serializer
@@ -50,7 +51,9 @@ def consumer(group, **settings):
 
 
 def take(reader, count):
-    events = reader.consume(count, SECONDS)
+    events, deadline = [], time.monotonic() + SECONDS
+    while len(events) < count and time.monotonic() < deadline:  # a call can return early, at the marker of a transaction
+        events += reader.consume(count - len(events), 1)
     if len(events) != count or any(event.error() for event in events):
         partitions = [(p, reader.get_watermark_offsets(p, SECONDS)) for p in reader.position(reader.assignment())]
         raise AssertionError(f"wanted {count} events, got {[(e.error(), e.value()) for e in events]}; positions and ends: {partitions}")
