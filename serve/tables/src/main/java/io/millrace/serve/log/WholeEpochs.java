@@ -115,7 +115,8 @@ final class WholeEpochs {
         }
     }
 
-    private record Barrier(Map<Integer, Long> ends, CompletableFuture<TableMoment> moment) {
+    /** @param isAfterLoad it was set when the table was loaded, so it covers every epoch of which the load took a part */
+    private record Barrier(Map<Integer, Long> ends, boolean isAfterLoad, CompletableFuture<TableMoment> moment) {
         long end(int partition) {
             return ends.getOrDefault(partition, 0L);
         }
@@ -228,7 +229,7 @@ final class WholeEpochs {
         if (followed == null) {
             return CompletableFuture.failedFuture(unavailable(table, "is no longer served"));
         }
-        Barrier barrier = new Barrier(ends, new CompletableFuture<>());
+        Barrier barrier = new Barrier(ends, !followed.isLoading, new CompletableFuture<>());
         followed.barriers.add(barrier);
         barriers++;
         passBarriers(followed);
@@ -308,7 +309,7 @@ final class WholeEpochs {
                         .completeExceptionally(
                                 unavailable(followed.table, "is already past the offsets " + barrier.ends()));
             } else {
-                barrier.moment().complete(moment);
+                barrier.moment().complete(barrier.isAfterLoad() ? moment.asSettled() : moment);
             }
         }
         return true;

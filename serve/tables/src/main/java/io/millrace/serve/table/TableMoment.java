@@ -129,6 +129,11 @@ public final class TableMoment {
         return status.isSettled();
     }
 
+    /** The same rows, known to be whole epochs although the table may not have settled yet. */
+    public TableMoment asSettled() {
+        return new TableMoment(table, store, rows, new Status(status.generation(), sequence(), epoch(), state(), true));
+    }
+
     /** What every answer from these rows has to say. */
     public List<String> warnings() {
         String problem = state().problem();

@@ -36,8 +36,9 @@ class WholeEpochsTest implements TableTopics {
     private static final long HELD_BYTES = 4_000;
 
     private final Deque<Runnable> later = new ArrayDeque<>();
+    private CompletableFuture<Void> readToEnd = CompletableFuture.completedFuture(null);
     private final WholeEpochs epochs =
-            new WholeEpochs(topics -> CompletableFuture.completedFuture(null), later::add, HELD_BYTES);
+            new WholeEpochs(topics -> readToEnd, later::add, HELD_BYTES);
     private final ServedTables tables = new ServedTables(this);
     private final Deque<CompletableFuture<Void>> reads = new ArrayDeque<>();
     private final Map<String, Duration> lags = new HashMap<>();
@@ -112,6 +113,18 @@ class WholeEpochsTest implements TableTopics {
                 TableDescriptor.keyed("loading", List.of(new TableColumn("k", "INT")), List.of("k"), "loading"));
 
         assertThat(List.of("a", "b", "loading")).filteredOn(tables::isBehind).containsExactly("b");
+    }
+
+    @Test
+    void aMomentAtOffsetsIsReadableOnceTheTableIsLoaded() {
+        ServedTable table = tables.register(
+                TableDescriptor.keyed("loading", List.of(new TableColumn("k", "INT")), List.of("k"), "loading"));
+        arrive("loading", 0, "{\"k\":0}", "w 1 0 loading:-1:1");
+        assertThat(table.momentAt(Map.of(0, 1L)).join().isSettled()).isFalse();
+        readToEnd = new CompletableFuture<>();
+        epochs.loaded(table);
+        assertThat(table.moment().isSettled()).isFalse();
+        assertThat(table.momentAt(Map.of(0, 1L)).join().isSettled()).isTrue();
     }
 
     @Test
