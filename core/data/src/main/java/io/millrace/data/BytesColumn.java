@@ -1,5 +1,8 @@
 package io.millrace.data;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.apache.flink.table.data.binary.BinaryStringData;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * is empty.
  */
 public final class BytesColumn implements Column {
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
+
     private final byte[] bytes;
     private final int[] starts;
     private final int[] ends;
@@ -150,10 +155,18 @@ public final class BytesColumn implements Column {
         return end;
     }
 
-    /** Copies a value; a loop is cheaper than a call for the few bytes that most strings have. */
+    /** Copies a value. For the few bytes that most strings have, two overlapping words are cheaper than a call or a loop. */
     public static void copyShort(byte[] from, int fromIndex, byte[] to, int toIndex, int length) {
         if (length > 16) {
             System.arraycopy(from, fromIndex, to, toIndex, length);
+        } else if (length >= Long.BYTES) {
+            long tail = ByteSearch.word(from, fromIndex + length - Long.BYTES);
+            ByteSearch.putWord(to, toIndex, ByteSearch.word(from, fromIndex));
+            ByteSearch.putWord(to, toIndex + length - Long.BYTES, tail);
+        } else if (length >= Integer.BYTES) {
+            int tail = (int) INTS.get(from, fromIndex + length - Integer.BYTES);
+            INTS.set(to, toIndex, (int) INTS.get(from, fromIndex));
+            INTS.set(to, toIndex + length - Integer.BYTES, tail);
         } else {
             for (int i = 0; i < length; i++) {
                 to[toIndex + i] = from[fromIndex + i];

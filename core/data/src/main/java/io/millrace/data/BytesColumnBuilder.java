@@ -193,11 +193,6 @@ public final class BytesColumnBuilder extends ColumnBuilder {
     }
 
     @Override
-    int capacity() {
-        return offsets.length - 1;
-    }
-
-    @Override
     void grow(int newCapacity) {
         offsets = Arrays.copyOf(offsets, newCapacity + 1);
         if (starts != null) {

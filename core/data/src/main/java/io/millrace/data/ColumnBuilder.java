@@ -27,6 +27,9 @@ public abstract sealed class ColumnBuilder
 
     private int lastRows;
 
+    /** The rows that fit without {@link #grow}. */
+    private int capacity;
+
     ColumnBuilder() {}
 
     public static ColumnBuilder of(LogicalType type) {
@@ -87,7 +90,9 @@ public abstract sealed class ColumnBuilder
     /** The column of all rows appended; the builder is empty afterwards. */
     public abstract Column build();
 
-    abstract int capacity();
+    final int capacity() {
+        return capacity;
+    }
 
     abstract void grow(int newCapacity);
 
@@ -117,17 +122,18 @@ public abstract sealed class ColumnBuilder
     }
 
     final void ensureOne() {
-        if (size == capacity()) {
+        if (size == capacity) {
             ensure(1);
         }
     }
 
     private void ensure(int rows) {
-        int capacity = capacity();
+
         int needed = Math.addExact(size, rows);
         if (needed > capacity) {
             int newCapacity = Math.max(needed, capacity == 0 ? expectedRows : capacity * 2);
             grow(newCapacity);
+            capacity = newCapacity;
             if (nulls != null) {
                 nulls = Arrays.copyOf(nulls, newCapacity);
             }
@@ -145,6 +151,7 @@ public abstract sealed class ColumnBuilder
     final void startOver() {
         expectedRows = Math.max(INITIAL_ROWS, nextCapacity(lastRows, size));
         lastRows = size;
+        capacity = 0;
         size = 0;
     }
 

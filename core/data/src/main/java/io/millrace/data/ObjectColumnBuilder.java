@@ -49,11 +49,6 @@ public final class ObjectColumnBuilder extends ColumnBuilder {
     }
 
     @Override
-    int capacity() {
-        return values.length;
-    }
-
-    @Override
     void grow(int newCapacity) {
         values = Arrays.copyOf(values, newCapacity);
     }

@@ -13,7 +13,6 @@ public final class RowColumnBuilder extends ColumnBuilder {
     private final List<LogicalType> types;
     private final ColumnBuilder[] fields;
     private final RowData.FieldGetter[] getters;
-    private int capacity;
 
     RowColumnBuilder(List<LogicalType> types) {
         this.types = types;
@@ -108,18 +107,11 @@ public final class RowColumnBuilder extends ColumnBuilder {
             built[i] = fields[i].size == 0 ? NullColumns.of(types.get(i), size) : field(i).build();
         }
         RowColumn column = new RowColumn(built, types, takeNulls(), size);
-        capacity = 0;
+
         startOver();
         return column;
     }
 
     @Override
-    int capacity() {
-        return capacity;
-    }
-
-    @Override
-    void grow(int newCapacity) {
-        capacity = newCapacity;
-    }
+    void grow(int newCapacity) {}
 }

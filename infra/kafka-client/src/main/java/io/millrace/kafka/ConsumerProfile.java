@@ -21,8 +21,8 @@ import java.util.Map;
  */
 public enum ConsumerProfile {
     /**
-     * The source of a pipeline. One fetch of a partition and the records of one poll fit in a core's cache, so they are decoded
-     * from there; with fetches of 8 MiB, the first byte of each record was a cache miss. The operating system sizes the receive
+     * The source of a pipeline. Large fetches spread the cost of a request.
+     * The operating system sizes the receive
      * buffer. An offset that is out of range is an error, so that the source can report the loss.
      */
     SOURCE,
@@ -42,6 +42,10 @@ public enum ConsumerProfile {
     /** Reads a few records at any offset while a user waits. Like {@link #FOLLOW}, with small fetches that return promptly. */
     BROWSE;
 
+    /** For each partition. Every pipeline that catches up holds two fetches, so they are large only with a large heap. */
+    private static final int SOURCE_FETCH_BYTES =
+            (int) Math.max(1 << 20, Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 2048));
+
     /** The settings that the user's properties override. */
     Map<String, Object> defaults() {
         Map<String, Object> settings = new HashMap<>(
@@ -49,7 +53,8 @@ public enum ConsumerProfile {
                     case SOURCE, SCAN ->
                         Map.of(
                                 MAX_POLL_RECORDS_CONFIG, "1024",
-                                MAX_PARTITION_FETCH_BYTES_CONFIG, Integer.toString(1 << 20),
+                                MAX_PARTITION_FETCH_BYTES_CONFIG,
+                                        Integer.toString(this == SOURCE ? SOURCE_FETCH_BYTES : 1 << 20),
                                 RECEIVE_BUFFER_CONFIG, "-1");
 
                     case FOLLOW, BROWSE ->

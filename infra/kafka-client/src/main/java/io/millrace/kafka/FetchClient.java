@@ -73,7 +73,7 @@ public final class FetchClient implements AutoCloseable {
 
         long fetchOffset();
 
-        /** Whether it has batches that it has not parsed, and so does not know its next offset. */
+        /** Whether it has batches that it has not begun to parse. */
         boolean isFull();
 
         /** The last stable offset under {@code read_committed}, otherwise the high watermark. */

@@ -77,8 +77,9 @@ public final class RecordBatches {
     /**
      * @param nextOffset where the next read starts
      * @param bytes about how much memory the keys and values take
+     * @param isComplete whether all complete batches of the slice have been read
      */
-    public record Result(long nextOffset, long bytes) {}
+    public record Result(long nextOffset, long bytes, boolean isComplete) {}
 
     public record Batch(long baseOffset, long timestamp, TimestampType timestampType, int leaderEpoch, int records) {}
 
@@ -124,11 +125,36 @@ public final class RecordBatches {
         int events = 0;
         int start = 0;
         while (isComplete(batches, start)) {
-            int length = Math.max(HEADER_BYTES, LEADER_EPOCH + batches.getInt(start + LENGTH));
+            int length = length(batches, start);
             events += Math.max(0, Math.min(length, batches.getInt(start + RECORD_COUNT)));
             start += length;
         }
         return events;
+    }
+
+    /** The length of the first batches that together have at least so many bytes, or of all if no complete batch follows those. */
+    public static int lengthOfFirst(ByteBuffer batches, int minBytes) {
+        int end = 0;
+        while (isComplete(batches, end)) {
+            if (end >= minBytes) {
+                return end;
+            }
+            end += length(batches, end);
+        }
+        return batches.limit();
+    }
+
+    /** The offset after the last complete batch by its header, whose checksum is not verified; -1 if there is no such batch. */
+    public static long endOffset(ByteBuffer batches) {
+        long end = -1;
+        for (int start = 0; isComplete(batches, start); start += length(batches, start)) {
+            end = batches.getLong(start) + batches.getInt(start + LAST_OFFSET_DELTA) + 1;
+        }
+        return end;
+    }
+
+    private static int length(ByteBuffer batches, int start) {
+        return Math.max(HEADER_BYTES, LEADER_EPOCH + batches.getInt(start + LENGTH));
     }
 
     private Result read() {
@@ -153,7 +179,10 @@ public final class RecordBatches {
                 break;
             }
         }
-        return new Result(nextOffset, slice.limit() + decompressedBytes);
+        return new Result(
+                nextOffset,
+                slice.limit() + decompressedBytes,
+                !isComplete(slice, start) && nextOffset >= endOffset(slice));
     }
 
     private static boolean isComplete(ByteBuffer slice, int start) {

@@ -3,17 +3,13 @@ package io.millrace.bench.stack;
 import io.millrace.backbone.TopicSpec;
 import io.millrace.backbone.Topics;
 import io.millrace.base.FileTrees;
-import io.millrace.data.ErrorCode;
-import io.millrace.data.MillraceException;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,8 +32,6 @@ public final class BrokersBench {
             CREATE MATERIALIZED VIEW total AS SELECT SUM(n) AS n FROM sums;
             """;
     private static final int CUSTOMERS = 100_000;
-    private static final long CHECK_MILLIS = 500;
-    private static final Duration LIMIT = Duration.ofMinutes(15);
 
     /** The longest interval of the commit log's export, which has to be counted. */
     private static final long EXPORT_SECONDS = 5;
@@ -132,19 +126,8 @@ public final class BrokersBench {
                 var unused = producer.send(new ProducerRecord<>(TOPIC, event.getBytes(StandardCharsets.UTF_8)));
             }
         }
-        long startNanos = System.nanoTime();
-        try (Connection connection = server.connect();
-                Statement statement = connection.createStatement()) {
-            while (!Long.valueOf(end).equals(ProjectRun.total(statement, "SELECT n FROM total"))) {
-                processes.checkAlive();
-                if (ProjectRun.secondsSince(startNanos) > LIMIT.toSeconds()) {
-                    throw new MillraceException(
-                            ErrorCode.UNAVAILABLE,
-                            "After " + LIMIT.toMinutes() + " minutes, the views have not counted " + end + " events");
-                }
-                TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
-            }
-        }
+        ProjectRun.awaitTotals(server, List.of("SELECT n FROM total"), end);
+        processes.checkAlive();
         TimeUnit.SECONDS.sleep(EXPORT_SECONDS);
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.connect.kafka;
 import io.millrace.kafka.FetchClient;
 import io.millrace.kafka.LocalLog;
 import io.millrace.kafka.RecordBatches;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,8 +24,11 @@ import org.jspecify.annotations.Nullable;
  * parsed only when their turn has come, so they are still in the cache when they are decoded. After a {@link KafkaException} it can only be closed.
  */
 final class BatchReader implements AutoCloseable {
-    private static final int EVENTS_PER_POLL = 1_024;
+    private static final int EVENTS_PER_POLL = 4_096;
     private static final long UNKNOWN = -1;
+
+    /** At least so much is parsed at a time, which gives about one full batch of rows. */
+    private static final int PARSED_BYTES = 896 << 10;
 
     private final FetchClient client;
 
@@ -90,8 +94,13 @@ final class BatchReader implements AutoCloseable {
     /** The batches of one partition in one response. */
     private static final class Received {
         private final Assigned partition;
-        private final LocalLog.Slice slice;
         private final Runnable release;
+
+        /** The batches that are not parsed yet. */
+        private LocalLog.Slice slice;
+
+        /** The offset after the events that are parsed. */
+        private long position;
 
         /** The events that were not handed out; null until the batches are parsed. */
         private @Nullable Events rest;
@@ -104,33 +113,45 @@ final class BatchReader implements AutoCloseable {
         Received(Assigned partition, LocalLog.Slice slice, Runnable release) {
             this.partition = partition;
             this.slice = slice;
+            this.position = partition.fetchOffset;
             this.release = release;
         }
 
         /** Portions are of equal size, because column builders expect as many rows as they had before. */
         Portion take() {
-            Events all = rest == null ? parse() : rest;
+            if (rest == null) {
+                partition.fetchOffset = Math.max(position, RecordBatches.endOffset(slice.batches()));
+                partition.isFull = false;
+            }
+            Events all = rest == null || rest.isEmpty() ? parse() : rest;
             int portions = Math.max(1, (all.size() + EVENTS_PER_POLL - 1) / EVENTS_PER_POLL);
             int size = all.size() / portions;
             rest = all.slice(size, all.size());
-            return new Portion(all.slice(0, size), portions == 1 ? partition.fetchOffset : all.offset(size - 1) + 1);
+            return new Portion(all.slice(0, size), portions == 1 ? position : all.offset(size - 1) + 1);
         }
 
         private Events parse() {
-            Events.Builder events = new Events.Builder(partition.name, RecordBatches.expectedEvents(slice));
-            RecordBatches.Result result = RecordBatches.read(partition.name, slice, partition.fetchOffset, events);
-            long next = result.nextOffset();
-            bytes = result.bytes();
-            if (next == partition.fetchOffset) {
-                throw new KafkaException("the batches of " + partition.name + " end before offset " + next);
+            ByteBuffer batches = slice.batches();
+            // Aborted transactions are listed for the whole slice, and are only found by reading it from its start.
+            int length =
+                    slice.aborted().isEmpty() ? RecordBatches.lengthOfFirst(batches, PARSED_BYTES) : batches.limit();
+            LocalLog.Slice first = new LocalLog.Slice(batches.slice(0, length), slice.aborted());
+            Events.Builder events = new Events.Builder(partition.name, RecordBatches.expectedEvents(first));
+            RecordBatches.Result result = RecordBatches.read(partition.name, first, position, events);
+            if (result.nextOffset() == position) {
+                throw new KafkaException("the batches of " + partition.name + " end before offset " + position);
             }
-            partition.fetchOffset = next;
-            partition.isFull = false;
+            position = result.nextOffset();
+            bytes = result.bytes();
+            // Otherwise the read has stopped early, at a damaged batch or after decompressing much, and is continued.
+            if (result.isComplete()) {
+                slice = new LocalLog.Slice(batches.slice(length, batches.limit() - length), List.of());
+            }
             return events.build();
         }
 
         boolean isDrained() {
-            return rest != null && rest.isEmpty();
+            return slice.batches().limit() == 0 && rest != null && rest.isEmpty();
         }
     }
 

@@ -154,6 +154,20 @@ class RemoteFetcherTest extends KafkaSourceCase {
     }
 
     @Test
+    void largeFetchesAreParsedInParts() {
+        TopicPartition partition = filled(150_000);
+        try (RemoteFetcher fetcher = open(broker, Map.of("max.partition.fetch.bytes", "3000000"), List.of(partition))) {
+            long next = 0;
+            while (next < 150_000) {
+                next = assertIntact(fetcher.poll(SHORT).getOrDefault(partition, Events.NONE), next);
+                assertThat(fetcher.position(partition, SHORT)).isEqualTo(next);
+                fetcher.release();
+            }
+            assertThat(fetcher.usesConsumer()).isFalse();
+        }
+    }
+
+    @Test
     void aSettingThatOnlyAConsumerFollowsIsFollowed() {
         TopicPartition partition = filled(5);
         try (RemoteFetcher fetcher = open(broker, Map.of("max.poll.records", "2"), List.of(partition))) {

@@ -55,12 +55,22 @@ final class ObjectDecoder {
                 column.appendNull();
                 i += PlainValues.NULL_LENGTH;
             } else {
-                int end = fields[field].appendPlain(word, in, i, limit, column);
+                int end = appendPlain(fields[field], word, in, i, limit, column);
                 i = end == PlainValues.NOT_PLAIN ? appendAny(cursor, i, field, column) : end;
             }
         }
         cursor.position = i;
         cursor.leave();
+    }
+
+    /** The tests let the compiler inline the two most common kinds, which it cannot do at a call with many receivers. */
+    private static int appendPlain(JsonField field, long word, byte[] in, int from, int limit, ColumnBuilder column) {
+        if (field instanceof IntegerField integer) {
+            return integer.appendPlain(word, in, from, limit, column);
+        } else if (field instanceof StringField string) {
+            return string.appendPlain(word, in, from, limit, column);
+        }
+        return field.appendPlain(word, in, from, limit, column);
     }
 
     private static void resize(ColumnBuilder column, int rows) {
