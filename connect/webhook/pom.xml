@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-connect-api</artifactId>
+      <artifactId>millrace-connect-kafka</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -7,15 +7,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.access.Access;
 import io.millrace.access.AccessFolder;
 import io.millrace.access.Role;
+import io.millrace.access.TokenVerifier;
 import io.millrace.backbone.BrokerOptions;
 import io.millrace.backbone.EmbeddedBroker;
 import io.millrace.backbone.Outside;
 import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.serve.ServeOptions;
 import io.millrace.serve.ServeServer;
 import io.millrace.serve.alert.AlertRule;
 import io.millrace.serve.alert.Declaration;
+import io.millrace.serve.http.BrowserAccess;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.log.EventWriter;
 import io.millrace.serve.log.KafkaLogClients;
@@ -23,6 +26,7 @@ import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.project.DashboardFolder;
 import io.millrace.serve.project.ProjectOutline;
 import io.millrace.serve.project.ShownProject;
+import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.SqlEndpoint;
@@ -119,7 +123,14 @@ class RightsMatrixTest {
                 BrokerOptions.onAnyPort().withOutside(new Outside("127.0.0.1", 0, "127.0.0.1", folder))));
         KafkaLogClients clients = keep(new KafkaLogClients(broker.bootstrapServers(), Map.of(), 1_000_000));
         writer = keep(new EventWriter(clients));
-        HttpAddress address = new HttpAddress("127.0.0.1", 0, Set.of(), Access.open(folder));
+        HttpAddress address = new HttpAddress(
+                "127.0.0.1",
+                0,
+                Set.of(),
+                Access.open(folder),
+                false,
+                true,
+                new BrowserAccess(TokenVerifier.ofSecret(Signatures.SECRET, null, null), Set.of(), true));
         PipelineStatus failed = new PipelineStatus(
                         "payroll",
                         PipelineStatus.Engine.NATIVE,
@@ -315,6 +326,96 @@ class RightsMatrixTest {
         }
     }
 
+    @Test
+    void aPolicyHoldsOnEveryRouteOrTheRouteRefuses() throws Exception {
+        TableDescriptor tips = table("tips").indexedBy("wage");
+        put(tips.topic(), SECRET);
+        writer.write(
+                tips.topic(),
+                List.of(new EventWriter.Event(
+                        "{\"id\":2}".getBytes(UTF_8), "{\"id\":2,\"wage\":\"visible\"}".getBytes(UTF_8))));
+        server.tables().register(tips);
+        Await.until(
+                "both rows have arrived",
+                () -> get("/api/tables/tips").read("olga").contains("visible"));
+        Access.open(folder).withholdTopics(() -> server.tables().policies().topics());
+        server.tables()
+                .setPolicies(RowPolicies.NONE.with(
+                        tips,
+                        List.of(PolicyStatement.parse(
+                                        "CREATE POLICY p ON tips TO ann, authenticated USING (wage = auth.uid() OR current_user = 'ann' AND wage > 'u')",
+                                        0)
+                                .policy())));
+        try {
+            checkPolicy(Signatures.token("'sub':'visible'", Signatures.NEVER), tips.topic());
+        } finally {
+            server.tables().remove("tips");
+            server.tables().setPolicies(RowPolicies.NONE);
+        }
+    }
+
+    private static void checkPolicy(String token, String topic) throws Exception {
+        Map<String, Route> filtering = new LinkedHashMap<>();
+        Stream.of("", "?format=csv", "?format=csv&limit=all", "?order=wage&limit=1")
+                .forEach(query -> filtering.put("rows" + query, get("/api/tables/tips" + query)));
+        Stream.of("", "/history")
+                .forEach(end -> filtering.put(
+                        "key" + end,
+                        user -> get("/api/tables/tips/1" + end).read(user)
+                                + get("/api/tables/tips/2" + end).read(user)));
+        filtering.put("changes", event("/api/tables/tips/changes?snapshot=true", "snapshot"));
+        filtering.put(
+                "features", post("/api/features", "{\"tables\": [\"tips\"], \"keys\": [{\"id\": 1}, {\"id\": 2}]}"));
+        filtering.put("export", post("/api/sql?format=csv", "{\"sql\": \"TABLE tips\", \"limit\": \"all\"}"));
+        for (String query : List.of(
+                "TABLE tips",
+                "SELECT * FROM tips ORDER BY wage LIMIT 1",
+                "SELECT (SELECT min(wage) FROM public.TIPS)",
+                "SELECT wage::int FROM tips")) {
+            filtering.put(query, post("/api/sql", "{\"sql\": \"" + query + "\"}"));
+            filtering.put("port: " + query, sql(query));
+        }
+        filtering.put("port: keys", sql("SELECT * FROM tips WHERE id = 1; SELECT * FROM tips WHERE id = 2"));
+        filtering.put("port: SUBSCRIBE", sql("BEGIN; DECLARE c CURSOR FOR SUBSCRIBE tips; FETCH 1 FROM c"));
+        Map<String, Route> routes = new LinkedHashMap<>(filtering);
+        Stream.of("topics/" + topic + "/events", "dead-letters?topic=a_database", "pipelines")
+                .forEach(path -> routes.put(path, get("/api/" + path)));
+        routes.put("the page", event("/api/live?table=tips", "table"));
+        Stream.of(topic, InternalTopics.DEAD_LETTERS)
+                .forEach(name -> routes.put("port: " + name, user -> consume(consumer(user), name)));
+        SoftAssertions matrix = new SoftAssertions();
+        for (Map.Entry<String, Route> route : routes.entrySet()) {
+            matrix.assertThat(route.getValue().read("olga")).as(route.getKey()).contains(SECRET);
+            for (String user :
+                    route.getKey().startsWith("port: ") ? List.of("ann", "rita") : List.of("ann", "rita", token)) {
+                String answer = route.getValue().read(user);
+                matrix.assertThat(List.of(answer.contains(SECRET), answer.contains("visible")))
+                        .as("%s gets from %s: %s", user, route.getKey(), answer)
+                        .containsExactly(false, !user.equals("rita") && filtering.containsKey(route.getKey()));
+            }
+        }
+        for (String path : List.of(
+                "/",
+                "/metrics",
+                "/api/tables",
+                "/api/tables/",
+                "/api/tables/bonuses",
+                "/api/tables/bonus",
+                "/api/topics",
+                "/api/project")) {
+            matrix.assertThat(get(path).read(token))
+                    .as(path)
+                    .contains("not_allowed")
+                    .doesNotContain("Did you mean");
+        }
+        matrix.assertThat(post("/api/topics/pay", "{}").read(token)).contains("not_allowed");
+        matrix.assertThat(get("/api/tables/tips").read(token)).contains("\"total\":1");
+        matrix.assertAll();
+        asOperator("REVOKE SELECT ON tips FROM PUBLIC");
+        assertThat(sql("TABLE tips").read("ann")).contains("permission denied");
+        asOperator("GRANT SELECT ON tips TO PUBLIC");
+    }
+
     private static PipelineStatus pipeline(String name, String from, String to) {
         return new PipelineStatus(
                 name,
@@ -397,9 +498,12 @@ class RightsMatrixTest {
         return read.toString();
     }
 
+    /** @param user or a token */
     private static HttpRequest.Builder request(String user, String path) {
         return HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.port() + path))
-                .header("Authorization", "Bearer " + user + "." + PASSWORDS.get(user));
+                .header(
+                        "Authorization",
+                        "Bearer " + (USERS.containsKey(user) ? user + "." + PASSWORDS.get(user) : user));
     }
 
     private static Route get(String path) {

@@ -74,6 +74,7 @@ public final class RunningFolder implements AutoCloseable {
             throws Exception {
         this.folder = folder;
         System.setProperty("millrace.cache", CommandRun.cache().toString());
+        boolean hasPort = List.of(options).contains("--port");
         boolean hasBroker = List.of(options).contains("--broker");
         thread = new Thread(() -> main.accept(Stream.concat(
                         Stream.of(
@@ -85,6 +86,7 @@ public final class RunningFolder implements AutoCloseable {
                                 "--registry-port=0",
                                 "--workers=1"),
                         Stream.of(options))
+                .filter(argument -> !(hasPort && argument.equals("--port=0")))
                 .filter(argument -> !(hasBroker && argument.equals("--broker-port=0")))
                 .toArray(String[]::new)));
         thread.start();

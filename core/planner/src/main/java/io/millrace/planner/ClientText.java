@@ -2,6 +2,8 @@ package io.millrace.planner;
 
 import io.millrace.planner.postgres.syntax.Clause;
 import io.millrace.planner.postgres.syntax.Lexer;
+import io.millrace.planner.postgres.syntax.PolicyStatement;
+import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.SchemaParser;
 import io.millrace.planner.postgres.syntax.SchemaStatement;
 import io.millrace.planner.postgres.syntax.Statement;
@@ -40,6 +42,22 @@ public final class ClientText {
     /** Without comments and line ends. */
     public String sql() {
         return new Clause(tokens).sql();
+    }
+
+    /** The same, and it fails if the text has variables or secret references. */
+    public String plainSql() {
+        ClientDdl.requirePlain(new SqlFile("statement", text));
+        return sql();
+    }
+
+    /** Whether it is a {@link PolicyStatement}, in either dialect. */
+    public boolean isAboutPolicy() {
+        try {
+            return PolicyStatement.matches(
+                    of(text, SqlDialect.POSTGRES).tokens.stream().map(Token::text));
+        } catch (Refusal e) {
+            return false; // it is in Flink's dialect
+        }
     }
 
     public Optional<SchemaStatement> schemaStatement() {

@@ -12,8 +12,10 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A class loader that reads the provider lists of each service once. Flink runs {@link java.util.ServiceLoader} for every use of a table
@@ -24,6 +26,9 @@ final class ServiceCache extends ClassLoader {
     /** The search for any connector creates all factories, and these would unpack Flink's planner. They are left out. */
     private static final Pattern PLANNER_FACTORY =
             Pattern.compile("(?m)^org\\.apache\\.flink\\.table\\.planner\\.loader\\..*");
+
+    /** Lines {@code PROVIDER=SUBSTITUTE}, by which a module replaces a factory of Flink in the planner. */
+    private static final String SUBSTITUTES = "META-INF/millrace/planner-factories";
 
     static {
         registerAsParallelCapable();
@@ -43,10 +48,20 @@ final class ServiceCache extends ClassLoader {
         }
         URL list = lists.get(name);
         if (list == null) {
-            list = inMemory(name, concatenate(Collections.list(super.getResources(name))));
+            list = inMemory(name, substituted(concatenate(Collections.list(super.getResources(name)))));
             lists.put(name, list);
         }
         return Collections.enumeration(List.of(list));
+    }
+
+    private byte[] substituted(byte[] providers) throws IOException {
+        Properties substitutes = new Properties();
+        substitutes.load(new ByteArrayInputStream(concatenate(Collections.list(super.getResources(SUBSTITUTES)))));
+        return new String(providers, StandardCharsets.UTF_8)
+                .lines()
+                .map(line -> substitutes.getProperty(line.strip(), line))
+                .collect(Collectors.joining("\n"))
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     private static byte[] concatenate(List<URL> files) throws IOException {

@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 
@@ -24,6 +26,7 @@ public final class Access {
     private final SSLContext tls;
     private final LocalToken localToken = new LocalToken();
     private volatile boolean guardsBroker;
+    private volatile Supplier<Set<String>> withheldTopics = Set::of;
 
     private Access(Path folder) throws IOException, GeneralSecurityException {
         this.folder = folder;
@@ -69,6 +72,15 @@ public final class Access {
     /** Whether the broker's principals are these users; otherwise its ACLs were written for somebody else's. */
     public boolean guardsBroker() {
         return guardsBroker;
+    }
+
+    /** Names the topics of tables with row policies. The broker cannot filter them, so it gives them to operators only. */
+    public void withholdTopics(Supplier<Set<String>> topics) {
+        withheldTopics = topics;
+    }
+
+    public Set<String> withheldTopics() {
+        return withheldTopics.get();
     }
 
     public LocalToken localToken() {

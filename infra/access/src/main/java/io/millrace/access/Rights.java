@@ -34,6 +34,11 @@ public final class Rights {
 
     private static final Pattern HISTORY = Pattern.compile("/api(/pipelines/[^/]+)?/history/*");
 
+    private static final Pattern TABLE = Pattern.compile("/api/tables/[^/].*");
+
+    /** Their requests have a signature in place of a login. */
+    private static final String WEBHOOKS = "/webhooks/";
+
     private Rights() {}
 
     /** What a request takes at one of the servers. */
@@ -82,7 +87,14 @@ public final class Rights {
 
     /** Whether a path is answered without a login. */
     public static boolean isOpen(String path) {
-        return OPEN_TO_ALL.contains(path) || isHealth(path);
+        return OPEN_TO_ALL.contains(path) || isHealth(path) || path.startsWith(WEBHOOKS);
+    }
+
+    /** Whether the holder of a token may make a request. These routes give only the rows that policies allow. */
+    public static boolean isForTokens(String method, String path, boolean withSql) {
+        return isReading(method)
+                ? TABLE.matcher(path).matches()
+                : method.equals("POST") && (path.equals("/api/features") || (withSql && path.equals("/api/sql")));
     }
 
     /** Whether a path says how the process is: load balancers and supervisors ask without a login, and need no more than the status. */

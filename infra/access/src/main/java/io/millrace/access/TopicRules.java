@@ -43,6 +43,13 @@ public final class TopicRules {
         return MIXED.contains(topic) || topic.startsWith(InternalTopics.VERSION_PREFIX);
     }
 
+    /** Whether a topic is one of some others, or may hold copies of their events. */
+    public static boolean reveals(String topic, Set<String> others) {
+        return !others.isEmpty()
+                && (MIXED.contains(topic)
+                        || others.contains(VERSION_OF.matcher(topic).replaceFirst("")));
+    }
+
     /** Whether the user may read everything that a topic {@linkplain #holdsCopies holds copies} of. */
     public boolean permitsOriginals(String user, String host, String topic) {
         return MIXED.contains(topic)

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
@@ -42,10 +43,12 @@ public final class RoleAuthorizer extends StandardAuthorizer {
 
     private @Nullable Users users;
     private @Nullable RequestGate gate;
+    private Supplier<Set<String>> withheld = Set::of;
 
     @Override
     public void configure(Map<String, ?> settings) {
         users = OutsideSettings.access(settings).usersOfBroker();
+        withheld = OutsideSettings.access(settings)::withheldTopics;
         gate = RequestGate.of(settings);
         super.configure(settings);
     }
@@ -113,6 +116,11 @@ public final class RoleAuthorizer extends StandardAuthorizer {
     /** Some of Millrace's topics hold copies of other topics' events. */
     private boolean mayReadOriginals(AuthorizableRequestContext request, Action action) {
         String topic = action.resourcePattern().name();
+        if (action.operation() == AclOperation.READ
+                && action.resourcePattern().resourceType() == ResourceType.TOPIC
+                && TopicRules.reveals(topic, withheld.get())) {
+            return false;
+        }
         return action.operation() != AclOperation.READ
                 || !TopicRules.holdsCopies(topic)
                 || new TopicRules(acls(AclBindingFilter.ANY))

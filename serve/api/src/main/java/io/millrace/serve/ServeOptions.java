@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param clientProperties added to the settings of every Kafka client, for example security settings
  * @param maxBodyBytes the largest body of a request
  * @param maxEventBytes the largest single event; the topic's own {@code max.message.bytes} holds beside it
- * @param streams clients that may hold a stream open at once, one thread each
+ * @param streams clients that may hold a change stream open at once
  * @param queuedChanges changes that may wait for one slow client before it is dropped
  * @param heartbeatMillis how often a quiet stream of changes says that it lives
  * @param tableBytes a memory budget for served tables alone; {@link #PROCESS_BUDGET} to share that of the process
@@ -81,7 +81,7 @@ public record ServeOptions(
                 Map.of(),
                 16 << 20,
                 1_000_000,
-                64,
+                10_000,
                 16_384,
                 15_000,
                 PROCESS_BUDGET);

@@ -129,8 +129,8 @@ class DoorTest {
         Access access = Access.open(folder);
         String login = "sslmode=disable&user=" + LocalToken.SQL_USER.replace(' ', '+') + "&password=";
 
-        try (SqlEndpoint strict =
-                        SqlEndpoint.open(new HttpAddress("127.0.0.1", 0, Set.of(), access, false, false), Shop.TABLES);
+        try (SqlEndpoint strict = SqlEndpoint.open(
+                        new HttpAddress("127.0.0.1", 0, Set.of(), access, false, false, null), Shop.TABLES);
                 Connection command =
                         Shop.connect(strict, login + access.localToken().text())) {
             assertThat(rows(command, LOOK_UP)).containsExactly("Ann");

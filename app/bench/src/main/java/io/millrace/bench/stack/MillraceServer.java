@@ -18,6 +18,7 @@ final class MillraceServer implements AutoCloseable {
     private final Path project;
     private final int brokerPort;
     private final int sqlPort;
+    private final int httpPort;
     private @Nullable Process process;
     private @Nullable String externalBroker;
 
@@ -25,9 +26,10 @@ final class MillraceServer implements AutoCloseable {
     MillraceServer(ServerSettings settings, Path project) throws IOException {
         this.settings = settings;
         this.project = project;
-        int[] ports = Servers.freePorts(2);
+        int[] ports = Servers.freePorts(3);
         this.brokerPort = ports[0];
         this.sqlPort = ports[1];
+        this.httpPort = ports[2];
     }
 
     /** Returns when the SQL port accepts connections. */
@@ -43,7 +45,7 @@ final class MillraceServer implements AutoCloseable {
                 "--workers=" + settings.workers(),
                 externalBroker == null ? "--broker-port=" + brokerPort : "--broker=" + externalBroker,
                 "--sql-port=" + sqlPort,
-                "--port=0",
+                "--port=" + httpPort,
                 "--registry-port=0");
         Path log = project.resolveSibling("millrace.log");
         process = Servers.start(ChildJvm.withJars(settings.program(), options, arguments, List.of()), log);
@@ -61,6 +63,10 @@ final class MillraceServer implements AutoCloseable {
 
     Connection connect() throws SQLException {
         return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + sqlPort + "/millrace");
+    }
+
+    int httpPort() {
+        return httpPort;
     }
 
     ProcessHandle process() {

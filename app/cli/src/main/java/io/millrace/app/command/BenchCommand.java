@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
             BenchStackCommand.class,
             BenchBrokersCommand.class,
             BenchReadersCommand.class,
+            BenchSubscribersCommand.class,
             BenchLayersCommand.class,
             BenchViewsCommand.class,
             BenchSpillCommand.class,

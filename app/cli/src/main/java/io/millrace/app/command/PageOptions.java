@@ -6,6 +6,7 @@ import io.millrace.access.MachineNames;
 import io.millrace.backbone.Outside;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
+import io.millrace.serve.http.BrowserAccess;
 import io.millrace.serve.http.HttpAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -14,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Where the page and the API listen. */
@@ -62,13 +64,24 @@ final class PageOptions {
                     "With --host: the name or address that other machines use for this one. Default: its host name.")
     private @Nullable String outsideName;
 
+    @Mixin
+    private TokenOptions tokens = new TokenOptions();
+
     /**
      * Where a project is reached, and by whom.
      *
      * @throws MillraceException if other machines would come in without a login, and nobody has said that they may
      */
     HttpAddress address(Path project) {
-        return new HttpAddress(host, port, allowedHosts, access(project), false, !distrustsLocal);
+        BrowserAccess browsers = tokens.access();
+        if (browsers != null && isInsecure) {
+            throw new MillraceException(
+                    ErrorCode.USAGE,
+                    "--insecure cannot be combined with tokens, because it gives all rows to everyone",
+                    "Run 'millrace secure'.",
+                    null);
+        }
+        return new HttpAddress(host, port, allowedHosts, access(project), false, !distrustsLocal, browsers);
     }
 
     /** Where users and certificates are, if there are any. */

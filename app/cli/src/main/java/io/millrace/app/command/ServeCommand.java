@@ -10,6 +10,7 @@ import io.millrace.serve.ServeOptions;
 import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.log.TableCatalog;
 import io.millrace.serve.pipeline.PipelineControl;
+import io.millrace.serve.table.RowPolicies;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +75,7 @@ final class ServeCommand implements Callable<Integer> {
         Terminal terminal = new Terminal();
         HttpAddress address = page.address(HERE);
         String brokers = login.brokers(bootstrapServers).orElseGet(() -> FolderClaim.broker(HERE));
-        try (Publisher publisher = new Publisher(brokers, null, List::of);
+        try (Publisher publisher = new Publisher(brokers, null, List::of, () -> RowPolicies.NONE);
                 Serving serving = Serving.prepare(
                         ServeOptions.of(brokers).withAddress(address).withTableFolder(tableFolder()),
                         List::of,

@@ -15,6 +15,7 @@ import io.millrace.app.pipeline.SchemaRegistry;
 import io.millrace.app.pipeline.Serving;
 import io.millrace.app.pipeline.SqlService;
 import io.millrace.app.pipeline.Terminal;
+import io.millrace.app.rules.ProjectPolicies;
 import io.millrace.app.service.FolderClaim;
 import io.millrace.app.service.Journal;
 import io.millrace.app.service.Project;
@@ -31,6 +32,7 @@ import io.millrace.serve.http.HttpAddress;
 import io.millrace.serve.pipeline.ChangePlan;
 import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.project.ShownProject.Writers;
+import io.millrace.serve.table.RowPolicies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +42,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -233,9 +237,16 @@ final class UpCommand implements Callable<Integer> {
     private int run(@Nullable FolderClaim claim, Service service, @Nullable Stage ready, HttpAddress address, Said said)
             throws Exception {
         Terminal terminal = said.terminal;
+        AtomicReference<Supplier<RowPolicies>> policies = new AtomicReference<>(policiesAtStart(address, ready));
+        if (address.access() != null) {
+            address.access().withholdTopics(() -> policies.get().get().topics());
+        }
         try (KafkaLog kafka = log.open(folder, page, terminal);
-                Publisher publisher =
-                        new Publisher(kafka.bootstrapServers(), claim == null ? null : folder, service::writtenTables);
+                Publisher publisher = new Publisher(
+                        kafka.bootstrapServers(),
+                        claim == null ? null : folder,
+                        service::writtenTables,
+                        () -> policies.get().get());
                 SchemaRegistry schemas = registry.open(address, kafka.bootstrapServers(), terminal);
                 ConnectService plugins = connect.open(address, kafka.bootstrapServers(), terminal);
                 Journal journal = claim == null ? null : new Journal(claim.journal(), service::names);
@@ -252,6 +263,8 @@ final class UpCommand implements Callable<Integer> {
                         text -> said.say(null, text))) {
             said.journal = journal;
             Serving serving = stage.serving();
+            serving.tables().setPolicies(policies.get().get());
+            policies.set(serving.tables()::policies);
             serving.answerBackups(backups);
             serving.answerVerifications(verifications);
             serving.showProject(
@@ -306,6 +319,21 @@ final class UpCommand implements Callable<Integer> {
                 guard.close();
             }
         }
+    }
+
+    /** The broker admits users before the server has read the project. */
+    private Supplier<RowPolicies> policiesAtStart(HttpAddress address, @Nullable Stage ready) {
+        if (ready != null) {
+            return ready.serving().tables()::policies;
+        } else if (address.access() == null) {
+            return () -> RowPolicies.NONE;
+        }
+        ProjectCatalog catalog = ProjectCatalog.read(
+                folder,
+                variables(new Addresses("localhost:9092", SchemaRegistry.STANDARD_URL)),
+                new ProjectCatalog.Options(runFolders, file -> false));
+        RowPolicies written = new ProjectPolicies(folder, catalog, null).inForce();
+        return () -> written;
     }
 
     /** What is said goes to whoever watches, and is written down for {@code millrace logs}. */
@@ -385,6 +413,19 @@ final class UpCommand implements Callable<Integer> {
      * @param writable where state is kept with such a broker
      */
     private Project project(Addresses addresses, @Nullable Path ownLog, Path writable) {
+        Path states = (ownLog == null ? writable.resolve(".millrace") : ownLog).resolve("pipelines");
+        return new Project(
+                folder,
+                variables(addresses),
+                addresses.log(),
+                ownLog != null,
+                engine.engine(),
+                engine.workers(),
+                new PipelineStates(states, addresses, log.isSynced()),
+                runFolders);
+    }
+
+    private Map<String, String> variables(Addresses addresses) {
         Map<String, String> all = new LinkedHashMap<>();
         all.put(LogOptions.VARIABLE, addresses.log());
         all.put(LogOptions.REGISTRY_VARIABLE, addresses.registry());
@@ -392,16 +433,7 @@ final class UpCommand implements Callable<Integer> {
         all.putAll(dialect.asVariables());
         all.putAll(clientTypes.value.asVariables());
         all.putAll(variables);
-        Path states = (ownLog == null ? writable.resolve(".millrace") : ownLog).resolve("pipelines");
-        return new Project(
-                folder,
-                all,
-                addresses.log(),
-                ownLog != null,
-                engine.engine(),
-                engine.workers(),
-                new PipelineStates(states, addresses, log.isSynced()),
-                runFolders);
+        return all;
     }
 
     private static String address(Serving serving, KafkaLog kafka, SchemaRegistry schemas) {

@@ -17,12 +17,22 @@ class ManualCoverageTest {
 
     /** Pages whose block runs in a test that has its server anyway. */
     private static final Map<String, String> IN_OTHER_TESTS = Map.of(
-            "docs/reference/java.md", "app/cli/src/test/java/io/millrace/MillraceTest.java",
-            "docs/reference/connectors/kafka.md", "app/cli/src/test/java/io/millrace/app/KafkaServicesTest.java",
-            "docs/reference/connectors/kinesis.md", connectorTest("kinesis", "KinesisConnectorTest"),
-            "docs/reference/connectors/pulsar.md", connectorTest("pulsar", "PulsarConnectorTest"),
-            "docs/reference/connectors/opensearch.md", connectorTest("opensearch", "SearchSinkChecks"),
-            "docs/guides/architectures.md", connectorTest("iceberg", "RestCatalogTest"));
+            "docs/guides/browsers.md",
+            "app/cli/src/test/java/io/millrace/app/CustomerPageTest.java",
+            "docs/guides/webhooks.md",
+            "app/cli/src/test/java/io/millrace/app/WebhookSourceTest.java",
+            "docs/reference/java.md",
+            "app/cli/src/test/java/io/millrace/MillraceTest.java",
+            "docs/reference/connectors/kafka.md",
+            "app/cli/src/test/java/io/millrace/app/KafkaServicesTest.java",
+            "docs/reference/connectors/kinesis.md",
+            connectorTest("kinesis", "KinesisConnectorTest"),
+            "docs/reference/connectors/pulsar.md",
+            connectorTest("pulsar", "PulsarConnectorTest"),
+            "docs/reference/connectors/opensearch.md",
+            connectorTest("opensearch", "SearchSinkChecks"),
+            "docs/guides/architectures.md",
+            connectorTest("iceberg", "RestCatalogTest"));
 
     private static String connectorTest(String module, String name) {
         return "connect/%1$s/src/test/java/io/millrace/connect/%1$s/%2$s.java".formatted(module, name);

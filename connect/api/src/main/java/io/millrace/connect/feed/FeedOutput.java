@@ -2,6 +2,7 @@ package io.millrace.connect.feed;
 
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,11 @@ public interface FeedOutput {
      */
     default void reportGap(String reason) throws InterruptedException {
         throw new UnsupportedOperationException("this output cannot record a gap");
+    }
+
+    /** Passes on the key and the timestamp of every event with a key that the topic still has, perhaps more than once. It reads the whole topic. */
+    default void forEachKey(ObjLongConsumer<byte[]> action) throws InterruptedException {
+        throw new UnsupportedOperationException("this output cannot be read");
     }
 
     /** Stores a schema with which values were written, unless it has it, and returns its number for {@link FeedEvent#SCHEMA}. */

@@ -95,6 +95,12 @@ public final class TemporalText {
         return millis;
     }
 
+    /** Takes a timestamp that the caller has read. */
+    public void set(long epochMillis, int nanos) {
+        millis = epochMillis;
+        nanoOfMillisecond = nanos;
+    }
+
     boolean hasDigitsAfterMillis() {
         return nanoOfMillisecond != 0;
     }

@@ -85,7 +85,11 @@ public abstract class FedConnector implements KafkaBackedConnector {
 
     /** The table's format with its options, as a table of Kafka takes them. */
     protected static Map<String, String> formatOptions(TableOptions options) {
-        String format = options.get(FactoryUtil.FORMAT);
+        return formatOptions(options, options.get(FactoryUtil.FORMAT));
+    }
+
+    /** The same for a connector that has a default format. */
+    protected static Map<String, String> formatOptions(TableOptions options, String format) {
         Map<String, String> all = new HashMap<>(Map.of(FactoryUtil.FORMAT.key(), format));
         options.allUnder(format + ".").forEach((key, value) -> all.put(format + "." + key, value));
         return all;

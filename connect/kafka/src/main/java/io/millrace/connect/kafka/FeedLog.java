@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.config.TopicConfig;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -157,6 +159,19 @@ final class FeedLog implements FeedOutput, AutoCloseable {
         writer.forEachKeyWhere(topic.name(), headers, deletions);
         deletions.flush();
         return deletions.count;
+    }
+
+    @Override
+    public void forEachKey(ObjLongConsumer<byte[]> action) throws InterruptedException {
+        writer.readAll(topic.name(), new CompactedTopic.Listener() {
+            @Override
+            public void accept(ConsumerRecord<byte[], byte[]> event) {
+                action.accept(event.key(), event.timestamp());
+            }
+
+            @Override
+            public void reset() {}
+        });
     }
 
     /** Deletes keys in batches. */

@@ -242,7 +242,6 @@ final class FeedWriter implements AutoCloseable {
     /** The whole topic is read before the first action, into a map that moves to disk if it is large. */
     private void forEachKey(String topic, KeyAction action, Predicate<ConsumerRecord<byte[], byte[]>> condition)
             throws InterruptedException {
-        awaitOwnWrites();
         MemoryBudget.Owner owner = new MemoryBudget.Owner(MemoryBudget.Kind.TABLE, table, "keys of its feed");
         try (SpillingMap matches = new SpillingMap(MemoryBudget.ofProcess(), owner)) {
             CompactedTopic.Listener listener = new CompactedTopic.Listener() {
@@ -256,12 +255,7 @@ final class FeedWriter implements AutoCloseable {
                     matches.clear();
                 }
             };
-            try (CompactedTopic rows = CompactedTopic.committed(properties.clients(), topic)) {
-                var unused = retries.retry(() -> {
-                    rows.readToEnd(listener);
-                    return true;
-                });
-            }
+            readAll(topic, listener);
             matches.forEachInterruptibly((key, isMatch) -> {
                 if (isMatch[0] == 1) {
                     action.accept(key);
@@ -276,6 +270,17 @@ final class FeedWriter implements AutoCloseable {
      */
     void awaitOwnWrites() throws InterruptedException {
         var unused = commit(new ArrayList<>());
+    }
+
+    /** Reads all records with a key that have been committed to a topic. */
+    void readAll(String topic, CompactedTopic.Listener listener) throws InterruptedException {
+        awaitOwnWrites();
+        try (CompactedTopic rows = CompactedTopic.committed(properties.clients(), topic)) {
+            var unused = retries.retry(() -> {
+                rows.readToEnd(listener);
+                return true;
+            });
+        }
     }
 
     private MillraceException fedByAnother(MillraceException cause) {

@@ -1,14 +1,16 @@
 package io.millrace.connect.webhook;
 
 import io.millrace.connect.Clause;
-import io.millrace.connect.Connector;
 import io.millrace.connect.Contract;
 import io.millrace.connect.RefusedRows;
 import io.millrace.connect.TableOptions;
+import io.millrace.connect.feed.FeedIdentity;
+import io.millrace.connect.feed.FeedTable;
 import io.millrace.connect.format.ByteSink;
 import io.millrace.connect.format.Encoder;
 import io.millrace.connect.format.EncoderRequest;
 import io.millrace.connect.format.Formats;
+import io.millrace.connect.kafka.FedConnector;
 import io.millrace.data.Batch;
 import io.millrace.data.ExternalValues;
 import io.millrace.data.MillraceException;
@@ -19,18 +21,23 @@ import io.millrace.dataflow.SinkWriter;
 import io.millrace.dataflow.StagedOutput;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.flink.table.factories.FactoryUtil;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.MapType;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.VarCharType;
 import org.apache.flink.types.Row;
 import org.jspecify.annotations.Nullable;
 
 /**
  * {@code 'connector' = 'webhook'}: sends every row that is inserted or updated as the body of an HTTP request; rows that
- * go away are not sent. An epoch is delivered when the server has taken or refused each of its rows.
+ * go away are not sent. An epoch is delivered when the server has taken or refused each of its rows. As a source, it receives signed requests: see {@link WebhookFeed}.
  */
-public final class WebhookConnector implements Connector {
+public final class WebhookConnector extends FedConnector {
     public static final String IDENTIFIER = "webhook";
 
     @Override
@@ -46,6 +53,41 @@ public final class WebhookConnector implements Connector {
                         "Deletions are not sent, so the receiver keeps a row that was deleted or whose update it has refused.")
                 .lacking(Clause.LOST_ROWS, "The destination cannot be read.")
                 .lacking(Clause.READ_BACK, "The destination cannot be read.");
+    }
+
+    @Override
+    public boolean writesToKafka() {
+        return false;
+    }
+
+    @Override
+    public @Nullable String placeholder(String option) {
+        return option.endsWith(RequestVerifier.SECRET.key()) ? "whsec_cGxhY2Vob2xkZXI=" : null;
+    }
+
+    @Override
+    protected Set<String> headers() {
+        return Set.of(WebhookFeed.ID);
+    }
+
+    @Override
+    protected Map<String, LogicalType> typedHeaders() {
+        return Map.of(WebhookFeed.HEADERS, new MapType(VarCharType.STRING_TYPE, VarCharType.STRING_TYPE));
+    }
+
+    @Override
+    protected FeedTable read(TableOptions options) {
+        WebhookFeed.Settings settings = WebhookFeed.Settings.read(options);
+        return new FeedTable(
+                () -> new WebhookFeed(settings),
+                false,
+                formatOptions(options, options.find(FactoryUtil.FORMAT).orElse("json")));
+    }
+
+    /** Only the route counts, so that the events stay when the secret or the scheme changes. */
+    @Override
+    protected FeedIdentity identity(TableOptions options) {
+        return new FeedIdentity("", FeedIdentity.given(options, WebhookFeed.Settings.ROUTE.key()::equals), null);
     }
 
     @Override

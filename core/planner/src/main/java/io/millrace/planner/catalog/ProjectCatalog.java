@@ -144,6 +144,11 @@ public final class ProjectCatalog {
         return files;
     }
 
+    /** Whether a file is at the top of the project, or in one of the run folders. */
+    public boolean runs(ProjectFile file) {
+        return options.runs(file);
+    }
+
     public ProjectNames names() {
         return names;
     }

@@ -1,12 +1,13 @@
 package io.millrace.planner.names;
 
 import io.millrace.base.SearchPath;
+import io.millrace.planner.postgres.syntax.PolicyStatement;
 import io.millrace.planner.text.SqlStatement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A statement that says what the names in other statements mean. It is the same in both dialects, and is part of no pipeline. */
+/** A statement that says what the names in other statements mean, or who may read which rows. It is the same in both dialects, and is part of no pipeline. */
 public sealed interface Directive {
     /** {@code CREATE SCHEMA}. */
     record CreateSchema(String name, boolean isConditional) implements Directive {}
@@ -16,6 +17,8 @@ public sealed interface Directive {
 
     /** {@code SET search_path} or {@code RESET search_path}. */
     record SetPath(SearchPath path) implements Directive {}
+
+    record Policy(PolicyStatement statement) implements Directive {}
 
     /** {@code CREATE SERVER}: options that tables share by naming it. */
     record CreateServer(String name, Map<String, String> options) implements Directive {}

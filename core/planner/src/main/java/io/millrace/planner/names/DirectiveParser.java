@@ -1,6 +1,8 @@
 package io.millrace.planner.names;
 
 import io.millrace.base.SearchPath;
+import io.millrace.planner.postgres.syntax.PolicyStatement;
+import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.SqlToken;
@@ -28,6 +30,14 @@ final class DirectiveParser {
 
     @Nullable
     Directive parse() {
+        if (PolicyStatement.matches(tokens.stream().map(SqlToken::text))) {
+            try {
+                return new Directive.Policy(PolicyStatement.parse(
+                        statement.source().text(), tokens.get(0).start()));
+            } catch (Refusal e) {
+                throw SqlError.of(statement.source(), e);
+            }
+        }
         Directive directive = directive();
         if (directive != null && at < tokens.size()) {
             throw unexpected("the end of the statement");

@@ -17,11 +17,13 @@ public final class SessionNames {
     /** Runs a statement if it is a {@link Directive}; returns whether it is one. */
     public boolean run(SqlStatement statement) {
         Directive directive = Directive.of(statement).orElse(null);
-        if (directive instanceof Directive.ImportSchema) {
+        if (directive instanceof Directive.ImportSchema || directive instanceof Directive.Policy) {
             throw SqlError.in(
                     statement,
                     statement.tokens().get(0),
-                    "A schema cannot be imported here",
+                    directive instanceof Directive.Policy
+                            ? "Row-level security cannot be changed here"
+                            : "A schema cannot be imported here",
                     "Write this statement into a file of the project.");
         } else if (directive != null) {
             names = names.with(List.of(List.of(statement)), path);

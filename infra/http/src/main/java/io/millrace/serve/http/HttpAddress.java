@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param access who may come in from other machines, by TLS and a login; null: everybody who reaches the address
  * @param isShared whether to listen beside the process of Millrace that has the port, which is about to end
  * @param trustsLocal whether clients from 127.0.0.1 and ::1 need no login
+ * @param browsers null if tokens are not accepted
  */
 public record HttpAddress(
         String host,
@@ -22,12 +23,13 @@ public record HttpAddress(
         Set<String> allowedHosts,
         @Nullable Access access,
         boolean isShared,
-        boolean trustsLocal) {
+        boolean trustsLocal,
+        @Nullable BrowserAccess browsers) {
 
     private static final Set<String> LOCALHOST_IS_REACHED = Set.of("127.0.0.1", "::1", "localhost", "0.0.0.0", "::");
 
     public HttpAddress(String host, int port, Set<String> allowedHosts, @Nullable Access access, boolean isShared) {
-        this(host, port, allowedHosts, access, isShared, true);
+        this(host, port, allowedHosts, access, isShared, true, null);
     }
 
     public HttpAddress(String host, int port, Set<String> allowedHosts, @Nullable Access access) {
@@ -46,11 +48,12 @@ public record HttpAddress(
     }
 
     public HttpAddress shared() {
-        return new HttpAddress(host, port, allowedHosts, access, true, trustsLocal);
+        return new HttpAddress(host, port, allowedHosts, access, true, trustsLocal, browsers);
     }
 
+    /** For another server of the process, which accepts no tokens. */
     public HttpAddress withPort(int newPort) {
-        return new HttpAddress(host, newPort, allowedHosts, access, false, trustsLocal);
+        return new HttpAddress(host, newPort, allowedHosts, access, false, trustsLocal, null);
     }
 
     /** Whether a client needs no login at a server that has logins. */

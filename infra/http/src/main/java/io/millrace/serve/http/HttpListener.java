@@ -40,6 +40,9 @@ public final class HttpListener implements AutoCloseable {
             "default-src 'self'; frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
     private static final Set<String> HERE = Set.of("127.0.0.1", "0.0.0.0", "::");
 
+    /** After a restart, all browsers connect at once. */
+    private static final int BACKLOG = 4096;
+
     private final HttpAddress address;
     private final ServerSocketChannel channel;
     private final int port;
@@ -82,7 +85,7 @@ public final class HttpListener implements AutoCloseable {
             if (canShare && isShared) {
                 channel.setOption(StandardSocketOptions.SO_REUSEPORT, true);
             }
-            channel.bind(new InetSocketAddress(address, port));
+            channel.bind(new InetSocketAddress(address, port), BACKLOG);
             return canShare ? channel.setOption(StandardSocketOptions.SO_REUSEPORT, true) : channel;
         } catch (IOException e) {
             channel.close();
@@ -128,6 +131,10 @@ public final class HttpListener implements AutoCloseable {
             context.header("X-Content-Type-Options", "nosniff");
             context.header("Referrer-Policy", "no-referrer");
             context.header("Cross-Origin-Resource-Policy", "same-origin");
+            BrowserAccess browsers = address.browsers();
+            if (browsers != null && browsers.admits(context, origins, logins != null)) {
+                return;
+            }
             origins.check(context);
             if (logins != null) {
                 logins.check(context);

@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,8 +37,8 @@ public final class OriginGuard {
                 .collect(Collectors.toSet());
     }
 
-    /** @throws ApiException if the request is not for this server, or from a page of another one */
-    public void check(Context context) {
+    /** @throws ApiException if the request is not for this server */
+    void checkHost(Context context) {
         String host = context.host() == null ? "" : context.host();
         if (!isOurs(withoutPort(host).toLowerCase(Locale.ROOT))) {
             throw new ApiException(
@@ -51,13 +52,22 @@ public final class OriginGuard {
                                     + withoutPort(host) + " if a proxy uses that name."
                             : "Use its address, or start the server with --allow-host " + withoutPort(host) + ".");
         }
+    }
+
+    static boolean isSameOrigin(Context context) {
+        return Objects.equals(context.host(), authority(String.valueOf(context.header("Origin"))));
+    }
+
+    /** @throws ApiException if the request is not for this server, or from a page of another one */
+    public void check(Context context) {
+        checkHost(context);
         String origin = context.header("Origin");
-        if (origin != null && !host.equals(authority(origin))) {
+        if (origin != null && !isSameOrigin(context)) {
             throw new ApiException(
                     403,
                     "foreign_origin",
                     "Requests from pages of '" + origin + "' are not accepted.",
-                    "Call the API from a server, or from a page that this server delivers.");
+                    "Call the API from a server, or give the page a token and start the server with --allow-origin.");
         }
     }
 

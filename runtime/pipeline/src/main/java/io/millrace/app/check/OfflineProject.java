@@ -4,6 +4,7 @@ import io.millrace.app.flink.FlinkPlan;
 import io.millrace.app.pipeline.PipelineAlerts;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.Serving;
+import io.millrace.app.rules.ProjectPolicies;
 import io.millrace.app.rules.ProjectSchema;
 import io.millrace.app.rules.TableCompiler;
 import io.millrace.data.ErrorCode;
@@ -34,6 +35,7 @@ import io.millrace.planner.text.SqlToken;
 import io.millrace.planner.text.SqlWarning;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
+import io.millrace.serve.table.TableDescriptor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,6 +54,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.flink.table.api.config.TableConfigOptions;
+import org.jspecify.annotations.Nullable;
 
 /** A project that is planned without anything outside it. Its session time zone is UTC unless its SQL sets another. */
 public final class OfflineProject {
@@ -67,6 +70,7 @@ public final class OfflineProject {
 
     private final Map<String, PlannedScript> plans = new LinkedHashMap<>();
     private final Set<Diagnostic> diagnostics = new LinkedHashSet<>();
+    private @Nullable ProjectPolicies policies;
 
     /**
      * @param given the values of variables; those that only connectors use may be missing
@@ -246,6 +250,12 @@ public final class OfflineProject {
         catalog.imports().forEach(this::requireImported);
         if (isThorough) {
             catalog.notRun().forEach(this::warnNotRun);
+            policies = new ProjectPolicies(workspace.resolve(folder), catalog, null);
+            policies.errors().forEach(error -> diagnostics.add(Diagnostic.error(error)));
+            policies.warnings().stream()
+                    .map(Diagnostic::error)
+                    .forEach(each ->
+                            diagnostics.add(new Diagnostic(each.position(), false, each.message(), each.hint())));
         }
         while (true) {
             planOnce(catalog, isThorough);
@@ -309,7 +319,7 @@ public final class OfflineProject {
     }
 
     private void checkPlan(ProjectPlanner planner, Pipeline pipeline, PlannedScript script) {
-        script.tables().stream().filter(PlannedTable::isServed).forEach(Serving::descriptor); // checks their indexes
+        script.tables().stream().filter(PlannedTable::isServed).forEach(this::checkServed);
         PipelineAlerts.checkOptions(pipeline.name(), script);
         script.warnings().forEach(this::addWarning);
         Optional<NodeCoverage> uncovered = runtime.coverage(script).stream()
@@ -344,8 +354,7 @@ public final class OfflineProject {
             if (table.create().dialect() == SqlDialect.POSTGRES
                     || !planned.contains(table.create().position())) {
                 try {
-                    var unused =
-                            TableCompiler.rules(schema, table.create(), Serving.descriptor(planner.editable(table)));
+                    var unused = TableCompiler.rules(schema, table.create(), checkServed(planner.editable(table)));
                 } catch (MillraceException e) {
                     addError(e, table.place().position());
                 }
@@ -379,6 +388,13 @@ public final class OfflineProject {
                 }
             }
         }
+    }
+
+    /** Checks its indexes and policies. */
+    private TableDescriptor checkServed(PlannedTable table) {
+        TableDescriptor descriptor = Serving.descriptor(table);
+        Objects.requireNonNull(policies).check(descriptor).forEach(error -> diagnostics.add(Diagnostic.error(error)));
+        return descriptor;
     }
 
     private void addWarning(SqlWarning warning) {

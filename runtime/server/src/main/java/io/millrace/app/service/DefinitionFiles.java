@@ -65,6 +65,9 @@ final class DefinitionFiles {
         try {
             SqlDialect dialect = SqlDialect.of(factory.project().variables());
             ClientText given = ClientText.of(written, dialect);
+            if (given.isAboutPolicy()) {
+                return new PolicyDdl(factory, files, client).run(written);
+            }
             if (given.schemaStatement().orElse(null) instanceof SchemaStatement.AlterTable) {
                 given = ClientText.of(
                         new SchemaDdl(factory.plans().catalog(), files, written).qualified(client.searchPath()),
@@ -116,6 +119,7 @@ final class DefinitionFiles {
             } else {
                 var unused = ownFile(catalog, existing, ddl.kind());
                 requireUnused(catalog, existing, "drop");
+                PolicyDdl.requireNone(factory, nameOf(existing), "drop");
             }
         }
     }
@@ -144,6 +148,9 @@ final class DefinitionFiles {
             return create(ddl, text, catalog, existing, client);
         } else if (existing == null) {
             return missing(ddl);
+        }
+        if (ddl.kind() != ClientDdl.Kind.FUNCTION) {
+            PolicyDdl.requireNone(factory, nameOf(existing), ddl.action() == ClientDdl.Action.DROP ? "drop" : "rename");
         }
         return new ProjectEdits.Defined(
                 nameOf(existing),

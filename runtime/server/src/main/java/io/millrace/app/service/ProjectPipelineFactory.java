@@ -77,6 +77,11 @@ final class ProjectPipelineFactory implements PipelineFactory {
         this.held = new HeldVersions(project.states(), runtime);
         this.shown = new ShownTables(served);
         this.plans = new ProjectPlans(runtime, project, this::runningFor);
+        plans.enforcePoliciesWith(policies -> {
+            served.setPolicies(policies.inForce());
+            Stream.concat(policies.errors().stream(), policies.warnings().stream())
+                    .forEach(each -> notices.say(null, each.getMessage() + ". " + each.hint()));
+        });
         this.outdated = new OutdatedPlans(plans, notices);
         StoredVersions stored = new StoredVersions(project.states());
         this.graph = new ProjectGraph(runtime.traits(), () -> Predecessors.currentVersions(stored, plans));

@@ -4,6 +4,7 @@ import io.millrace.app.pipeline.EngineChoice;
 import io.millrace.app.pipeline.PipelineRuntime;
 import io.millrace.app.pipeline.PlanFaults;
 import io.millrace.app.pipeline.StoredVersions;
+import io.millrace.app.rules.ProjectPolicies;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import io.millrace.engine.graph.NodeCoverage;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,8 @@ final class ProjectPlans implements ProjectPlanner.Placement {
     private final Project project;
     private final BiFunction<String, PlannedScript, PlannedScript> runningFor;
     private volatile ProjectPlanner planner;
+    private Consumer<ProjectPolicies> enforce = ignored -> {};
+    private volatile @Nullable ProjectPolicies policies;
     private volatile Set<String> remoteFiles = Set.of();
     private volatile Map<String, RemotePipelines.Hosted> hosted = Map.of();
 
@@ -53,8 +57,16 @@ final class ProjectPlans implements ProjectPlanner.Placement {
         }
     }
 
+    /** Has the policies of each catalog handed over before any of its tables is served. */
+    void enforcePoliciesWith(Consumer<ProjectPolicies> enforcer) {
+        enforce = enforcer;
+    }
+
     /** @param remote the paths of the files that are deployed to clusters */
     void use(ProjectCatalog catalog, Set<String> remote, Map<String, RemotePipelines.Hosted> newHosted) {
+        ProjectPolicies declared = new ProjectPolicies(project.folder(), catalog, policies);
+        policies = declared;
+        enforce.accept(declared);
         remoteFiles = remote;
         hosted = newHosted;
         planner = plannerOf(catalog);

@@ -9,12 +9,14 @@ import io.millrace.base.Threads;
 import io.millrace.kafka.KafkaClients;
 import io.millrace.kafka.ProducerProfile;
 import io.millrace.serve.log.TableCatalog;
+import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.ServedTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -50,18 +52,25 @@ public final class Publisher implements AutoCloseable {
     private final AuditSpool spool;
     private final boolean isSpoolTemporary;
     private final Supplier<List<ServedTable>> tables;
+    private final Supplier<RowPolicies> policies;
     private final Thread thread;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     // The thread's own.
     private List<ServedTable> published = List.of();
+    private RowPolicies publishedPolicies = RowPolicies.NONE;
     private boolean isFailureTold;
 
     /**
      * @param project in whose folder entries wait; null: in a temporary one
      * @param tables those that are written now
      */
-    public Publisher(String bootstrapServers, @Nullable Path project, Supplier<List<ServedTable>> tables) {
+    public Publisher(
+            String bootstrapServers,
+            @Nullable Path project,
+            Supplier<List<ServedTable>> tables,
+            Supplier<RowPolicies> policies) {
+        this.policies = policies;
         this.bootstrapServers = bootstrapServers;
         this.spool = project == null
                 ? new AuditSpool(Path.of(System.getProperty("java.io.tmpdir"), "millrace-audit-" + UUID.randomUUID()))
@@ -103,17 +112,26 @@ public final class Publisher implements AutoCloseable {
     /** A table that was reset is another one of the same name: it goes, and comes again. */
     private void publishTables() {
         List<ServedTable> now = tables.get();
+        RowPolicies current = policies.get();
         List<ProducerRecord<String, String>> changes = new ArrayList<>();
         published.stream()
                 .filter(table -> !now.contains(table))
                 .forEach(table -> changes.add(TableCatalog.removal(table.descriptor())));
-        now.stream()
-                .filter(table -> !published.contains(table))
-                .forEach(table -> changes.add(TableCatalog.entry(table.descriptor())));
+        for (ServedTable table : now) {
+            String name = table.descriptor().name();
+            if (!published.contains(table)
+                    || !Objects.equals(
+                            current.byTable().get(name),
+                            publishedPolicies.byTable().get(name))) {
+                changes.add(
+                        TableCatalog.entry(table.descriptor(), current.byTable().get(name)));
+            }
+        }
         if (!changes.isEmpty()) {
             write(CATALOG, changes);
         }
         published = now;
+        publishedPolicies = current;
     }
 
     private void write(TopicSpec topic, List<ProducerRecord<String, String>> events) {

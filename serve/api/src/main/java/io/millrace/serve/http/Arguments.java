@@ -35,7 +35,7 @@ final class Arguments {
 
     static Arguments ofQuery(Context context, String... names) {
         ObjectNode values = ExactJson.MAPPER.createObjectNode();
-        context.queryParamMap()
+        Caller.parameters(context)
                 .forEach((name, given) ->
                         values.set(name, ExactJson.MAPPER.valueToTree(given.size() == 1 ? given.get(0) : given)));
         return new Arguments(values, "malformed_parameter", List.of(names));

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.acl.AclOperation;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +127,13 @@ final class BrowseRoutes {
 
     private void history(Context context) {
         Arguments asked = Arguments.ofQuery(context, "before", "after", "limit");
-        TableDescriptor table = tables.find(context, context.pathParam("name")).descriptor();
+        VisibleRows visible = tables.find(context, context.pathParam("name"));
+        TableDescriptor table = visible.table().descriptor();
+        Predicate<byte[]> matcher = visible.matcher();
+        // A deletion has only a key, which may not tell whose row it was.
+        Predicate<ConsumerRecord<byte[], byte[]>> isVisible = record -> record.value() != null
+                ? matcher.test(record.value())
+                : visible.condition().isDecidedByKey(table) && matcher.test(record.key());
         List<String> key = TableRoutes.key(table, context.req().getRequestURI().replaceFirst("/history/?$", ""));
         List<String> stored = KeySpelling.stored(table, key);
         RowFields fields = new RowFields(table.primaryKey());
@@ -137,8 +144,9 @@ final class BrowseRoutes {
                                 reader,
                                 asked.range(),
                                 asked.limit(MOST_EVENTS),
-                                record -> hasKey(record, fields, key)
-                                                || (!stored.equals(key) && hasKey(record, fields, stored))
+                                record -> (hasKey(record, fields, key)
+                                                        || (!stored.equals(key) && hasKey(record, fields, stored)))
+                                                && isVisible.test(record)
                                         ? Optional.of(new RowChange(
                                                 record.timestamp(),
                                                 record.partition(),

@@ -1,5 +1,7 @@
 package io.millrace.serve.http;
 
+import io.millrace.access.Claims;
+import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.ChangeFilter;
 import io.millrace.serve.table.JsonBytes;
 import io.millrace.serve.table.QueryException;
@@ -7,14 +9,15 @@ import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableChange;
 import io.millrace.serve.table.TableMoment;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -27,167 +30,221 @@ import org.jspecify.annotations.Nullable;
  * table changes fills the queue; it then gets {@code event: dropped} and the end of the stream, and starts again with
  * a snapshot. Nothing is left out silently.
  */
-final class ChangeStream implements TableChange.Listener {
+final class ChangeStream implements TableChange.Listener, AsyncResponse.Body {
+    private static final int CHUNK_BYTES = 32 << 10;
 
-    private static final long STEP_MILLIS = 250;
-
+    private final Request request;
     private final ServedTable table;
     private final UnaryOperator<byte[]> shown;
     private final ChangeFilter filter;
-    private final Supplier<List<String>> staleness;
-    private final StreamSlots slots;
-    private final long heartbeatMillis;
-    private final int queueLimit;
+    private final HttpApi.Limits limits;
     private final BlockingQueue<TableChange> queue;
+    private final Runnable wake;
+
+    // Run state.
+    private ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+    private @Nullable Start start;
+    private long snapshotRows;
+    private List<String> reported = List.of();
+    private boolean hasEnded;
+    private volatile List<String> warnings = List.of();
+    private volatile long sentNanos = System.nanoTime();
     private volatile boolean overflowed;
 
-    ChangeStream(
-            ServedTable table,
+    /**
+     * What a client asks for.
+     *
+     * @param known the number of the last change that it has; null if it has none
+     * @param rights its rights at the time of the call
+     */
+    record Request(
+            VisibleRows visible,
             ChangeFilter filter,
-            Supplier<List<String>> staleness,
-            StreamSlots slots,
-            int queueLimit,
-            long heartbeatMillis) {
-        this.staleness = staleness;
-        this.table = table;
+            boolean withSnapshot,
+            @Nullable Long known,
+            Supplier<UserRights> rights,
+            @Nullable Claims claims) {}
+
+    /** What precedes the changes. */
+    private record Start(Iterator<StoredRow> rows, long sequence, List<String> warnings) {}
+
+    /** @param wake called when {@link #next} may have something; it must not block */
+    ChangeStream(Request request, HttpApi.Limits limits, Runnable wake) {
+        this.request = request;
+        this.table = request.visible().table();
         this.shown = table.forHttp();
-        this.filter = filter;
-        this.slots = slots;
-        this.queueLimit = queueLimit;
-        this.heartbeatMillis = heartbeatMillis;
-        this.queue = new ArrayBlockingQueue<>(queueLimit);
+        this.filter = request.filter();
+        this.limits = limits;
+        this.wake = wake;
+        this.queue = new LinkedBlockingQueue<>(limits.queuedChanges());
+    }
+
+    ServedTable table() {
+        return table;
     }
 
     @Override
     public void changed(TableChange change) {
-        if (!overflowed && !queue.offer(change)) {
+        if (overflowed) {
+            return;
+        } else if (!queue.offer(change)) {
             overflowed = true;
             queue.clear();
         }
+        wake.run();
     }
 
-    /**
-     * Writes the changes from now on.
-     *
-     * @param known the number of the last change that the client has; null if it has none
-     */
-    void write(EventStream events, boolean withSnapshot, @Nullable Long known)
-            throws IOException, InterruptedException {
-        ServedTable.Snapshot snapshot = table.listen(this, known == null ? Long.MAX_VALUE : known);
+    /** Starts to listen. It may scan the table. */
+    void begin() throws IOException {
+        Long known = request.known();
+        ServedTable.Snapshot snapshot = filter.listen(this, known == null ? Long.MAX_VALUE : known);
         try {
             if (known != null) {
-                catchUp(events, snapshot.missed());
+                // Nobody knows which rows a policy gave the client before, and a needless deletion would reveal a key.
+                boolean canResume = table.descriptor().appendOnly()
+                        || (request.visible().condition().isAll()
+                                && !request.rights().get().hasPolicies(table.descriptor()));
+                catchUp(canResume ? snapshot.missed() : null);
             }
-            TableMoment moment = snapshot.moment();
-            long rows = 0;
-            List<String> warnings = List.of();
-            if (withSnapshot) {
-                TableMoment recent = moment.recent();
-                for (Iterator<StoredRow> each = filter.snapshot(recent); each.hasNext(); rows++) {
-                    events.event("snapshot", snapshotData(each.next()));
-                }
-                warnings = recent.size() == moment.size()
+            start = startAt(snapshot.moment());
+        } catch (QueryException e) {
+            end("dropped", String.valueOf(e.getMessage()), e.hint());
+        }
+    }
+
+    private Start startAt(TableMoment whole) {
+        if (!request.withSnapshot()) {
+            filter.skip(whole);
+            return new Start(Collections.emptyIterator(), whole.sequence(), List.of());
+        }
+        TableMoment moment = whole.where(request.visible().condition());
+        TableMoment recent = moment.recent();
+        return new Start(
+                filter.snapshot(recent),
+                moment.sequence(),
+                recent.size() == moment.size()
                         ? moment.warnings()
                         : List.of(String.format(
                                 Locale.ROOT,
                                 "The snapshot has the newest %,d rows only. SQL reads the older ones.",
-                                recent.size()));
-            } else {
-                filter.skip(moment);
-            }
-            events.event("ready", moment.sequence(), readyData(rows, moment.sequence(), warnings));
-            events.flush();
-            follow(events);
-        } catch (QueryException e) {
-            events.event("dropped", told(String.valueOf(e.getMessage()), e.hint()));
-            events.flush();
-        } finally {
-            table.unlisten(this);
-        }
+                                recent.size())));
     }
 
-    private void catchUp(EventStream events, @Nullable List<TableChange> missed) throws IOException {
+    private void catchUp(@Nullable List<TableChange> missed) throws IOException {
         if (missed == null) {
-            events.event(
-                    "missed",
-                    told(
-                            "Some changes after this client's last one are no longer available.",
-                            "Discard the rows you have, and connect with ?snapshot=true to get the current ones."));
+            events().event(
+                            "missed",
+                            told(
+                                    "Some changes after this client's last one are no longer available.",
+                                    "Discard the rows you have, and connect with ?snapshot=true to get the current ones."));
             return;
         }
         for (TableChange change : missed) {
-            send(events, filter.applyEarlier(change));
+            send(filter.applyEarlier(change));
         }
     }
 
-    /** Whether there was a change to send. */
-    private boolean send(EventStream events, @Nullable TableChange change) throws IOException {
-        if (change != null) {
-            events.event("change", change.sequence(), changeData(change));
+    /** Called now and then, from any thread, with the table's present warnings. */
+    void tick(List<String> current) {
+        boolean isDue = !current.equals(warnings) || table.hasEnded() || hasExpired() || needsHeartbeat();
+        warnings = current;
+        if (isDue) {
+            wake.run();
         }
-        return change != null;
     }
 
-    private void follow(EventStream events) throws IOException, InterruptedException {
-        List<TableChange> taken = new ArrayList<>();
-        long quietSince = System.nanoTime();
-        List<String> reported = List.of();
-        long checkedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(STEP_MILLIS);
-        while (slots.open()) {
-            if (System.nanoTime() - checkedNanos >= TimeUnit.MILLISECONDS.toNanos(STEP_MILLIS)) {
-                checkedNanos = System.nanoTime();
-                reported = reportStaleness(events, reported);
+    private boolean hasExpired() {
+        Claims claims = request.claims();
+        return claims != null && claims.hasExpired();
+    }
+
+    private boolean needsHeartbeat() {
+        return System.nanoTime() - sentNanos >= TimeUnit.MILLISECONDS.toNanos(limits.heartbeatMillis());
+    }
+
+    @Override
+    public byte @Nullable [] next() throws IOException {
+        try {
+            if (!hasEnded) {
+                fill();
             }
-            TableChange first = queue.poll(STEP_MILLIS, TimeUnit.MILLISECONDS);
-            byte[] end = first == null || overflowed ? end() : null;
-            if (end != null) {
-                events.event("dropped", end);
-                events.flush();
+        } catch (QueryException e) {
+            end("dropped", String.valueOf(e.getMessage()), e.hint());
+        }
+        byte[] chunk = buffer.toByteArray();
+        if (chunk.length > 0) {
+            buffer = new ByteArrayOutputStream();
+            sentNanos = System.nanoTime();
+        }
+        return hasEnded && chunk.length == 0 ? null : chunk;
+    }
+
+    private void fill() throws IOException {
+        int waiting = queue.size(); // these were made before the rights are checked
+        if (hasExpired()) {
+            end("expired", "The token has expired.", "Connect again with a new one.");
+        } else if (!request.visible().condition().equals(request.rights().get().rowsOf(table.descriptor()))) {
+            end("dropped", "This client's rights to the table have changed.", "Connect again with ?snapshot=true.");
+        } else if (start != null) {
+            sendSnapshot(start);
+        } else if (overflowed) {
+            end(
+                    "dropped",
+                    "This client reads more slowly than the table changes: " + limits.queuedChanges()
+                            + " changes were waiting.",
+                    "Connect again with ?snapshot=true to start from the current rows.");
+        } else if (table.hasEnded() && queue.isEmpty()) {
+            end(
+                    "dropped",
+                    "The table is not served any more, has other columns, or is being rebuilt from its topic.",
+                    "GET /api/tables lists the tables.");
+        } else {
+            sendChanges(waiting);
+        }
+    }
+
+    private void sendSnapshot(Start first) throws IOException {
+        while (first.rows().hasNext()) {
+            if (buffer.size() >= CHUNK_BYTES) {
                 return;
             }
-            boolean hasSent = false;
-            if (first != null) {
-                taken.add(first);
-                queue.drainTo(taken);
-                for (TableChange change : taken) {
-                    hasSent |= send(events, filter.apply(change));
-                }
-                taken.clear();
-            }
-            if (hasSent) {
-                events.flush();
-                quietSince = System.nanoTime();
-            } else if (System.nanoTime() - quietSince >= TimeUnit.MILLISECONDS.toNanos(heartbeatMillis)) {
-                events.heartbeat();
-                quietSince = System.nanoTime();
-            }
+            events().event("snapshot", snapshotData(first.rows().next()));
+            snapshotRows++;
         }
+        events().event("ready", first.sequence(), readyData(snapshotRows, first.sequence(), first.warnings()));
+        start = null;
     }
 
-    private List<String> reportStaleness(EventStream events, List<String> reported) throws IOException {
-        List<String> warnings = staleness.get();
+    private void sendChanges(int count) throws IOException {
         if (!warnings.equals(reported)) {
-            events.event("warnings", JsonResponses.bytes(Map.of("warnings", warnings)));
-            events.flush();
+            reported = warnings;
+            events().event("warnings", JsonResponses.bytes(Map.of("warnings", reported)));
         }
-        return warnings;
+        for (int i = 0; i < count && buffer.size() < CHUNK_BYTES; i++) {
+            TableChange change = queue.poll();
+            send(change == null ? null : filter.apply(change));
+        }
+        if (buffer.size() == 0 && needsHeartbeat()) {
+            events().heartbeat();
+        }
     }
 
-    /** Why the stream ends here, or null if it goes on. */
-    private byte @Nullable [] end() {
-        if (overflowed) {
-            return told(
-                    "This client reads more slowly than the table changes: " + queueLimit + " changes were waiting.",
-                    "Connect again with ?snapshot=true to start from the current rows.");
+    private void send(@Nullable TableChange change) throws IOException {
+        if (change != null) {
+            events().event("change", change.sequence(), changeData(change));
         }
-        return table.hasEnded()
-                ? told(
-                        "The table is not served any more, has other columns, or is being rebuilt from its topic.",
-                        "GET /api/tables lists the tables.")
-                : null;
     }
 
-    private static byte[] told(String reason, String hint) {
+    private void end(String event, String reason, String hint) throws IOException {
+        events().event(event, told(reason, hint));
+        hasEnded = true;
+    }
+
+    private EventStream events() {
+        return new EventStream(buffer);
+    }
+
+    static byte[] told(String reason, String hint) {
         return new JsonBytes()
                 .ascii("{\"reason\":")
                 .quoted(reason)

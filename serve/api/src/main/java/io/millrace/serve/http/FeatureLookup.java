@@ -14,12 +14,14 @@ import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the rows of keys in one table, and writes them with their age. */
 final class FeatureLookup {
     private final ServedTable table;
+    private final Predicate<byte[]> isVisible;
     private final UnaryOperator<byte[]> shown;
     private final FeatureRequest.Wanted wanted;
     private final List<String> keyFields;
@@ -27,8 +29,9 @@ final class FeatureLookup {
     private final RowFields values;
     private final @Nullable RowFields time;
 
-    FeatureLookup(ServedTable table, FeatureRequest.Wanted wanted) {
-        this.table = table;
+    FeatureLookup(VisibleRows visible, FeatureRequest.Wanted wanted) {
+        this.table = visible.table();
+        this.isVisible = visible.matcher();
         this.shown = table.forHttp();
         this.wanted = wanted;
         TableDescriptor described = table.descriptor();
@@ -115,7 +118,7 @@ final class FeatureLookup {
     }
 
     void write(@Nullable StoredRow row, long nowMillis, JsonBytes json) throws IOException {
-        if (row == null) {
+        if (row == null || !isVisible.test(row.json())) {
             json.ascii("{\"status\":\"missing\",\"ageMillis\":null,\"values\":null}");
             return;
         }

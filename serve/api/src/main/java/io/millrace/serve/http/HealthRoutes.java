@@ -8,7 +8,9 @@ import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.pipeline.PipelineView;
 import io.millrace.serve.pipeline.StatusSampler;
 import io.millrace.serve.pipeline.VerifyControl;
+import io.millrace.serve.rights.PolicyReader;
 import io.millrace.serve.rights.UserRights;
+import io.millrace.serve.table.RowPolicies;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableState;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,10 +116,23 @@ final class HealthRoutes {
         add(findings, "disk nearly full", full == null ? tables.problem() : full);
         add(findings, "log unavailable", logProblem.apply(HEALTH_GRACE));
         add(findings, "changes not applied", project.problem());
+        policyProblems().forEach(problem -> add(findings, "policy not valid", problem));
         VerifyControl verified = verifications.get();
         add(findings, "tables differ", verified == null ? null : verified.problem());
         add(findings, STARTING, troubled.isEmpty() ? project.startup() : null);
         answer(context, findings, troubled);
+    }
+
+    private Stream<String> policyProblems() {
+        RowPolicies policies = tables.policies();
+        return Stream.concat(
+                policies.problems().stream(),
+                tables.all().stream()
+                        .flatMap(table -> policies
+                                .byTable()
+                                .getOrDefault(table.descriptor().name(), List.of())
+                                .stream()
+                                .flatMap(policy -> PolicyReader.mismatch(table.descriptor(), policy).stream())));
     }
 
     private static void add(List<Finding> findings, String status, @Nullable String problem) {

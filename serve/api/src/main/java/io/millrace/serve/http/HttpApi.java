@@ -1,6 +1,7 @@
 package io.millrace.serve.http;
 
 import io.millrace.base.DiskSpace;
+import io.millrace.base.Webhooks;
 import io.millrace.kafka.TopicFollower;
 import io.millrace.serve.alert.AlertMetrics;
 import io.millrace.serve.alert.Alerting;
@@ -31,7 +32,11 @@ import org.jspecify.annotations.Nullable;
 /** The whole HTTP side of the serving process: API, live page, metrics. */
 public final class HttpApi implements AutoCloseable {
 
+    /** Each open page of the server holds a thread. Change streams hold none. */
+    private static final int MAX_PAGES = 64;
+
     private final StreamSlots slots;
+    private final ChangeStreams streams;
     private final HttpServer server;
     private final List<Route> routes;
 
@@ -62,18 +67,19 @@ public final class HttpApi implements AutoCloseable {
      */
     public record Limits(int maxBodyBytes, int maxEventBytes, int streams, int queuedChanges, long heartbeatMillis) {}
 
-    private HttpApi(StreamSlots slots, HttpServer server, List<Route> routes) {
-        this.slots = slots;
-        this.server = server;
-        this.routes = routes;
+    private HttpApi(HttpAddress address, Parts parts, Limits limits) {
+        int pages = Math.min(MAX_PAGES, limits.streams());
+        this.slots = new StreamSlots(pages);
+        this.streams = new ChangeStreams(parts.tables(), limits);
+        this.routes =
+                routes(parts, limits, new TopicRights(address.access(), parts.acls(), parts.tables(), parts.sampler()));
+        this.server = HttpServer.start(address, pages + WebhookRoutes.MAX_REQUESTS, routes);
+        Webhooks.addServer(server);
     }
 
     /** Starts on the port, or on any free one when it is taken. */
     public static HttpApi start(HttpAddress address, Parts parts, Limits limits) {
-        StreamSlots slots = new StreamSlots(limits.streams());
-        List<Route> routes = routes(
-                parts, limits, slots, new TopicRights(address.access(), parts.acls(), parts.tables(), parts.sampler()));
-        return new HttpApi(slots, HttpServer.start(address, limits.streams(), routes), routes);
+        return new HttpApi(address, parts, limits);
     }
 
     /** Where it is reached. */
@@ -88,20 +94,23 @@ public final class HttpApi implements AutoCloseable {
 
     @Override
     public void close() {
+        Webhooks.removeServer(server);
+        streams.close();
         slots.close();
         server.close();
     }
 
-    private static List<Route> routes(Parts parts, Limits limits, StreamSlots slots, TopicRights rights) {
+    private List<Route> routes(Parts parts, Limits limits, TopicRights rights) {
         CsvDownloads downloads = new CsvDownloads();
         TableRoutes tables =
-                new TableRoutes(parts.tables(), parts.sampler(), parts.control(), rights, slots, downloads, limits);
+                new TableRoutes(parts.tables(), parts.sampler(), parts.control(), rights, streams, downloads);
         Function<UserRights, MemoryReport> memory =
                 user -> MemoryReport.of(parts.budget(), table -> tables.isReadable(user, table));
         PageFiles page = new PageFiles();
         List<Route> routes = new ArrayList<>(tables.routes());
         routes.addAll(new SqlRoutes(parts.sql(), rights, downloads).routes());
         routes.addAll(new FeatureRoutes(tables).routes());
+        routes.addAll(new WebhookRoutes().routes());
         routes.addAll(new TopicRoutes(parts.writer(), rights, limits.maxBodyBytes(), limits.maxEventBytes()).routes());
         routes.addAll(new PipelineRoutes(parts.sampler(), parts.follower(), parts.deadLetters(), rights, metrics(parts))
                 .routes());

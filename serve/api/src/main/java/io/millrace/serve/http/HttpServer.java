@@ -23,9 +23,10 @@ final class HttpServer implements AutoCloseable {
         this.javalin = javalin;
     }
 
-    static HttpServer start(HttpAddress address, int streams, List<Route> routes) {
+    /** @param waiting how many requests may hold a thread for long */
+    static HttpServer start(HttpAddress address, int waiting, List<Route> routes) {
         HttpListener listener = HttpListener.bind(address, "The page");
-        Javalin javalin = listener.createServer("millrace-serve-http", streams + 32, Rights::ofPage);
+        Javalin javalin = listener.createServer("millrace-serve-http", waiting + 32, Rights::ofPage);
         for (Route route : routes) {
             HttpListener.addRoute(javalin, route.method(), route.path(), route.handler());
         }
@@ -76,7 +77,7 @@ final class HttpServer implements AutoCloseable {
     }
 
     private static void answer(Context context, ApiException error) {
-        if (context.res().isCommitted()) {
+        if (context.res().isCommitted() || ChangeStreams.endsForRetry(context, error)) {
             return;
         }
         context.status(error.status());

@@ -117,7 +117,7 @@ final class LiveStream {
         Map<String, List<String>> parameters = new LinkedHashMap<>(context.queryParamMap());
         List<String> names = parameters.remove("table");
         boolean takesPatches = parameters.remove("$patches", List.of("true"));
-        ServedTable table = names == null ? null : tables.find(context, names.get(0));
+        ServedTable table = names == null ? null : tables.findWhole(context, names.get(0));
         TableQuery query = table == null ? null : TableQuery.parse(table.descriptor(), parameters, TABLE_ROWS);
         Supplier<UserRights> user = rights.following(context);
         return events -> stream(events, new Sent(takesPatches), user, table, query);

@@ -35,14 +35,10 @@ final class StreamSlots {
         return context -> {
             Body body = opener.open(context);
             if (closed || !free.tryAcquire()) {
-                throw new ApiException(
-                        503,
-                        "too_many_streams",
-                        "All " + limit + " streams are taken.",
-                        "Close a stream, read the table instead, or start the server with room for more.");
+                throw allTaken(limit);
             }
             try {
-                EventStream events = new EventStream(context);
+                EventStream events = new EventStream(EventStream.open(context));
                 if (context.method() != HandlerType.HEAD) {
                     body.write(events);
                 }
@@ -54,6 +50,14 @@ final class StreamSlots {
                 free.release();
             }
         };
+    }
+
+    static ApiException allTaken(int limit) {
+        return new ApiException(
+                503,
+                "too_many_streams",
+                "All " + limit + " streams are taken.",
+                "Close a stream, or read the table instead.");
     }
 
     boolean open() {

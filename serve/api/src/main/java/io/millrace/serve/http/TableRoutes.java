@@ -16,6 +16,7 @@ import io.millrace.serve.table.KeySpelling;
 import io.millrace.serve.table.QueryException;
 import io.millrace.serve.table.QueryResult;
 import io.millrace.serve.table.ReadPoint;
+import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.StoredRow;
@@ -29,12 +30,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,27 +49,22 @@ final class TableRoutes {
     private final StatusSampler sampler;
     private final PipelineControl project;
     private final TopicRights rights;
-    private final StreamSlots slots;
+    private final ChangeStreams streams;
     private final CsvDownloads downloads;
-    private final int queueLimit;
-    private final long heartbeatMillis;
 
     TableRoutes(
             ServedTables tables,
             StatusSampler sampler,
             PipelineControl project,
             TopicRights rights,
-            StreamSlots slots,
-            CsvDownloads downloads,
-            HttpApi.Limits limits) {
+            ChangeStreams streams,
+            CsvDownloads downloads) {
         this.tables = tables;
         this.sampler = sampler;
         this.project = project;
         this.rights = rights;
-        this.slots = slots;
+        this.streams = streams;
         this.downloads = downloads;
-        this.queueLimit = limits.queuedChanges();
-        this.heartbeatMillis = limits.heartbeatMillis();
     }
 
     List<Route> routes() {
@@ -79,7 +73,7 @@ final class TableRoutes {
                         "/api/tables",
                         context -> JsonResponses.answer(context, new TableList(list(rights.of(context))))),
                 Route.get("/api/tables/{name}", this::rows),
-                Route.get("/api/tables/{name}/changes", slots.handler(this::changes)),
+                Route.get("/api/tables/{name}/changes", this::changes),
                 Route.get("/api/tables/{name}/{key}", this::row));
     }
 
@@ -173,8 +167,14 @@ final class TableRoutes {
     }
 
     /** Every route gets its table here, so that none can miss the check of rights. */
-    ServedTable find(Context context, String name) {
+    VisibleRows find(Context context, String name) {
         ServedTable table = tables.find(name).orElseGet(() -> findAfterStartup(context, name));
+        return new VisibleRows(table, rights.rowsOf(context, table.descriptor()));
+    }
+
+    /** For a route that does not filter rows. */
+    ServedTable findWhole(Context context, String name) {
+        ServedTable table = find(context, name).table();
         rights.require(context, table.descriptor());
         return table;
     }
@@ -190,8 +190,10 @@ final class TableRoutes {
                     "Try again when GET /ready returns 200.");
         }
         return tables.find(name)
-                .orElseThrow(() -> ApiException.unknown(
-                        "table", name, tables.names(), "GET /api/tables lists the tables served here."));
+                .orElseThrow(() -> Caller.of(context).claims() != null
+                        ? TopicRights.refusal(rights.of(context), name, UserRights.hintForPolicies())
+                        : ApiException.unknown(
+                                "table", name, tables.names(), "GET /api/tables lists the tables served here."));
     }
 
     /** False if there is no such table any more. */
@@ -203,30 +205,32 @@ final class TableRoutes {
     }
 
     /** The table a request names, once there is something to read. */
-    private ServedTable open(Context context) {
+    private VisibleRows open(Context context) {
         return open(context, context.pathParam("name"));
     }
 
-    ServedTable open(Context context, String name) {
-        ServedTable table = find(context, name);
+    VisibleRows open(Context context, String name) {
+        VisibleRows visible = find(context, name);
+        ServedTable table = visible.table();
         if (!table.awaitLoaded(LOADING_PATIENCE)) {
             context.header("Retry-After", "1");
             throw new ApiException(
                     503,
                     "table_loading",
                     "Table '" + name + "' is still being read from its topic: "
-                            + table.counts().rows() + " rows so far.",
+                            + (visible.condition().isAll() ? table.counts().rows() : "some") + " rows so far.",
                     "Try again in a moment. GET /health reports whether the broker is reachable.");
         }
         if (table.hasEnded()) {
             return open(context, name); // it was replaced while this request waited
         }
-        return table;
+        return visible;
     }
 
     private void rows(Context context) {
-        ServedTable table = open(context);
-        Map<String, List<String>> parameters = new LinkedHashMap<>(context.queryParamMap());
+        VisibleRows visible = open(context);
+        ServedTable table = visible.table();
+        Map<String, List<String>> parameters = Caller.parameters(context);
         // A table's own column of that name keeps its filter.
         boolean waits = table.descriptor().column(WAIT) == null && parameters.remove(WAIT) != null && waits(context);
         List<String> format = parameters.remove("$" + CsvResponses.FORMAT);
@@ -246,11 +250,11 @@ final class TableRoutes {
         if (point == null) {
             rows(context);
         } else if (isDownload) {
-            download(context, point.of(table), query, point.warningsFor(name -> true));
+            download(context, visible.at(point), query, point.warningsFor(name -> true));
         } else if (isCsv) {
-            csv(context, point.of(table), query, point.warningsFor(name -> true));
+            csv(context, visible.at(point), query, point.warningsFor(name -> true));
         } else {
-            JsonResponses.answer(context, rows(point.of(table), query, point.warningsFor(name -> true)));
+            JsonResponses.answer(context, rows(visible.at(point), query, point.warningsFor(name -> true)));
         }
     }
 
@@ -361,7 +365,8 @@ final class TableRoutes {
     }
 
     private void row(Context context) {
-        ServedTable table = open(context);
+        VisibleRows visible = open(context);
+        ServedTable table = visible.table();
         TableDescriptor described = table.descriptor();
         List<String> parts = key(described, context.req().getRequestURI());
         ReadPoint point = read(context, table, waits(context));
@@ -371,7 +376,7 @@ final class TableRoutes {
         }
         point.warnings().forEach(warning -> warn(context, warning));
         StoredRow row = KeySpelling.find(described, parts, point.of(table)::get, point.of(table)::query);
-        if (row == null) {
+        if (row == null || !visible.matcher().test(row.json())) {
             throw new ApiException(
                     404,
                     "unknown_key",
@@ -422,8 +427,8 @@ final class TableRoutes {
         return parts;
     }
 
-    private StreamSlots.Body changes(Context context) {
-        ServedTable table = open(context);
+    private void changes(Context context) {
+        VisibleRows visible = open(context);
         String snapshot = context.queryParam("snapshot");
         if (snapshot != null && !snapshot.equals("true") && !snapshot.equals("false")) {
             throw new ApiException(
@@ -432,20 +437,20 @@ final class TableRoutes {
                     "snapshot takes true or false, not '" + snapshot + "'.",
                     "Write ?snapshot=true to get the current rows first.");
         }
-        ChangeFilter filter = changeFilter(table, context.queryParamMap());
-        Long known = lastEvent(context);
-        Supplier<UserRights> user = rights.following(context);
-        return events -> {
-            events.endUnless(() -> user.get().mayRead(table.descriptor()));
-            new ChangeStream(table, filter, () -> staleness(table), slots, queueLimit, heartbeatMillis)
-                    .write(events, "true".equals(snapshot), known);
-        };
+        streams.open(
+                context,
+                new ChangeStream.Request(
+                        visible,
+                        changeFilter(visible, Caller.parameters(context)),
+                        "true".equals(snapshot),
+                        lastEvent(context),
+                        rights.following(context),
+                        Caller.of(context).claims()));
     }
 
     /** A misspelled filter must not give all rows. Only a name with a leading underscore, as against caches, is ignored. */
-    private static ChangeFilter changeFilter(ServedTable served, Map<String, List<String>> given) {
-        TableDescriptor table = served.descriptor();
-        Map<String, List<String>> parameters = new LinkedHashMap<>(given);
+    private static ChangeFilter changeFilter(VisibleRows visible, Map<String, List<String>> parameters) {
+        TableDescriptor table = visible.table().descriptor();
         parameters.remove("snapshot");
         parameters
                 .keySet()
@@ -466,7 +471,12 @@ final class TableRoutes {
                         NearestName.hint(column, names, "GET /api/tables lists its columns."));
             }
         }
-        return new ChangeFilter(served, TableQuery.parse(table, parameters, 1).filters(), columns);
+        return new ChangeFilter(
+                visible.table(),
+                visible.condition()
+                        .and(RowCondition.of(
+                                TableQuery.parse(table, parameters, 1).filters())),
+                columns);
     }
 
     /** The last change that a client had before its connection broke; browsers send it by themselves. */

@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.javalin.http.Context;
 import io.millrace.access.Access;
+import io.millrace.access.Claims;
 import io.millrace.base.Json;
 import io.millrace.serve.alert.Alerting;
 import io.millrace.serve.log.DeadLetters;
 import io.millrace.serve.pipeline.StatusSampler;
 import io.millrace.serve.rights.BrokerAcls;
 import io.millrace.serve.rights.UserRights;
+import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.TableDescriptor;
@@ -52,7 +54,10 @@ final class TopicRights {
     /** For a stream: the caller's rights at the time of each call. */
     Supplier<UserRights> following(Context context) {
         Caller caller = Caller.of(context);
-        return () -> acls.of(access, caller.user(), caller.address());
+        Claims claims = caller.claims();
+        return () -> claims != null
+                ? UserRights.ofToken(claims, tables.policies())
+                : acls.of(access, caller.user(), caller.address());
     }
 
     /** For one request, and its thread. */
@@ -73,16 +78,36 @@ final class TopicRights {
         }
     }
 
-    /** @throws ApiException if the caller may not read the table */
+    /** @throws ApiException if the caller may not read all rows of the table */
     void require(Context context, TableDescriptor table) {
         UserRights rights = of(context);
         if (!rights.mayRead(table)) {
-            throw new ApiException(
-                    403,
-                    "not_allowed",
-                    rights.user() + " may not read table '" + table.name() + "'.",
-                    "An operator can allow it with GRANT SELECT, or with an ACL on the topic " + table.topic() + ".");
+            throw refusal(rights, table);
         }
+    }
+
+    /** @throws ApiException if the caller may not read the table at all */
+    RowCondition rowsOf(Context context, TableDescriptor table) {
+        UserRights rights = of(context);
+        RowCondition rows = rights.rowsOf(table);
+        if (rows == null) {
+            throw refusal(rights, table);
+        }
+        return rows;
+    }
+
+    private static ApiException refusal(UserRights rights, TableDescriptor table) {
+        return refusal(
+                rights,
+                table.name(),
+                rights.hasPolicies(table)
+                        ? UserRights.hintForPolicies()
+                        : "An operator can allow it with GRANT SELECT, or with an ACL on the topic " + table.topic()
+                                + ".");
+    }
+
+    static ApiException refusal(UserRights rights, String table, String hint) {
+        return new ApiException(403, "not_allowed", rights.user() + " may not read table '" + table + "'.", hint);
     }
 
     HiddenNames hiddenFrom(UserRights rights) {

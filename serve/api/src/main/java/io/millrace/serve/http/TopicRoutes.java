@@ -32,7 +32,7 @@ final class TopicRoutes {
 
     private void write(Context context) throws IOException {
         String topic = context.pathParam("topic");
-        byte[] body = BodyText.utf8(readBody(context), context.contentType());
+        byte[] body = BodyText.utf8(readBody(context, maxBodyBytes), context.contentType());
         rights.require(context, AclOperation.WRITE, topic);
         List<EventWriter.Event> events = new EventBody(body, keyNames(context), maxEventBytes).events();
         try {
@@ -69,7 +69,7 @@ final class TopicRoutes {
         return key == null || key.isEmpty() ? List.of() : List.of(key.split(","));
     }
 
-    private byte[] readBody(Context context) throws IOException {
+    static byte[] readBody(Context context, int maxBodyBytes) throws IOException {
         String encoding = context.header("Content-Encoding");
         if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
             context.header("Accept-Encoding", "identity");

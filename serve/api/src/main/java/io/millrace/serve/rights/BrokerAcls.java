@@ -7,6 +7,7 @@ import io.millrace.access.User;
 import io.millrace.serve.log.LogAnswers;
 import io.millrace.serve.log.LogClients;
 import io.millrace.serve.log.LogUnavailableException;
+import io.millrace.serve.table.RowPolicies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -47,6 +49,7 @@ public final class BrokerAcls {
     private static final String LOCAL = "ANONYMOUS";
 
     private final LogClients clients;
+    private final Supplier<RowPolicies> policies;
     private final Object changing = new Object();
     private volatile @Nullable Request request;
     private volatile @Nullable TopicRules known;
@@ -58,7 +61,8 @@ public final class BrokerAcls {
         }
     }
 
-    public BrokerAcls(LogClients clients) {
+    public BrokerAcls(LogClients clients, Supplier<RowPolicies> policies) {
+        this.policies = policies;
         this.clients = clients;
     }
 
@@ -74,7 +78,13 @@ public final class BrokerAcls {
         Role role = access.users().find(user).map(User::role).orElse(null);
         return role == Role.OPERATE
                 ? UserRights.ALL
-                : new UserRights(user, role, address.replace("[", "").replace("]", ""), rules(), access.guardsBroker());
+                : new UserRights(
+                        new PolicyReader(user, null),
+                        role,
+                        address.replace("[", "").replace("]", ""),
+                        rules(),
+                        access.guardsBroker(),
+                        policies.get());
     }
 
     private TopicRules rules() {

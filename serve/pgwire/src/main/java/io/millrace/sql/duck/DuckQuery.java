@@ -1,6 +1,8 @@
 package io.millrace.sql.duck;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.serve.store.UnreadableRowsException;
+import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.TableColumn;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
@@ -221,7 +223,7 @@ final class DuckQuery implements Rows {
                             "a table was added or got other columns during the transaction",
                             "Run it again."));
         }
-        context.rights().require(table.descriptor());
+        RowCondition visible = context.rights().rowsOf(table.descriptor());
         String name = table.descriptor().name();
         SqlTable.requireReadable(name, table.state(), table.isSettled());
         List<TableColumn> its = table.descriptor().columns();
@@ -240,7 +242,11 @@ final class DuckQuery implements Rows {
                     "the name of table \"" + name + "\", or of one of its columns, differs from another in case only",
                     "Rename one in the pipeline.");
         }
-        return context.rows().apply(table);
+        try {
+            return visible.isAll() ? context.rows().apply(table) : Scannable.of(table.where(visible));
+        } catch (UnreadableRowsException e) {
+            throw SqlTable.unreadable(e);
+        }
     }
 
     List<ResultColumn> describe() {

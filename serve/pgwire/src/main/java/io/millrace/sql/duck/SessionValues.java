@@ -81,6 +81,8 @@ final class SessionValues {
                         ? List.of("select", "insert", "update", "delete")
                         : List.of("select");
                 tables.put(name, Map.of("rows", table.size(), "rights", rights));
+            } else if (user.rowsOf(table.descriptor()) != null) {
+                tables.put(name, Map.of("rights", List.of("select")));
             }
         });
         return JsonValues.write(Map.of(

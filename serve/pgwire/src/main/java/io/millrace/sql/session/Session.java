@@ -1,5 +1,6 @@
 package io.millrace.sql.session;
 
+import io.millrace.serve.rights.UserRights;
 import io.millrace.serve.table.ReadPoint;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.serve.table.StoredRow;
@@ -400,7 +401,10 @@ public final class Session implements AutoCloseable {
 
     /** For a query that runs at this point, with a table narrowed by an index if one serves the query. */
     QueryContext context(ReadPoint point, IndexScan scan) {
-        return context(hasWritten() ? moments(point) : scan.narrow(moments(point)));
+        // An index would find the first rows of the whole table, and not the first that a policy allows.
+        UserRights user = rights.now();
+        boolean isFiltered = point.moments().values().stream().anyMatch(table -> user.hasPolicies(table.descriptor()));
+        return context(hasWritten() || isFiltered ? moments(point) : scan.narrow(moments(point)));
     }
 
     /** For a query that runs at this point. */

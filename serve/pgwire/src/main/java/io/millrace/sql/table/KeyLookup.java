@@ -2,6 +2,7 @@ package io.millrace.sql.table;
 
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.ReadPoint;
+import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.text.SqlFailure;
@@ -208,7 +209,7 @@ public final class KeyLookup {
         if (moment == null || !moment.descriptor().equals(descriptor)) {
             return null;
         }
-        table.requireAllowed();
+        RowCondition visible = table.visibleRows();
         SqlTable.requireReadable(descriptor.name(), moment.state(), moment.isSettled());
         byte[] row;
         try {
@@ -216,7 +217,7 @@ public final class KeyLookup {
         } catch (UnreadableRowsException e) {
             throw SqlTable.unreadable(e);
         }
-        if (row == null) {
+        if (row == null || !visible.matcher(table.served().types()).test(row)) {
             return hasOneSpelling ? Rows.of(columns, List.of()) : null;
         }
         return Rows.of(columns, Collections.singletonList(select(row)));

@@ -3,6 +3,7 @@ package io.millrace.sql.table;
 import io.millrace.plan.postgres.ClientTypes;
 import io.millrace.plan.postgres.TextType;
 import io.millrace.serve.store.UnreadableRowsException;
+import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableState;
@@ -71,13 +72,14 @@ public final class SqlTable {
         return found.length == 1 ? found[0] : -1;
     }
 
-    void requireAllowed() {
-        rights.require(served.descriptor());
+    /** See {@link TableRights#rowsOf}. */
+    RowCondition visibleRows() {
+        return rights.rowsOf(served.descriptor());
     }
 
-    /** Waits for a table that is being loaded, and fails if it cannot or may not be read. */
+    /** Waits for a table that is being loaded, and fails if it cannot be read. */
     void requireReadable() {
-        requireAllowed();
+
         boolean isSettled = served.awaitSettled(LOAD_PATIENCE);
         requireReadable(served.descriptor().name(), served.state(), isSettled);
     }

@@ -1,6 +1,7 @@
 package io.millrace.sql.table;
 
 import io.millrace.serve.table.ChangeFilter;
+import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.RowFilter;
 import io.millrace.serve.table.RowFilter.Comparison;
 import io.millrace.serve.table.TableDescriptor;
@@ -266,7 +267,7 @@ public final class SubscribeSyntax {
                 .toList();
     }
 
-    ChangeFilter filter(List<SqlType> types, List<@Nullable Object> arguments, ZoneId zone) {
+    ChangeFilter filter(RowCondition visible, List<SqlType> types, List<@Nullable Object> arguments, ZoneId zone) {
         List<RowFilter> filters = new ArrayList<>();
         for (Condition condition : conditions) {
             BaseType type = condition.comparison() == Comparison.NULL
@@ -295,6 +296,6 @@ public final class SubscribeSyntax {
                             ? texts.stream().map(Token::name).collect(Collectors.joining(","))
                             : texts.get(0)));
         }
-        return new ChangeFilter(table.served(), filters, List.of());
+        return new ChangeFilter(table.served(), visible.and(RowCondition.of(filters)), List.of());
     }
 }

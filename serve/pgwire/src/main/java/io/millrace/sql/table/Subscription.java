@@ -3,6 +3,7 @@ package io.millrace.sql.table;
 import io.millrace.serve.store.UnreadableRowsException;
 import io.millrace.serve.table.ChangeFilter;
 import io.millrace.serve.table.QueryException;
+import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.ServedTable;
 import io.millrace.serve.table.StoredRow;
 import io.millrace.serve.table.TableChange;
@@ -33,6 +34,7 @@ public final class Subscription implements Rows {
 
     private final SubscribeSyntax request;
     private final ServedTable served;
+    private final RowCondition visible;
     private final ChangeFilter filter;
     private final int[] selected;
     private final Cancellation cancellation;
@@ -74,9 +76,11 @@ public final class Subscription implements Rows {
         this.served = request.table().served();
         this.selected = request.selected();
         this.cancellation = cancellation;
-        this.filter = checked(() -> request.filter(parameters.types(), parameters.values(), parameters.zone()));
+        this.visible = request.table().visibleRows();
+        this.filter =
+                checked(() -> request.filter(visible, parameters.types(), parameters.values(), parameters.zone()));
         request.table().requireReadable();
-        TableMoment moment = served.listen(listener).moment();
+        TableMoment moment = filter.listen(listener, Long.MAX_VALUE).moment();
         snapshotEpoch = moment.epoch();
         try {
             snapshot = checked(() -> begin(moment));
@@ -206,6 +210,12 @@ public final class Subscription implements Rows {
             throw new SqlFailure(
                     SqlState.TABLE_CHANGED,
                     "table \"" + served.descriptor().name() + "\" was removed or rebuilt, or has other columns now",
+                    "Subscribe again.");
+        }
+        if (!visible.equals(request.table().visibleRows())) {
+            throw new SqlFailure(
+                    SqlState.TABLE_CHANGED,
+                    "the policies of table \"" + served.descriptor().name() + "\" have changed",
                     "Subscribe again.");
         }
         request.table().requireReadable();

@@ -2,6 +2,7 @@ package io.millrace.sql.table;
 
 import io.millrace.serve.log.LogUnavailableException;
 import io.millrace.serve.rights.UserRights;
+import io.millrace.serve.table.RowCondition;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -27,13 +28,30 @@ public record TableRights(Supplier<UserRights> current) {
         }
     }
 
+    /** Fails unless the session may read all rows. */
     public void require(TableDescriptor table) {
         UserRights rights = now();
         if (!rights.mayRead(table)) {
-            throw new SqlFailure(
-                    SqlState.NOT_ALLOWED,
-                    "permission denied for table " + table.name(),
-                    "An operator can allow " + rights.user() + " to read it with GRANT SELECT.");
+            throw refusal(rights, table);
         }
+    }
+
+    /** The rows that the session may read. Fails if it may not read the table at all. */
+    public RowCondition rowsOf(TableDescriptor table) {
+        UserRights rights = now();
+        RowCondition rows = rights.rowsOf(table);
+        if (rows == null) {
+            throw refusal(rights, table);
+        }
+        return rows;
+    }
+
+    private static SqlFailure refusal(UserRights rights, TableDescriptor table) {
+        return new SqlFailure(
+                SqlState.NOT_ALLOWED,
+                "permission denied for table " + table.name(),
+                rights.hasPolicies(table)
+                        ? UserRights.hintForPolicies()
+                        : "An operator can allow " + rights.user() + " to read it with GRANT SELECT.");
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.base.Json;
+import io.millrace.base.RowPolicy;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.CompactedTopic;
 import io.millrace.kafka.InternalTopics;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,11 +37,13 @@ import org.slf4j.LoggerFactory;
  * {"topic": "millrace.served.revenue", "columns": [{"name": "country", "type": "STRING"}, …], "primaryKey": ["country"], "alert": false}
  * </pre>
  *
- * A table with indexes also has {@code "indexes"}, written as its option is.
+ * A table with indexes also has {@code "indexes"}, written as its option is. One with row-level security has
+ * {@code "policies"}, an array of {@link RowPolicy}.
  */
 public final class TableCatalog {
     public static final String TOPIC = InternalTopics.TABLES;
 
+    private static final String POLICIES = "policies";
     private static final Logger LOG = LoggerFactory.getLogger(TableCatalog.class);
 
     private final TopicFollower follower;
@@ -52,13 +56,16 @@ public final class TableCatalog {
         follower.follow(TOPIC, unapplied::add);
     }
 
-    public static ProducerRecord<String, String> entry(TableDescriptor table) {
+    public static ProducerRecord<String, String> entry(TableDescriptor table, @Nullable List<RowPolicy> policies) {
         ObjectNode value = Json.mapper().createObjectNode().put("topic", table.topic());
         ArrayNode columns = value.putArray("columns");
         table.storedColumns()
                 .forEach(
                         column -> columns.addObject().put("name", column.name()).put("type", column.type()));
         table.primaryKey().forEach(value.putArray("primaryKey")::add);
+        if (policies != null) {
+            value.set(POLICIES, Json.mapper().valueToTree(policies));
+        }
         if (!table.indexes().isEmpty()) {
             value.put(ServedIndex.OPTION, ServedIndex.option(table.indexes()));
         }
@@ -103,11 +110,29 @@ public final class TableCatalog {
         }
         newest.forEach((name, value) -> {
             try {
-                serve(descriptor(name, Json.mapper().readTree(value)));
+                JsonNode entry = Json.mapper().readTree(value);
+                TableDescriptor table = descriptor(name, entry);
+                tables.setPolicies(tables.policies().with(table, policies(name, entry)));
+                serve(table);
             } catch (IOException | IllegalArgumentException | MillraceException e) {
                 LOG.warn("Table '{}' is not served as topic {} describes it: {}", name, TOPIC, e.getMessage());
             }
         });
+    }
+
+    /** Policies that this release cannot read leave the table to operators. */
+    static @Nullable List<RowPolicy> policies(String name, JsonNode entry) {
+        try {
+            return entry.has(POLICIES)
+                    ? List.of(Json.mapper().treeToValue(entry.get(POLICIES), RowPolicy[].class))
+                    : null;
+        } catch (IOException e) {
+            LOG.warn(
+                    "Only operators can read table '{}' here, because its policies are not valid: {}",
+                    name,
+                    e.getMessage());
+            return List.of();
+        }
     }
 
     private void serve(TableDescriptor wanted) {

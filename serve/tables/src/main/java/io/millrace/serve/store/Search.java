@@ -10,6 +10,7 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -144,13 +145,32 @@ public final class Search {
     public void forEachMatch(Consumer<Row> action) {
         for (int part = 0; part < snapshot.parts().size(); part++) {
             Range range = range(part);
-            for (int position = range.from(); position < range.to(); position++) {
-                int row = range.row(position);
-                if (!range.rows().deleted().get(row) && matches(range.reader(), row)) {
-                    action.accept(range.reader().row(row));
-                }
+            forEachMatch(range, row -> action.accept(range.reader().row(row)));
+        }
+    }
+
+    private void forEachMatch(Range range, IntConsumer action) {
+        for (int position = range.from(); position < range.to(); position++) {
+            int row = range.row(position);
+            if (!range.rows().deleted().get(row) && matches(range.reader(), row)) {
+                action.accept(row);
             }
         }
+    }
+
+    /** Exactly the rows that match one of some searches of a snapshot, whatever their orders and limits. */
+    public static RowSnapshot union(RowSnapshot snapshot, List<Search> searches) {
+        List<Part> parts = new ArrayList<>();
+        for (int part = 0; part < snapshot.parts().size(); part++) {
+            BitSet rows = new BitSet();
+            for (Search search : searches) {
+                search.forEachMatch(search.range(part), rows::set);
+            }
+            if (!rows.isEmpty()) {
+                parts.add(snapshot.parts().get(part).only(rows));
+            }
+        }
+        return snapshot.of(parts);
     }
 
     /** The rows that a query has to look at: the first in order or all that match, if an index finds them; otherwise all rows. */

@@ -2,7 +2,6 @@ package io.millrace.serve.table;
 
 import io.millrace.serve.table.RecordDecoder.Write;
 import io.millrace.serve.table.TableChange.Operation;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +11,14 @@ final class ChangeFeed {
     private final TableDescriptor table;
     private final RecordDecoder decoder;
     private final BooleanSupplier isLoaded;
-    private final List<TableChange.Listener> listeners = new ArrayList<>();
+    private final ChangeRouter listeners;
     private final RecentChanges recent;
     private long firstSequence;
     private long sequence;
 
     ChangeFeed(TableDescriptor table, RecordDecoder decoder, BooleanSupplier isLoaded, long firstSequence) {
         this.table = table;
+        this.listeners = new ChangeRouter(table);
         this.decoder = decoder;
         this.isLoaded = isLoaded;
         this.firstSequence = firstSequence;
@@ -43,12 +43,8 @@ final class ChangeFeed {
         recent.skipTo(sequence);
     }
 
-    void listen(TableChange.Listener listener) {
-        listeners.add(listener);
-    }
-
-    void unlisten(TableChange.Listener listener) {
-        listeners.remove(listener);
+    ChangeRouter listeners() {
+        return listeners;
     }
 
     boolean hasListeners() {
@@ -111,18 +107,12 @@ final class ChangeFeed {
         }
         recent.add(applied);
         if (hasListeners()) {
-            applied.forEachAfter(before, this::tellListeners);
+            applied.forEachAfter(before, listeners::tell);
         }
     }
 
     private void tell(TableChange change) {
         recent.add(change);
-        tellListeners(change);
-    }
-
-    private void tellListeners(TableChange change) {
-        for (TableChange.Listener listener : listeners) {
-            listener.changed(change);
-        }
+        listeners.tell(change);
     }
 }

@@ -1,10 +1,7 @@
 package io.millrace.serve.table;
 
-import io.millrace.serve.store.Selection;
-import io.millrace.serve.store.ValueType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
@@ -31,39 +28,34 @@ public final class ChangeFilter {
     private static final byte[] NO_COLUMNS = {'{', '}'};
 
     private final TableDescriptor table;
-    private final ColumnTypes types;
-    private final List<RowFilter> filters;
+    private final ServedTable served;
+    private final RowCondition condition;
+    private final Predicate<byte[]> matcher;
     private final List<String> columns;
-    private final List<String> tested;
-    private final List<Predicate<@Nullable String>> tests = new ArrayList<>();
-    private final RowFields testedFields;
     private final RowFields keyFields;
     private final RowFields shownFields;
     private final boolean remembersKeys;
     private final Set<List<@Nullable String>> selected = new HashSet<>();
 
-    /**
-     * @param filters all must hold
-     * @param columns empty for all
-     */
-    public ChangeFilter(ServedTable served, List<RowFilter> filters, List<String> columns) {
+    /** It gets all changes until the keys of the snapshot are known; then this is null. */
+    private TableChange.@Nullable Listener starting;
+
+    /** @param columns empty for all */
+    public ChangeFilter(ServedTable served, RowCondition condition, List<String> columns) {
+        this.served = served;
         this.table = served.descriptor();
-        this.types = served.types();
-        this.filters = List.copyOf(filters);
+        this.condition = condition;
+        this.matcher = condition.matcher(served.types());
         this.columns = columns.stream().distinct().toList();
-        this.tested = filters.stream()
-                .map(filter -> filter.column().name())
-                .distinct()
-                .toList();
-        this.testedFields = new RowFields(tested);
         this.keyFields = new RowFields(table.visibleKey());
         this.shownFields = new RowFields(this.columns);
-        this.remembersKeys = !table.appendOnly() && !table.visibleKey().containsAll(tested);
-        for (RowFilter filter : filters) {
-            ValueType type = ValueType.of(filter.column().type());
-            Selection.Test test = filter.test(type, types);
-            tests.add(text -> test.accepts(text == null ? null : type.parse(text)));
-        }
+        this.remembersKeys = !table.appendOnly() && !condition.isDecidedByKey(table);
+    }
+
+    /** Like {@link ServedTable#listen(TableChange.Listener, long)}, but the listener may be spared changes that mean nothing for the selection. */
+    public ServedTable.Snapshot listen(TableChange.Listener listener, long known) {
+        starting = listener;
+        return served.listen(listener, known, condition);
     }
 
     /**
@@ -73,14 +65,10 @@ public final class ChangeFilter {
      * @throws QueryException while they are read, if there are too many to remember
      */
     public Iterator<StoredRow> snapshot(TableMoment moment) {
-        if (filters.isEmpty()) {
+        if (condition.isAll()) {
             return moment.rows().iterator();
         }
-        Selection wanted =
-                new TableQuery(filters, List.of(), 1).selection(moment.columns().layout(), types);
-        TableMoment candidates = wanted.equalities().isEmpty()
-                ? moment
-                : moment.narrowedTo(new Selection(wanted.equalities(), List.of(), List.of(), Integer.MAX_VALUE));
+        TableMoment candidates = moment.where(condition);
         return StreamSupport.stream(
                         Spliterators.spliteratorUnknownSize(candidates.rows().iterator(), 0), false)
                 .filter(this::select)
@@ -88,9 +76,9 @@ public final class ChangeFilter {
     }
 
     private boolean select(StoredRow row) {
-        boolean isSelected = accepts(row.json());
+        boolean isSelected = matcher.test(row.json());
         if (isSelected && remembersKeys) {
-            remember(keyOf(row.opaqueKey(), row.json()));
+            remember(keyOf(keyFields, row.opaqueKey(), row.json()));
         }
         return isSelected;
     }
@@ -104,15 +92,18 @@ public final class ChangeFilter {
 
     /** What a change means for the selection; null if nothing. Its row has all columns. */
     public @Nullable TableChange apply(TableChange change) {
+        if (starting != null) {
+            served.narrow(starting, selected);
+            starting = null;
+        }
         if (!remembersKeys) {
             byte[] known = change.row() != null ? change.row() : change.key();
-            return known == null || accepts(known) ? change : null;
+            return known == null || matcher.test(known) ? change : null;
         }
         StoredRow affected = change.affected();
-        List<@Nullable String> key =
-                keyOf(affected == null ? null : affected.opaqueKey(), Objects.requireNonNull(change.key()));
+        List<@Nullable String> key = keyOf(keyFields, change);
         byte[] row = change.row();
-        if (row != null && accepts(row)) {
+        if (row != null && matcher.test(row)) {
             return remember(key) ? as(TableChange.Operation.INSERT, change, row, affected) : change;
         }
         return selected.remove(key) ? deletion(change) : null;
@@ -123,7 +114,7 @@ public final class ChangeFilter {
         byte[] row = change.row();
         if (!remembersKeys) {
             return apply(change);
-        } else if (row != null && accepts(row)) {
+        } else if (row != null && matcher.test(row)) {
             return change;
         }
         return change.operation() == TableChange.Operation.INSERT ? null : deletion(change);
@@ -164,19 +155,6 @@ public final class ChangeFilter {
         }
     }
 
-    private boolean accepts(byte[] json) {
-        if (filters.isEmpty()) {
-            return true;
-        }
-        @Nullable String[] texts = texts(testedFields, json);
-        for (int i = 0; i < tests.size(); i++) {
-            if (!tests.get(i).test(texts[tested.indexOf(filters.get(i).column().name())])) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     /** Whether the key is new. */
     private boolean remember(List<@Nullable String> key) {
         boolean isNew = selected.add(key);
@@ -189,11 +167,16 @@ public final class ChangeFilter {
         return isNew;
     }
 
-    private List<@Nullable String> keyOf(@Nullable String opaqueKey, byte[] json) {
+    static List<@Nullable String> keyOf(RowFields keyFields, TableChange change) {
+        StoredRow affected = change.affected();
+        return keyOf(keyFields, affected == null ? null : affected.opaqueKey(), Objects.requireNonNull(change.key()));
+    }
+
+    private static List<@Nullable String> keyOf(RowFields keyFields, @Nullable String opaqueKey, byte[] json) {
         return opaqueKey != null ? Collections.singletonList(opaqueKey) : Arrays.asList(texts(keyFields, json));
     }
 
-    private static @Nullable String[] texts(RowFields fields, byte[] json) {
+    static @Nullable String[] texts(RowFields fields, byte[] json) {
         try {
             return fields.texts(json);
         } catch (IOException e) {

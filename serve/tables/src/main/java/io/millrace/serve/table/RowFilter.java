@@ -83,6 +83,19 @@ public record RowFilter(TableColumn column, Comparison comparison, String value)
         return cell != null && order(type).applyAsInt(cell) == 0 ? cell : null;
     }
 
+    /** The only cells that pass; empty if they cannot be listed. */
+    List<Object> cells(ValueType type) {
+        List<Object> cells = new ArrayList<>();
+        for (RowFilter each : comparison == Comparison.IN ? alternatives(column, value) : List.of(this)) {
+            Object cell = each.comparison == Comparison.EQ ? each.cell(type) : null;
+            if (cell == null) {
+                return List.of();
+            }
+            cells.add(cell);
+        }
+        return cells;
+    }
+
     /** A null passes only {@code .null=true}, as in SQL. */
     Selection.Test test(ValueType type, ColumnTypes types) {
         if (comparison == Comparison.NULL) {

@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -491,15 +492,26 @@ public final class ServedTable {
 
     /** @param known the number of the change that the listener knew last */
     public Snapshot listen(TableChange.Listener listener, long known) {
+        return listen(listener, known, RowCondition.ALL);
+    }
+
+    Snapshot listen(TableChange.Listener listener, long known, RowCondition wanted) {
         synchronized (lock) {
-            feed.listen(listener);
+            feed.listeners().add(listener, wanted);
             return new Snapshot(moment(), feed.after(known));
+        }
+    }
+
+    /** See {@link ChangeRouter#narrow}. */
+    void narrow(TableChange.Listener listener, Set<List<@Nullable String>> keys) {
+        synchronized (lock) {
+            feed.listeners().narrow(listener, keys);
         }
     }
 
     public void unlisten(TableChange.Listener listener) {
         synchronized (lock) {
-            feed.unlisten(listener);
+            feed.listeners().remove(listener);
         }
     }
 

@@ -37,6 +37,7 @@ public final class ServedTables {
     private volatile ReadPoints readPoints = this::present;
     private volatile Map<String, String> heldWriters = Map.of();
 
+    private volatile RowPolicies policies = RowPolicies.NONE;
     private volatile ColumnTypes types = ColumnTypes.DEFAULT;
 
     public ServedTables(TableTopics topics) {
@@ -260,6 +261,7 @@ public final class ServedTables {
 
     /** Any record of a held topic may be a partial result. */
     private ServedTable newTable(TableDescriptor descriptor) {
+        policies = policies.covering(descriptor);
         ServedTable table = new ServedTable(descriptor, rowsLock, topics, pause, this::reload, this::types);
         String writer = heldWriters.get(descriptor.topic());
         if (writer != null) {
@@ -289,6 +291,18 @@ public final class ServedTables {
     /** Done when a table has all that is committed to its topic now. */
     public CompletableFuture<Void> current(TableDescriptor table) {
         return topics.current(List.of(table.topic()));
+    }
+
+    public RowPolicies policies() {
+        return policies;
+    }
+
+    public synchronized void setPolicies(RowPolicies declared) {
+        RowPolicies all = declared;
+        for (ServedTable table : tables.values()) {
+            all = all.covering(table.descriptor());
+        }
+        policies = all;
     }
 
     public ColumnTypes types() {

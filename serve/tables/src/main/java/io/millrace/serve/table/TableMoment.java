@@ -181,6 +181,20 @@ public final class TableMoment {
         return with(fewer);
     }
 
+    /** For scans and queries: only the rows that pass a condition. It does not serve look-ups by key. */
+    public TableMoment where(RowCondition condition) {
+        if (condition.isAll()) {
+            return this;
+        }
+        List<Search> searches = condition.alternatives().stream()
+                .map(filters ->
+                        new Search(rows, new TableQuery(filters, List.of(), 1).selection(rows.layout(), table.types())))
+                .toList();
+        RowSnapshot fewer = Search.union(rows, searches);
+        searches.forEach(search -> noteVisited(search.visited()));
+        return with(fewer);
+    }
+
     private TableMoment with(RowSnapshot fewer) {
         return new TableMoment(table, store, fewer, status);
     }

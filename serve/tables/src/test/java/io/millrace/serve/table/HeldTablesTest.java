@@ -19,7 +19,7 @@ class HeldTablesTest {
     private final EmptyTopics topics = new EmptyTopics();
     private final ServedTables tables = new ServedTables(topics);
 
-    private static final class EmptyTopics implements TableTopics {
+    static final class EmptyTopics implements TableTopics {
         Runnable whileEndsAreAsked = () -> {};
 
         @Override

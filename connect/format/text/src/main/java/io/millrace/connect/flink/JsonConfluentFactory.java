@@ -4,7 +4,6 @@ import io.millrace.connect.registry.RegistryOptions;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.flink.configuration.ConfigOption;
-import org.apache.flink.formats.json.JsonFormatFactory;
 
 /** {@code json-confluent} on Flink. */
 public final class JsonConfluentFactory extends EventFormatFactory {
@@ -13,7 +12,7 @@ public final class JsonConfluentFactory extends EventFormatFactory {
     }
 
     private static Set<ConfigOption<?>> options() {
-        Set<ConfigOption<?>> options = new HashSet<>(new JsonFormatFactory().optionalOptions());
+        Set<ConfigOption<?>> options = new HashSet<>(new PlannedJsonFactory().optionalOptions());
         options.addAll(RegistryOptions.all());
         return options;
     }

@@ -51,7 +51,11 @@ final class AlterParser {
     private void action() {
         in.refuse("attach", "ATTACH PARTITION", TableParser.PARTITIONS);
         if (in.is("enable", "row") || in.is("force", "row")) {
-            throw SchemaParser.rowSecurity(in.peek().at());
+            throw in.peek()
+                    .at()
+                    .unsupported(
+                            "This form of row-level security",
+                            "Write ENABLE ROW LEVEL SECURITY as a statement of its own. Operators always read all rows.");
         } else if (in.accept("add")) {
             add();
         } else if (in.accept("drop")) {

@@ -55,7 +55,9 @@ public final class SchemaParser {
     private @Nullable SchemaStatement statement() {
         Span at = in.peek().at();
         in.refuse("do", "A DO block in PL/pgSQL", NO_PROCEDURES);
-        if (in.accept("create")) {
+        if (PolicyStatement.matches(tokens.stream().map(Token::text))) {
+            return null;
+        } else if (in.accept("create")) {
             return create();
         } else if (in.accept("alter", "table")) {
             return new AlterParser(in).statement();
@@ -135,8 +137,6 @@ public final class SchemaParser {
             throw at.unsupported("A trigger", NO_PROCEDURES);
         } else if (in.isAny("procedure", "rule")) {
             throw at.unsupported("A " + in.peek().text(), NO_PROCEDURES);
-        } else if (in.is("policy")) {
-            throw rowSecurity(at);
         } else if (in.is("function")) {
             for (int i = 1; i < tokens.size(); i++) {
                 if (tokens.get(i - 1).is("language") && tokens.get(i).value().equalsIgnoreCase("plpgsql")) {
@@ -161,10 +161,6 @@ public final class SchemaParser {
                     SequenceOptions.parse(in).checked(at));
         }
         return null;
-    }
-
-    static Refusal rowSecurity(Span at) {
-        return at.unsupported("Row-level security", "Grant users a materialized view of the rows that they may read.");
     }
 
     private SchemaStatement uniqueIndex() {

@@ -7,6 +7,7 @@ import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.formats.json.JsonFormatOptions;
 import org.apache.flink.formats.json.JsonFormatOptions.MapNullKeyMode;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of {@code json}, as Flink's {@link JsonFormatOptions} describe them.
@@ -20,6 +21,7 @@ import org.apache.flink.formats.json.JsonFormatOptions.MapNullKeyMode;
  * @param omitNulls fields that are null are not written
  * @param dropsOffsets a TIMESTAMP may have an offset, and is then the local time before it
  * @param nestsJson see {@link NestedJson}
+ * @param epochUnit of timestamps that are numbers; null if they are errors
  */
 record JsonOptions(
         boolean failOnMissingField,
@@ -30,7 +32,8 @@ record JsonOptions(
         boolean decimalsPlain,
         boolean omitNulls,
         boolean dropsOffsets,
-        boolean nestsJson) {
+        boolean nestsJson,
+        @Nullable EpochUnit epochUnit) {
     /** Not an option of Flink: feeds set it for their topics, where a column can be declared with a time zone or without. */
     private static final ConfigOption<Boolean> DROP_OFFSETS =
             ConfigOptions.key("millrace.drop-offsets").booleanType().defaultValue(false);
@@ -53,7 +56,8 @@ record JsonOptions(
                 decimalsPlain,
                 omitNulls,
                 false,
-                false);
+                false,
+                null);
     }
 
     static JsonOptions read(TableOptions options) {
@@ -70,7 +74,8 @@ record JsonOptions(
                 // It is only asked for when it is given, so that no message offers it.
                 options.table().options().containsKey(options.prefix() + DROP_OFFSETS.key())
                         && options.get(DROP_OFFSETS),
-                ClientTypes.of(options.table().options()) == ClientTypes.POSTGRES);
+                ClientTypes.of(options.table().options()) == ClientTypes.POSTGRES,
+                options.find(EpochUnit.OPTION).orElse(null));
         if (read.failOnMissingField && read.ignoreParseErrors) {
             throw options.wrong(
                     "fail-on-missing-field and ignore-parse-errors of format 'json' are both true",

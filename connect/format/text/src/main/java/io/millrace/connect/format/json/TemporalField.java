@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
+import org.jspecify.annotations.Nullable;
 
 /** DATE, TIME, TIMESTAMP and TIMESTAMP_LTZ (with an offset behind), from text in either standard. */
 final class TemporalField extends JsonField {
@@ -19,6 +20,7 @@ final class TemporalField extends JsonField {
 
     private final LogicalTypeRoot root;
     private final boolean dropsOffset;
+    private final @Nullable EpochUnit epochUnit;
     private final WrongValue wrong;
     private final CutDigits cutDigits;
     private final TemporalText text = new TemporalText();
@@ -26,6 +28,7 @@ final class TemporalField extends JsonField {
     TemporalField(LogicalType type, JsonOptions options) {
         super(options);
         root = type.getTypeRoot();
+        epochUnit = options.epochUnit();
         dropsOffset = options.dropsOffsets() && root == LogicalTypeRoot.TIMESTAMP_WITHOUT_TIME_ZONE;
         wrong = new WrongValue(type);
         cutDigits = new CutDigits(type);
@@ -88,6 +91,9 @@ final class TemporalField extends JsonField {
                     return text.time(in, from, to);
                 }
                 default -> {
+                    if (epochUnit != null && epochUnit.read(cursor.text(), text)) {
+                        return 0;
+                    }
                     int end = dropsOffset ? startOfOffset(in, from, to) : to;
                     text.readTimestamp(in, from, end, root == LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE);
                     return 0;

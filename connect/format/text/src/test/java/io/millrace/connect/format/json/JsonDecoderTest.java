@@ -44,6 +44,28 @@ class JsonDecoderTest {
     }
 
     @Test
+    void readsTimesAsNumbersInTheGivenUnit() throws Exception {
+        assertThat(time("seconds", "1700000000"))
+                .isEqualTo(time("seconds", "\"2023-11-14 22:13:20\""))
+                .isEqualTo(time("milliseconds", "\"1700000000000\""))
+                .isEqualTo(time("seconds", "1.7E9"));
+        assertThat(time("seconds", "-0.000001"))
+                .isEqualTo(time("seconds", "\"1969-12-31 23:59:59.999999\""))
+                .isNotEqualTo(time("seconds", "0"));
+        assertThatThrownBy(() -> time("seconds", "1700000000000")).isInstanceOf(DecodeException.class);
+    }
+
+    private static List<String> time(String unit, String value) throws DecodeException {
+        RowType type = RowType.of(new TimestampType(6));
+        BatchBuilder builder = new BatchBuilder(type);
+        add(
+                decoder(Map.of("json.timestamp-format.epoch", unit), DecoderRequest.all(type)),
+                "{\"f0\":" + value + "}",
+                builder);
+        return RowText.of(builder.build(), type);
+    }
+
+    @Test
     void stepsOverTheSchemaThatAnEventNames() throws Exception {
         assertThat(decode("\0\0\0\1\2{\"id\": 7}")).containsExactly("+I[L'7', null, null]");
     }

@@ -1,0 +1,158 @@
+package io.millrace.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.app.rules.ProjectPolicies;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.text.SqlDialect;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Policies from a project's files and from its SQL port. {@link RightsMatrixTest} covers the routes. */
+@Tag("slow")
+class RowPoliciesTest {
+    private static final String TABLE =
+            "CREATE SCHEMA shop; CREATE TABLE shop.orders (id int PRIMARY KEY, customer text); CREATE VIEW ids AS SELECT id FROM shop.orders;";
+    private static final String POLICY =
+            "SET search_path = shop; CREATE POLICY own ON orders USING (customer = auth.uid());";
+
+    private final HttpClient http = HttpClient.newHttpClient();
+
+    @TempDir
+    private Path folder;
+
+    private ProjectPolicies read(String policy, @Nullable ProjectPolicies previous) throws IOException {
+        Files.writeString(folder.resolve("millrace.yaml"), "dialect: postgres\n");
+        Files.writeString(folder.resolve("orders.sql"), TABLE);
+        Files.writeString(folder.resolve("rights.sql"), policy, StandardCharsets.ISO_8859_1);
+        return new ProjectPolicies(folder, ProjectCatalog.read(folder, SqlDialect.POSTGRES.asVariables()), previous);
+    }
+
+    @Test
+    void aMistakeInAFileExposesNoRows() throws IOException {
+        ProjectPolicies right = read(POLICY, null);
+        assertThat(right.inForce().byTable().get("shop.orders")).hasSize(1);
+        for (String wrong : List.of(
+                POLICY.replace("POLICY", "POLCY"),
+                POLICY.replace("CREATE", "CRATE"),
+                POLICY.replace("USING", "WHERE"),
+                POLICY.replace("uid()", "uid("),
+                POLICY.replace("shop;", "shop"),
+                POLICY.replace("shop;", "shop; SELECT 1"),
+                POLICY + " '",
+                POLICY + " -- é")) {
+            assertThat(read(wrong, null).inForce().byTable().get("shop.orders"))
+                    .as(wrong)
+                    .isEmpty();
+            assertThat(read(wrong, right).inForce().byTable())
+                    .as(wrong)
+                    .containsAllEntriesOf(right.inForce().byTable());
+        }
+        assertThat(read("", right).inForce().byTable()).isEmpty();
+    }
+
+    @Test
+    void checkFindsAWrongTableOrColumn() throws IOException {
+        var unused = read(POLICY.replace("customer", "client") + "\nCREATE POLICY p ON ordrs USING (true);", null);
+        CommandRun run = CommandRun.of("check", folder.toString());
+        assertThat(run.exitCode()).isNotZero();
+        assertThat(run.out() + run.err())
+                .contains("rights.sql:1:", "column 'client'", "rights.sql:2:", "none named 'ordrs'");
+    }
+
+    private Stream<String> changes(RunningFolder up, String token, String lastEvent) throws Exception {
+        return http.send(
+                        HttpRequest.newBuilder(URI.create(up.place().url()
+                                        + "/api/tables/shop.orders/changes?snapshot=true&access_token=" + token))
+                                .header("Last-Event-ID", lastEvent)
+                                .build(),
+                        HttpResponse.BodyHandlers.ofLines())
+                .body();
+    }
+
+    private static String readUntil(Iterator<String> lines, String end) {
+        StringBuilder text = new StringBuilder();
+        while (text.indexOf(end) < 0 && lines.hasNext()) {
+            text.append(lines.next());
+        }
+        assertThat(text).contains(end);
+        return text.toString();
+    }
+
+    @Test
+    void streamsFollowRowsPoliciesAndExpiry() throws Exception {
+        var unused = read(POLICY, null);
+        String token = Signatures.token("'sub':'ann'", Signatures.NEVER);
+        try (RunningFolder up =
+                        new RunningFolder(folder, 0, "--allow-ddl", "--jwt-sql", "--jwt-secret", Signatures.SECRET);
+                PortScript db = new PortScript("jdbc:" + up.place().sql())) {
+            RunningFolder.until(
+                    "it is ready",
+                    () -> up.get("/ready").path("status").asText().equals("ok"));
+            assertThat(db.run("INSERT INTO shop.orders VALUES (1, 'ann'), (2, 'bob'), (3, 'bob')"))
+                    .isEqualTo("3");
+            String sequence = up.get("/api/tables/shop.orders").path("sequence").asText();
+            try (Stream<String> stream = changes(up, token, "")) {
+                Iterator<String> lines = stream.iterator();
+                assertThat(readUntil(lines, "ready")).contains("ann").doesNotContain("bob");
+                db.run(
+                        "DELETE FROM shop.orders WHERE id = 3 ;; UPDATE shop.orders SET customer = 'bob' ;; UPDATE shop.orders SET customer = 'ann' WHERE id = 2");
+                assertThat(readUntil(lines, "\"insert\""))
+                        .contains("\"delete\",\"key\":{\"id\":1}")
+                        .doesNotContain("bob", "\"id\":3");
+                assertThat(up.post("/api/sql?access_token=" + token, Map.of("sql", "TABLE ids"))
+                                .path("rows"))
+                        .hasToString("[[2]]");
+                assertThat(
+                                db.run(
+                                        "SET search_path = shop ;; CREATE POLICY small ON orders AS RESTRICTIVE USING (id < 2)"))
+                        .isEqualTo("0 0");
+                var unusedToo = readUntil(lines, "rights to the table have changed");
+            }
+            try (Stream<String> stream = changes(up, token, sequence)) {
+                assertThat(readUntil(stream.iterator(), "ready"))
+                        .contains("missed")
+                        .doesNotContain("\"key\"");
+            }
+            try (Stream<String> stream =
+                    changes(up, Signatures.token("'sub':'ann'", Instant.now().getEpochSecond() + 3), "")) {
+                assertThat(stream.collect(Collectors.joining())).contains("The token has expired.");
+            }
+            checkDefinitions(up, db, "/api/tables/shop.orders?access_token=" + token);
+        }
+    }
+
+    private static void checkDefinitions(RunningFolder up, PortScript db, String rows) throws Exception {
+        RunningFolder.until("replicas are told", () -> up.text("/api/topics/millrace.tables/events")
+                .contains("small"));
+        assertThat(db.run("CREATE POLICY p ON orders USING (lower(customer) = 'a')"))
+                .contains("column of the view");
+        assertThat(db.run("CREATE POLICY p ON orders USING (id = 'a')")).contains("another type");
+        assertThat(db.run("ALTER TABLE orders RENAME TO sales")).contains("row-level security");
+        assertThat(db.run("DROP POLICY small ON orders")).isEqualTo("0");
+        assertThat(up.text(rows)).contains("ann");
+        assertThat(db.run("ALTER TABLE orders RENAME customer TO client")).isEqualTo("0");
+        RunningFolder.until("the policy is reported", () -> up.text("/health").contains("policy not valid"));
+        assertThat(up.text(rows)).contains("not_allowed");
+        assertThat(
+                        db.run(
+                                "ALTER TABLE orders ENABLE ROW LEVEL SECURITY ;; DROP POLICY own ON orders ;; ALTER TABLE orders DISABLE ROW LEVEL SECURITY"))
+                .isEqualTo("0 0 0");
+    }
+}

@@ -1,0 +1,93 @@
+package io.millrace.planner.postgres.syntax;
+
+import io.millrace.base.RowPolicy;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A statement about row-level security. It has PostgreSQL's syntax in both dialects.
+ *
+ * @param table as it is written
+ * @param name of the policy; empty for {@code ALTER TABLE}
+ * @param policy null unless it is created
+ */
+public record PolicyStatement(
+        Action action,
+        List<String> table,
+        String name,
+        boolean isConditional,
+        @Nullable RowPolicy policy) {
+    private static final Pattern START =
+            Pattern.compile("(?is)(create|alter|drop) policy .*|alter table [^,]* (en|dis)able row level security");
+    private static final String READS_ONLY = "Policies filter reads. Only operators can write a table that has one.";
+
+    public enum Action {
+        CREATE,
+        DROP,
+        ENABLE,
+        DISABLE
+    }
+
+    /** @param words the texts of a statement's tokens */
+    public static boolean matches(Stream<String> words) {
+        return START.matcher(words.limit(16).collect(Collectors.joining(" "))).matches();
+    }
+
+    /** @throws Refusal at a syntax error, and for what policies cannot express */
+    public static PolicyStatement parse(String text, int from) {
+        Tokens in = new Tokens(Lexer.statement(text, from).stream()
+                .filter(token -> !token.is(";"))
+                .toList());
+        PolicyStatement statement =
+                in.accept("create", "policy") ? create(in) : in.accept("drop", "policy") ? drop(in) : alter(in);
+        if (!in.isAtEnd()) {
+            throw in.unexpected("the end of the statement");
+        }
+        return statement;
+    }
+
+    private static PolicyStatement create(Tokens in) {
+        String name = in.identifier();
+        in.expect("on");
+        List<String> table = in.path();
+        boolean isRestrictive = !in.accept("as", "permissive") && in.accept("as", "restrictive");
+        if (!in.accept("for", "select") && !in.accept("for", "all")) {
+            in.refuse("for", "A policy for writes", READS_ONLY);
+        }
+        List<String> roles = in.accept("to") ? in.list(in::identifier) : List.of(RowPolicy.PUBLIC);
+        in.expect("using");
+        Expr condition = in.inParentheses(new QueryParser(in).expressions()::expression);
+        in.refuse("with", "WITH CHECK", READS_ONLY);
+        return new PolicyStatement(
+                Action.CREATE,
+                table,
+                name,
+                false,
+                new RowPolicy(name, isRestrictive, roles, PolicyCondition.of(condition, false)));
+    }
+
+    private static PolicyStatement drop(Tokens in) {
+        boolean isConditional = in.accept("if", "exists");
+        String name = in.identifier();
+        in.expect("on");
+        return new PolicyStatement(Action.DROP, in.path(), name, isConditional, null);
+    }
+
+    private static PolicyStatement alter(Tokens in) {
+        in.expect("alter");
+        in.refuse("policy", "ALTER POLICY", "Edit its file, or create the new policy and then drop the old one.");
+        in.expect("table");
+        var unused = in.accept("only");
+        List<String> table = in.path();
+        Action action = in.take().is("enable") ? Action.ENABLE : Action.DISABLE;
+        in.expect("row", "level", "security");
+        return new PolicyStatement(action, table, "", action == Action.DISABLE, null);
+    }
+
+    public boolean removes() {
+        return action == Action.DROP || action == Action.DISABLE;
+    }
+}

@@ -1,0 +1,239 @@
+package io.millrace.app.rules;
+
+import io.millrace.base.RowPolicy;
+import io.millrace.base.SearchPath;
+import io.millrace.data.NearestName;
+import io.millrace.kafka.ServedFormat;
+import io.millrace.planner.catalog.ProjectCatalog;
+import io.millrace.planner.catalog.ProjectFile;
+import io.millrace.planner.names.Directive;
+import io.millrace.planner.postgres.syntax.PolicyStatement;
+import io.millrace.planner.text.Definitions;
+import io.millrace.planner.text.Script;
+import io.millrace.planner.text.SqlError;
+import io.millrace.planner.text.SqlStatement;
+import io.millrace.planner.text.SqlToken;
+import io.millrace.planner.text.StatementNames;
+import io.millrace.serve.rights.PolicyReader;
+import io.millrace.serve.table.RowPolicies;
+import io.millrace.serve.table.TableDescriptor;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The row policies in the files of a project. A mistake must not expose rows: a file that cannot be understood keeps the policies that it had, and
+ * any other table for which it seems to have one is left to operators.
+ */
+public final class ProjectPolicies {
+    private static final String TABLE = "(?:[\"\\w-]++\\s*+\\.\\s*+)?[\"`]?([\\p{L}\\w.-]++)[\"`]?";
+    private static final List<Pattern> TRACES = Stream.of(
+                    "CREATE\\s+POLICY\\s+(?:\"[^\"]*+\"|\\S+)?\\s*\\bON\\s+" + TABLE,
+                    "ON\\s+" + TABLE + "\\s+(?:FOR\\s+SELECT|AS\\s+RESTRICTIVE|(?:TO\\s+\\w+\\s+)?USING\\s*\\()",
+                    "TABLE\\s+(?:ONLY\\s+)?" + TABLE + "\\s+(?:ENABLE|FORCE)\\s+ROW")
+            .map(trace -> Pattern.compile("(?i)\\b" + trace))
+            .toList();
+
+    private final ProjectCatalog catalog;
+    private final Map<String, String> topicsByTable = new HashMap<>();
+    private final List<Declared> declared = new ArrayList<>();
+    private final Set<String> closed = new TreeSet<>();
+    private final List<SqlError> errors = new ArrayList<>();
+    private final List<SqlError> warnings = new ArrayList<>();
+
+    /** A {@code CREATE POLICY} or {@code ENABLE ROW LEVEL SECURITY}, with the project's name for its table. */
+    public record Declared(ProjectFile file, SqlStatement statement, PolicyStatement parsed, String table) {
+        public SqlError error(String reason, String hint) {
+            return SqlError.in(statement, statement.tokens().get(0), reason, hint);
+        }
+    }
+
+    /** @param previous null at the start */
+    public ProjectPolicies(Path folder, ProjectCatalog catalog, @Nullable ProjectPolicies previous) {
+        this.catalog = catalog;
+        for (Definitions.Definition table : catalog.definitions().relations()) {
+            String name = table.place().name().text();
+            if (table.isMaintained()
+                    || (table.isEditable() && table.isInUse())
+                    || StatementNames.option(table.create(), "connector")
+                            .filter(Definitions.SERVED::equals)
+                            .isPresent()) {
+                topicsByTable.put(
+                        name, StatementNames.option(table.create(), "topic").orElse(ServedFormat.topic(name)));
+            }
+        }
+        List<Declared> before = previous == null ? List.of() : previous.declared;
+        for (ProjectFile file : catalog.files()) {
+            read(file, textOf(folder, file), before);
+        }
+        // A table that was removed or renamed is served for a moment longer.
+        for (String table : previous == null ? Set.<String>of() : previous.secured()) {
+            if (!isServed(table) && of(table).isEmpty()) {
+                closed.add(table);
+            }
+        }
+    }
+
+    /** A file that is not UTF-8 has no text, but may have a policy. */
+    private static String textOf(Path folder, ProjectFile file) {
+        try {
+            return file.error() != null && file.source().text().isEmpty()
+                    ? Files.readString(folder.resolve(file.path()), StandardCharsets.ISO_8859_1)
+                            .replace("\0", "")
+                    : file.source().text();
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    private void read(ProjectFile file, String text, List<Declared> before) {
+        // Other files of subfolders may be the migrations of a database.
+        if (!catalog.runs(file) && !text.toUpperCase(Locale.ROOT).contains("MATERIALIZED")) {
+            declarations(file).stream()
+                    .filter(each -> isServed(each.table()))
+                    .forEach(
+                            each -> warnings.add(
+                                    each.error(
+                                            "This file is in a subfolder, so its policy does not protect table '"
+                                                    + each.table() + "'",
+                                            "Move the statement beside the table's definition, or add the subfolder to 'run-folders'.")));
+            return;
+        }
+        Script script = file.script();
+        Set<String> traced = tracedTables(
+                script == null
+                        ? text
+                        : script.statements().stream()
+                                .flatMap(statement -> statement.tokens().stream())
+                                .filter(token -> token.kind() != SqlToken.Kind.STRING)
+                                .map(SqlToken::text)
+                                .collect(Collectors.joining(" ")));
+        if (script != null && traced.isEmpty()) {
+            declarations(file).forEach(this::add);
+            return;
+        }
+        declarations(file).forEach(each -> traced.add(each.table()));
+        for (Declared kept : before) {
+            if (kept.file().path().equals(file.path())) {
+                declared.add(kept);
+                traced.remove(kept.table());
+            }
+        }
+        closed.addAll(traced);
+    }
+
+    /** The search path is not known, so a name counts for every schema. */
+    private Set<String> tracedTables(String text) {
+        return TRACES.stream()
+                .flatMap(trace -> trace.matcher(text).results())
+                .flatMap(found -> Stream.of(found.group(1), found.group(1).toLowerCase(Locale.ROOT)))
+                .flatMap(name -> Stream.concat(
+                        Stream.of(name),
+                        catalog.names().schemas().stream().map(schema -> SearchPath.qualified(schema, name))))
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    private List<Declared> declarations(ProjectFile file) {
+        List<Declared> found = new ArrayList<>();
+        SearchPath path = SearchPath.DEFAULT;
+        for (SqlStatement statement : file.directives()) {
+            Directive directive = Directive.of(statement).orElseThrow();
+            if (directive instanceof Directive.SetPath set) {
+                path = set.path();
+            } else if (directive instanceof Directive.Policy policy
+                    && !policy.statement().removes()) {
+                found.add(new Declared(file, statement, policy.statement(), tableOf(policy.statement(), path)));
+            }
+        }
+        return found;
+    }
+
+    private void add(Declared added) {
+        if (!isServed(added.table())) {
+            errors.add(added.error(
+                    "Row-level security needs a served table, and there is none named '" + added.table() + "'",
+                    NearestName.hint(
+                            added.table(),
+                            topicsByTable.keySet(),
+                            "Put the policy on a materialized view or an editable table.")));
+        }
+        declared.add(added);
+    }
+
+    /** Flink's dialect keeps the case of names, and the statement has lost it unless they are quoted. */
+    public String tableOf(PolicyStatement statement, SearchPath path) {
+        String name = path.resolve(statement.table(), catalog.names().schemas(), this::isServed)
+                .or(() -> path.resolve(statement.table(), catalog.names().schemas(), any -> true))
+                .orElse(String.join(".", statement.table()));
+        return isServed(name)
+                ? name
+                : topicsByTable.keySet().stream()
+                        .filter(name::equalsIgnoreCase)
+                        .sorted()
+                        .findFirst()
+                        .orElse(name);
+    }
+
+    public boolean isServed(String table) {
+        return topicsByTable.containsKey(table);
+    }
+
+    public List<Declared> of(String table) {
+        return declared.stream().filter(each -> each.table().equals(table)).toList();
+    }
+
+    private Set<String> secured() {
+        return Stream.concat(closed.stream(), declared.stream().map(Declared::table))
+                .collect(Collectors.toSet());
+    }
+
+    public List<SqlError> errors() {
+        return errors;
+    }
+
+    public List<SqlError> warnings() {
+        return warnings;
+    }
+
+    /** The policies that do not fit the columns of their table. */
+    public List<SqlError> check(TableDescriptor table) {
+        return of(table.name()).stream()
+                .flatMap(each -> Stream.ofNullable(each.parsed().policy())
+                        .flatMap(policy -> PolicyReader.mismatch(table, policy).stream())
+                        .map(reason -> each.error(reason, "Until that is fixed, only operators can read the table.")))
+                .toList();
+    }
+
+    public RowPolicies inForce() {
+        Map<String, List<RowPolicy>> byTable = new HashMap<>();
+        Set<String> topics = new HashSet<>();
+        for (String table : secured()) {
+            byTable.put(
+                    table,
+                    closed.contains(table)
+                            ? List.of()
+                            : of(table).stream()
+                                    .flatMap(each ->
+                                            Stream.ofNullable(each.parsed().policy()))
+                                    .toList());
+            topics.add(topicsByTable.getOrDefault(table, ServedFormat.topic(table)));
+        }
+        return new RowPolicies(
+                byTable,
+                topics,
+                errors.stream().map(error -> String.valueOf(error.getMessage())).toList());
+    }
+}

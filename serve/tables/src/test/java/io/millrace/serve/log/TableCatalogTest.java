@@ -1,0 +1,30 @@
+package io.millrace.serve.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.base.Json;
+import io.millrace.base.RowPolicy;
+import io.millrace.serve.table.TableColumn;
+import io.millrace.serve.table.TableDescriptor;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class TableCatalogTest {
+    private static final String STORED = """
+            {"policies":[{"name":"own","restrictive":false,"roles":["authenticated"],"alternatives":[[
+              {"left":{"kind":"COLUMN","parts":["customer"]},"operator":"EQ","right":{"kind":"CLAIM","parts":["sub"]}}]]}]}""";
+
+    private static List<RowPolicy> read(String entry) throws IOException {
+        return TableCatalog.policies("t", Json.mapper().readTree(entry));
+    }
+
+    @Test
+    void storedPoliciesAreReadOrCloseTheTable() throws IOException {
+        TableDescriptor table = TableDescriptor.appendOnly("t", List.of(new TableColumn("customer", "INT")), "t");
+        assertThat(TableCatalog.entry(table, read(STORED)).value())
+                .containsIgnoringWhitespaces(STORED.substring(1, STORED.length() - 1));
+        assertThat(read(TableCatalog.entry(table, null).value())).isNull();
+        assertThat(read(STORED.replace("EQ", "FUTURE"))).isEmpty();
+    }
+}
