@@ -91,6 +91,11 @@ class RandomPoliciesTest {
                 .replace('\'', '"');
     }
 
+    /** Its planner fails on some policies that name no column. */
+    private static String forPostgres(List<String> policies) {
+        return String.join("\n", policies).replaceAll("USING (.*);", "USING (CASE WHEN b THEN $1 ELSE $1 END);");
+    }
+
     private static List<String> rows(Statement sql) throws SQLException {
         List<String> rows = new ArrayList<>();
         try (ResultSet result = sql.executeQuery(ROWS)) {
@@ -117,8 +122,8 @@ class RandomPoliciesTest {
                                 + condition(3, false) + ");")
                         .toList();
                 String claims = claims();
-                sql.execute(String.join("", policies) + "SET request.jwt.claims = '" + claims
-                        + "'; SET ROLE authenticated");
+                sql.execute(
+                        forPostgres(policies) + "SET request.jwt.claims = '" + claims + "'; SET ROLE authenticated");
                 RowCondition visible = UserRights.ofToken(
                                 new Claims(Json.mapper().readTree(claims), Instant.MAX),
                                 RowPolicies.NONE.with(

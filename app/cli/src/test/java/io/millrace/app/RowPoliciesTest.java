@@ -73,7 +73,7 @@ class RowPoliciesTest {
         CommandRun run = CommandRun.of("check", folder.toString());
         assertThat(run.exitCode()).isNotZero();
         assertThat(run.out() + run.err())
-                .contains("rights.sql:1:", "column 'client'", "rights.sql:2:", "none named 'ordrs'");
+                .contains("rights.sql:1:", "column 'client'", "rights.sql:2:", "none named 'shop.ordrs'");
     }
 
     private Stream<String> changes(RunningFolder up, String token, String lastEvent) throws Exception {
