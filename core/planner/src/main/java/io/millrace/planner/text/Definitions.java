@@ -62,7 +62,8 @@ public final class Definitions {
             return statements.size() == 1 && EditableSyntax.isEditable(create());
         }
 
-        private boolean isServed() {
+        /** Whether a pipeline writes it as a served table. */
+        public boolean isServed() {
             Optional<String> connector = StatementNames.option(create(), "connector");
             return connector.isEmpty()
                     ? create().kind() == StatementKind.CREATE_TABLE_AS

@@ -66,11 +66,7 @@ public final class ProjectPolicies {
         this.catalog = catalog;
         for (Definitions.Definition table : catalog.definitions().relations()) {
             String name = table.place().name().text();
-            if (table.isMaintained()
-                    || (table.isEditable() && table.isInUse())
-                    || StatementNames.option(table.create(), "connector")
-                            .filter(Definitions.SERVED::equals)
-                            .isPresent()) {
+            if (table.isServed() || (table.isEditable() && table.isInUse())) {
                 topicsByTable.put(
                         name, StatementNames.option(table.create(), "topic").orElse(ServedFormat.topic(name)));
             }

@@ -37,8 +37,7 @@ class WholeEpochsTest implements TableTopics {
 
     private final Deque<Runnable> later = new ArrayDeque<>();
     private CompletableFuture<Void> readToEnd = CompletableFuture.completedFuture(null);
-    private final WholeEpochs epochs =
-            new WholeEpochs(topics -> readToEnd, later::add, HELD_BYTES);
+    private final WholeEpochs epochs = new WholeEpochs(topics -> readToEnd, later::add, HELD_BYTES);
     private final ServedTables tables = new ServedTables(this);
     private final Deque<CompletableFuture<Void>> reads = new ArrayDeque<>();
     private final Map<String, Duration> lags = new HashMap<>();
