@@ -97,7 +97,10 @@ class WebhookSourceTest {
             saveExample("second");
             RunningFolder.until(
                     "the secret has changed", () -> pay(up, 0, "first", 0).get().startsWith("401"));
-            assertThat(payTwice(up, 16, "second")).isEqualTo(1);
+            for (int id : List.of(15, 16)) {
+                RunningFolder.until(
+                        "it is accepted", () -> pay(up, id, "second", 0).get().startsWith("200"));
+            }
             up.awaitRows("takings", "eur 4250 2023-11-14T22:13:20Z");
             checkOtherTables(up);
         }

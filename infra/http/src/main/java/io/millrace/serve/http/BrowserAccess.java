@@ -26,17 +26,20 @@ public record BrowserAccess(TokenVerifier tokens, Set<String> origins, boolean a
     private static final Pattern BEARER = Pattern.compile("(?i:bearer) +(e[\\w-]{10,}\\.e[\\w-]+\\.[\\w-]*)");
 
     /**
-     * Returns false if the request has no token and is not from an allowed origin, so that the usual rules apply.
+     * Returns false if the usual rules apply: the path needs no login, or the request has no token and is not from an allowed origin.
      *
      * @throws ApiException if it is refused
      */
     boolean admits(Context context, OriginGuard guard, boolean hasLogins) {
+        if (Rights.isOpen(context.path())) {
+            return false;
+        }
         String origin = context.header("Origin");
         boolean isListed = origin != null && origins.contains(origin) && !OriginGuard.isSameOrigin(context);
         String token = token(context);
         context.header("Vary", "Origin");
         if (!isListed && token == null) {
-            if (!hasLogins && !LocalRequests.isLocal(context) && !Rights.isOpen(context.path())) {
+            if (!hasLogins && !LocalRequests.isLocal(context)) {
                 throw invalid(context, "This requires a token.");
             }
             return false;
