@@ -47,7 +47,9 @@ final class SqlCorpus {
                         "examples/" + examples.relativize(file),
                         List.of("test", folder.getParent().toString(), "--filter", "tests/" + file.getFileName()),
                         List.of(" 0 failed")));
-            } else if (!folder.endsWith("database") && !file.endsWith("sources.sql")) { // PostgreSQL's SQL; no query
+            } else if (!folder.endsWith("database") // PostgreSQL's SQL
+                    && !file.endsWith("sources.sql") // these two have no query
+                    && !file.endsWith("deliveries/customers.sql")) {
                 explain(
                         "examples/" + examples.relativize(file),
                         List.of(file),
