@@ -14,6 +14,7 @@
     <module>core/base</module>
     <module>core/data</module>
     <module>core/plan</module>
+    <module>core/python</module>
     <module>core/optimizer</module>
     <module>core/rewrite</module>
     <module>core/planner</module>
@@ -168,6 +169,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-expression</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-python</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
