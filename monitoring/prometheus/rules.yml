@@ -79,6 +79,13 @@ groups:
         annotations:
           summary: "Nothing reads slot {{ $labels.slot }} at {{ $labels.server }}. Unless its table is being copied, start its pipeline or drop the slot."
 
+      - alert: MillraceWebhookRefused
+        expr: millrace_webhook_consecutive_refusals >= 3
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The webhook route {{ $labels.route }} has refused its latest requests. Check the table's secret; the log has the reason."
+
       - alert: MillraceMemoryNearlyFull
         expr: |
           sum by (instance) (jvm_memory_used_bytes{job="millrace", area="heap", id=~".*(Old|Tenured).*"})

@@ -144,3 +144,18 @@ tests:
           - exp_labels: { severity: warning, instance: a }
             exp_annotations:
               summary: "The disk of Millrace at a is nearly full. New events are refused once only its reserve is free."
+
+  - name: a webhook refuses every request, and another only some
+    interval: 1m
+    input_series:
+      - series: millrace_webhook_consecutive_refusals{route="stripe"}
+        values: 0+1x30
+      - series: millrace_webhook_consecutive_refusals{route="github"}
+        values: 0+1x9 0+1x9 0+1x9
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: MillraceWebhookRefused
+        exp_alerts:
+          - exp_labels: { severity: warning, route: stripe }
+            exp_annotations:
+              summary: "The webhook route stripe has refused its latest requests. Check the table's secret; the log has the reason."

@@ -255,7 +255,10 @@ class SecureTest {
                 .noneMatch(entry -> entry.contains("/api/topics/"));
         CommandRun refused = readAudit("writer");
         assertThat(refused.out()).isEmpty();
-        assertThat(refused.err()).contains("Not authorized");
+        assertThat(refused.err())
+                .contains("Not authorized", "millrace.audit", "hint: Check the user")
+                .doesNotContain("bug");
+        assertThat(refused.exitCode()).isEqualTo(1);
     }
 
     private static CommandRun readAudit(String user) {

@@ -94,6 +94,10 @@ class WebhookSourceTest {
             assertThat(payTwice(up, 15, "first")).isEqualTo(5);
             assertThat(pay(up, 99, "wrong", 0).get()).startsWith("401").contains("does not match");
             assertThat(pay(up, 99, "first", 600).get()).startsWith("401").contains("timestamp");
+            String refusals = "millrace_webhook_consecutive_refusals{route=\"stripe\"} ";
+            assertThat(up.text("/metrics")).contains(refusals + 2, "millrace_pipeline_healthy{pipeline=\"takings\"} 1");
+            assertThat(pay(up, 0, "first", 0).get()).startsWith("200");
+            assertThat(up.text("/metrics")).contains(refusals + 0);
             saveExample("second");
             RunningFolder.until(
                     "the secret has changed", () -> pay(up, 0, "first", 0).get().startsWith("401"));

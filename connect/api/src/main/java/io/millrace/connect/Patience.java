@@ -121,7 +121,7 @@ public final class Patience {
         }
         if (REPORTS.failed(server, table, this, now)) {
             LOG.warn(
-                    "Waiting for {} (table={}, unreachable for {} s{}){}",
+                    "Waiting for {} (table={}, waited {} s{}){}",
                     server,
                     table,
                     awayMillis / 1_000,

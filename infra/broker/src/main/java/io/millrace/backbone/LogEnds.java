@@ -1,5 +1,6 @@
 package io.millrace.backbone;
 
+import io.millrace.kafka.InternalTopics;
 import io.millrace.kafka.RecordBatches;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -84,14 +85,18 @@ final class LogEnds {
             }
             Path folder = kafkaFolder.resolve(partition.getKey());
             End now = Files.exists(folder) ? end(folder) : End.NONE;
+            boolean isServed = partition.getKey().startsWith(InternalTopics.SERVED_PREFIX);
+            String fate = isServed ? " were cut off" : " are lost";
             String lost = null;
             if (now.offset() < end.offset()) {
-                lost = "the events from offset " + now.offset() + " to " + (end.offset() - 1) + " are lost";
+                lost = "the events from offset " + now.offset() + " to " + (end.offset() - 1) + fate;
             } else if (end.unreadableBytes() > 0 && now.unreadableBytes() == 0) {
-                lost = "the events from offset " + end.offset() + " on are lost (" + end.unreadableBytes() + " bytes)";
+                lost = "the events from offset " + end.offset() + " on" + fate + " (" + end.unreadableBytes()
+                        + " bytes)";
             }
             if (lost != null) {
-                losses.add("The log of " + partition.getKey() + " was damaged when the broker stopped: " + lost + ".");
+                losses.add("The log of " + partition.getKey() + " was damaged when the broker stopped: " + lost + "."
+                        + (isServed ? " Millrace restores the rows that its commit log has." : ""));
             }
         }
         losses.forEach(LOG::warn);

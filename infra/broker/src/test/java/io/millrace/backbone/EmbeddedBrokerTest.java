@@ -123,17 +123,21 @@ class EmbeddedBrokerTest {
         try (EmbeddedBroker broker = EmbeddedBroker.start(options)) {
             Clients.send(broker.bootstrapServers(), "orders", "first", "second", "third");
             assertThat(broker.losses()).isEmpty();
+            Clients.send(broker.bootstrapServers(), "millrace.served.t", "first", "second");
         }
         Path kafka = scratch.resolve("log/kafka");
-        Path segment = kafka.resolve("orders-0/00000000000000000000.log");
-        String events = Files.readString(segment, StandardCharsets.ISO_8859_1);
-        Files.writeString(segment, events.replace("second", "s_cond"), StandardCharsets.ISO_8859_1);
+        for (String partition : List.of("orders-0", "millrace.served.t-0")) {
+            Path segment = kafka.resolve(partition).resolve("00000000000000000000.log");
+            String events = Files.readString(segment, StandardCharsets.ISO_8859_1);
+            Files.writeString(segment, events.replace("second", "s_cond"), StandardCharsets.ISO_8859_1);
+        }
         // As after a crash, Kafka does not trust its log.
         Files.delete(kafka.resolve(".kafka_cleanshutdown"));
         Files.delete(kafka.resolve("recovery-point-offset-checkpoint"));
         try (EmbeddedBroker broker = EmbeddedBroker.start(options)) {
             assertThat(broker.losses())
                     .containsExactly(
+                            "The log of millrace.served.t-0 was damaged when the broker stopped: the events from offset 1 to 1 were cut off. Millrace restores the rows that its commit log has.",
                             "The log of orders-0 was damaged when the broker stopped: the events from offset 1 to 2"
                                     + " are lost.");
             assertThat(Clients.readAll(broker.bootstrapServers(), "orders", 1)).containsExactly("first");

@@ -32,6 +32,12 @@ final class MemoryProject implements ProjectEdits, AutoCloseable {
             new SqlEndpoint(HttpAddress.onThisMachine(0), tables, 128 << 20, socket -> true, this, null);
     private final Map<TableDescriptor, TableRules> rules = new ConcurrentHashMap<>();
     private long offset;
+    volatile boolean isStarting;
+
+    @Override
+    public boolean isStarting() {
+        return isStarting;
+    }
 
     Connection connect(String options) throws SQLException {
         return Shop.connect(endpoint, options);

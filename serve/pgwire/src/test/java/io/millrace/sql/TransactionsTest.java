@@ -57,6 +57,20 @@ class TransactionsTest {
     }
 
     @Test
+    void aTableIsUnknownOnlyAfterTheStart() throws SQLException {
+        one.setAutoCommit(true);
+        project.isStarting = true;
+        try {
+            assertThat(Shop.error(one, "SELECT * FROM later"))
+                    .startsWith("55000")
+                    .contains("is starting", "later");
+        } finally {
+            project.isStarting = false;
+        }
+        assertThat(Shop.error(one, "SELECT * FROM later")).startsWith("42P01");
+    }
+
+    @Test
     void othersSeeNothingBeforeTheOneCommit() throws SQLException {
         int commits = project.commits.get();
         rows(one, "UPDATE accounts SET n = n - ? WHERE id = ?", 30, 1);

@@ -28,7 +28,7 @@ final class ProjectRun implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(15);
 
     /** While a project starts, a table may be missing, or appear in the middle of a statement. */
-    static final Set<String> NOT_YET = Set.of("42P01", "40001");
+    static final Set<String> NOT_YET = Set.of("42P01", "40001", "55000");
 
     private final MillraceServer server;
     private final OrderProject project;

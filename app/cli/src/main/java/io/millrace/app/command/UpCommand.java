@@ -449,13 +449,14 @@ final class UpCommand implements Callable<Integer> {
                 + (isSecured ? ", with a login." : ", without a login.");
     }
 
-    /** Such as {@code 3, 1 of them not running, 1 still starting}. */
+    /** Such as {@code 3, 1 of them not running}. A file that is not planned yet may turn out to have no pipeline. */
     private static String pipelines(Service service) {
         List<PipelineStatus> all = service.statuses();
         long starting = countStarting(all);
         long troubled =
                 all.stream().filter(status -> !status.state().isHealthy()).count() - starting;
         return all.size()
+                + (starting == 0 ? "" : " at most")
                 + (troubled == 0 ? "" : ", " + troubled + " of them not running")
                 + (starting == 0 ? "" : ", " + starting + " still starting");
     }

@@ -21,17 +21,24 @@ public final class WrongValue {
     private final String kind;
     private final LogicalType type;
     private final boolean isCsv;
+    private final boolean isJson;
 
     public WrongValue(LogicalType type) {
-        this(type, false);
+        this(type, false, false);
     }
 
     /** Names the options by which CSV is read as it is written elsewhere. */
     public static WrongValue ofCsv(LogicalType type) {
-        return new WrongValue(type, true);
+        return new WrongValue(type, true, false);
     }
 
-    private WrongValue(LogicalType type, boolean isCsv) {
+    /** Names the option by which JSON reads a number as a timestamp. */
+    public static WrongValue ofJson(LogicalType type) {
+        return new WrongValue(type, false, true);
+    }
+
+    private WrongValue(LogicalType type, boolean isCsv, boolean isJson) {
+        this.isJson = isJson;
         this.type = type;
         this.isCsv = isCsv;
         this.kind = "is not a valid "
@@ -79,7 +86,9 @@ public final class WrongValue {
 
     private String timeCause(String text) {
         if (type.is(LogicalTypeFamily.TIMESTAMP) && EPOCH_TIME.matcher(text).matches()) {
-            return " (declare a column of such numbers as BIGINT, and use TO_TIMESTAMP_LTZ, or to_timestamp in PostgreSQL's dialect)";
+            return isJson
+                    ? " (to read such numbers, set 'json.timestamp-format.epoch' to their unit: 'seconds' or 'milliseconds')"
+                    : " (declare a column of such numbers as BIGINT, and use TO_TIMESTAMP_LTZ, or to_timestamp in PostgreSQL's dialect)";
         } else if (isCsv
                 && !type.is(LogicalTypeRoot.TIME_WITHOUT_TIME_ZONE)
                 && TWO_ORDERS.matcher(text).matches()) {

@@ -149,8 +149,8 @@ public final class ProjectFeeds implements AutoCloseable {
                         >= REPORTED_AFTER * FeedStream.gracePeriod().toNanos()) {
             FeedWriter.read(properties(), name + StreamLog.RESOURCES)
                     .ifPresent(resources -> LOG.warn(
-                            "No pipeline reads {}, so the database keeps its log for it without limit. Start its pipelines, or remove it"
-                                    + " with 'millrace cleanup'.",
+                            "No pipeline reads {}, so the database keeps its log for it without limit. If its pipelines are starting, wait for them; if they are stopped, start them."
+                                    + " Only if you no longer need it, remove it with 'millrace cleanup'.",
                             resources));
             stream.isReported = true;
         }

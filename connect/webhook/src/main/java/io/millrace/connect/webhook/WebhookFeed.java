@@ -2,6 +2,7 @@ package io.millrace.connect.webhook;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.millrace.base.ProcessGauges;
 import io.millrace.base.Webhooks;
 import io.millrace.base.Webhooks.Outcome;
 import io.millrace.base.Webhooks.Status;
@@ -23,6 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.ConfigOptions;
@@ -48,6 +50,7 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
 
     private final Settings settings;
     private final BlockingQueue<Delivery> waiting = new LinkedBlockingQueue<>(MAX_WAITING);
+    private final AtomicLong consecutiveRefusals = new AtomicLong();
     private volatile long warnedNanos = System.nanoTime() - WARNING_NANOS;
     private volatile boolean isConnected;
 
@@ -107,6 +110,7 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
 
     private void storeUntilStopped(FeedOutput output, SeenIds seen) throws InterruptedException {
         List<Delivery> batch = new ArrayList<>();
+        ProcessGauges.Registration gauge = ProcessGauges.register(this::gauges);
         try {
             while (true) {
                 batch.add(waiting.take());
@@ -125,6 +129,7 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
                 batch.clear();
             }
         } finally {
+            gauge.close();
             Webhooks.unregister(settings.route());
             isConnected = false;
             waiting.drainTo(batch);
@@ -149,6 +154,7 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
         if (scheme.id().exists() && id.isEmpty()) {
             return refuse(Status.MALFORMED, "The request has no " + scheme.id().description() + ".");
         }
+        consecutiveRefusals.set(0);
         Map<String, String> metadata = new HashMap<>(id.isEmpty() ? Map.of() : Map.of(ID, id));
         headers.forEach((name, value) -> {
             if (!name.equalsIgnoreCase(scheme.header())
@@ -165,8 +171,17 @@ final class WebhookFeed implements Feed, Webhooks.Receiver {
         return delivery.outcome();
     }
 
-    /** Anybody can cause this, so it is logged once a minute. */
+    private List<ProcessGauges.Gauge> gauges() {
+        return List.of(new ProcessGauges.Gauge(
+                "millrace.webhook.consecutive.refusals",
+                "Requests that a webhook source has refused since its last valid one",
+                Map.of("route", settings.route()),
+                consecutiveRefusals.get()));
+    }
+
+    /** Anybody can cause this, so it is logged once a minute, and does not affect the pipeline's health. */
     private CompletableFuture<Outcome> refuse(Status status, String reason) {
+        consecutiveRefusals.incrementAndGet();
         if (System.nanoTime() - warnedNanos >= WARNING_NANOS) {
             warnedNanos = System.nanoTime();
             LOG.warn("Table {} has refused a webhook. {}", settings.table(), reason);

@@ -29,6 +29,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +54,7 @@ final class Committer {
     /** From one look at what nobody tells about, such as room on a disk, to the next. */
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private final String name;
     private final Graph graph;
     private final DeadLetters deadLetters;
     private final RejectedRows rejectedRows;
@@ -126,12 +129,14 @@ final class Committer {
     private final class Acknowledgements {
         private final List<Integer> sinks = new ArrayList<>();
         private final List<CompletableFuture<Void>> outstanding = new ArrayList<>();
+        private final List<String> outstandingTables = new ArrayList<>();
         private CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
 
-        void add(int sink, CompletableFuture<Void> acknowledged) {
-            sinks.add(sink);
+        void add(GraphNode.SinkNode sink, CompletableFuture<Void> acknowledged) {
+            sinks.add(sink.index());
             if (!acknowledged.isDone() || acknowledged.isCompletedExceptionally()) {
                 outstanding.add(acknowledged);
+                outstandingTables.add(sink.table());
             }
         }
 
@@ -140,6 +145,14 @@ final class Committer {
             if (!all.isDone()) {
                 CompletableFuture<Void> unused = all.whenComplete((done, failure) -> wake());
             }
+        }
+
+        String missingTables() {
+            return IntStream.range(0, outstanding.size())
+                    .filter(i -> !outstanding.get(i).isDone())
+                    .mapToObj(outstandingTables::get)
+                    .distinct()
+                    .collect(Collectors.joining(", "));
         }
 
         boolean areThere() {
@@ -163,7 +176,8 @@ final class Committer {
     /** When the events of a source batch were written: what is left of it for its latency. */
     private record Written(long firstMillis, long lastMillis, int rows) {}
 
-    Committer(Graph graph, DeadLetters deadLetters, InstantSource clock, Consumer<Throwable> onFailure) {
+    Committer(String name, Graph graph, DeadLetters deadLetters, InstantSource clock, Consumer<Throwable> onFailure) {
+        this.name = name;
         this.graph = graph;
         this.deadLetters = deadLetters;
         this.rejectedRows = new RejectedRows(graph);
@@ -285,7 +299,9 @@ final class Committer {
         Sent oldest = sent.peek();
         if (oldest != null) {
             LOG.warn(
-                    "Waiting for the destination of the rows to acknowledge them (epoch={}, rows={}, epochs waiting={}).",
+                    "Pipeline {} is waiting for {} to acknowledge its rows (epoch={}, rows={}, epochs waiting={}).",
+                    name,
+                    oldest.prompt().missingTables(),
                     oldest.epoch().epoch(),
                     oldest.rows(),
                     sent.size());
@@ -367,7 +383,7 @@ final class Committer {
             }
             Sink sink = staged.sink().sink();
             boolean gathers = sink.gathers() && (lasting == null || lasting.remembers(index));
-            (gathers ? gathering : prompt).add(index, sink.commit(epoch.epoch(), staged.outputs()));
+            (gathers ? gathering : prompt).add(staged.sink(), sink.commit(epoch.epoch(), staged.outputs()));
             for (StagedOutput output : staged.outputs()) {
                 rows += output.rows();
             }

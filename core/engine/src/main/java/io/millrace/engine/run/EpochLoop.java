@@ -92,7 +92,7 @@ public final class EpochLoop implements AutoCloseable {
         this.dataflow = handed == null ? new Dataflow(name, graph, settings.workers()) : handed.dataflow();
         this.followed = handed == null ? null : handed.reached();
         this.alignment = new SplitAlignment(graph);
-        this.committer = new Committer(graph, settings.deadLetters(), settings.clock(), feeds::fail);
+        this.committer = new Committer(name, graph, settings.deadLetters(), settings.clock(), feeds::fail);
         this.catchUp = new CatchUp(graph, feeds, clock.steadyMillis());
         this.pacing = new SourcePacing(Pacer.OF_PROCESS, graph, settings);
         this.readers = new SourceReaders(graph, feeds, pacing);

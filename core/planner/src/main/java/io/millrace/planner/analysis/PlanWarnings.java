@@ -240,7 +240,8 @@ public final class PlanWarnings {
                 .map(source -> new SqlWarning(
                         SqlWarning.Kind.UNBOUNDED_STATE,
                         place.get(),
-                        keeps + " table '" + source + "', so its state grows without bound",
+                        keeps + " table '" + source + "', so its state grows "
+                                + (node.inputs().size() > 1 ? "without bound" : "for as long as new ones appear"),
                         hint));
     }
 

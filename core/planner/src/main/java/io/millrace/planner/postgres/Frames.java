@@ -67,7 +67,11 @@ final class Frames {
     }
 
     private WindowBound number(boolean isPreceding, Value offset, Type key) {
-        if (offset.kind().isInteger() || key.kind().isInteger()) {
+        if (key.kind().isInteger() && offset.kind().isNumber() && !offset.kind().isInteger()) {
+            throw new Invalid(
+                    "A RANGE over a value of type " + key + " needs an integer offset",
+                    "To use a fraction, cast the value in ORDER BY to numeric.");
+        } else if (offset.kind().isInteger() || key.kind().isInteger()) {
             return bounded(isPreceding, Literals.integer(count(casts.implicit(offset, Kind.INT8))));
         }
         double size =

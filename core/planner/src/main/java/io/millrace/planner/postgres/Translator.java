@@ -102,9 +102,10 @@ public final class Translator {
                         + ")";
     }
 
-    /** Empty for a table with generated or metadata columns, or without columns: Flink resolves that from its translation. */
+    /** Empty for a table with generated or metadata columns, with partitions, or without columns: Flink resolves that from its translation. */
     public Optional<PlainTable> plainTable(Statement.CreateTable table) {
         if (table.columns().isEmpty()
+                || !table.partitionColumns().isEmpty()
                 || table.columns().stream()
                         .anyMatch(column ->
                                 column.computed() != null || !column.metadata().isEmpty())) {
@@ -194,7 +195,11 @@ public final class Translator {
             elements.add("PRIMARY KEY (" + FlinkText.names(table.key()) + ") NOT ENFORCED");
         }
         return table.verb() + " " + FlinkText.path(Binding.flinkPath(table.path()))
-                + (elements.isEmpty() ? "" : " (" + String.join(", ", elements) + ")") + options(table.options());
+                + (elements.isEmpty() ? "" : " (" + String.join(", ", elements) + ")")
+                + (table.partitionColumns().isEmpty()
+                        ? ""
+                        : " PARTITIONED BY (" + FlinkText.names(table.partitionColumns()) + ")")
+                + options(table.options());
     }
 
     private String declared(List<Statement.Column> columns) {

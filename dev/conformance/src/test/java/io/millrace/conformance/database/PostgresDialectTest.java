@@ -211,6 +211,10 @@ class PostgresDialectTest {
             rate > 1     | Filter a side                               | SELECT 1 FROM t ASOF JOIN rates r ON t.ts > r.ts AND rate > 1
             rates        | convert it with to_jsonb                    | SELECT rates = rates FROM rates
             t.id         | no table 't'                                | SELECT t.id FROM (t JOIN rates USING (id)) j
+            1.5          | needs an integer offset                     | SELECT sum(id) OVER (ORDER BY id RANGE 1.5 PRECEDING) FROM t
+            TABLE        | TABLE as an argument                        | SELECT * FROM f(TABLE t PARTITION BY id)
+            PARTITIONED  | with a connector                            | CREATE TABLE p (id int PRIMARY KEY) PARTITIONED BY (id)
+            PARTITIONED  | a declared table                            | CREATE TABLE p PARTITIONED BY (id) WITH (connector = print) AS SELECT id FROM t
             ROWS 1 FOLLOWING | starts after its end                    | SELECT sum(id) OVER (ROWS 1 FOLLOWING) FROM t
             -1           | zero or more                                | SELECT sum(id) OVER (ORDER BY id GROUPS -1 PRECEDING) FROM t
             ts           | must appear in GROUP BY                     | SELECT ts, (SELECT max(t.id) FROM rates) FROM t

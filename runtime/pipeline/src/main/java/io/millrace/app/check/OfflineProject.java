@@ -415,7 +415,7 @@ public final class OfflineProject {
         diagnostics.add(new Diagnostic(
                 Diagnostic.startOf(file.source().name()),
                 false,
-                "This file is in a subfolder, so its INSERT and CREATE TABLE AS statements do not run",
+                "This file is in a subfolder, so its INSERT and CREATE TABLE AS statements, alerts, and views with a connector or topic do not run",
                 "To run them, add the subfolder to 'run-folders' in millrace.yaml."));
     }
 

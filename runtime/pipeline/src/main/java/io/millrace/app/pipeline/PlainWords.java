@@ -1,9 +1,12 @@
 package io.millrace.app.pipeline;
 
+import io.millrace.backbone.BrokerException;
 import io.millrace.data.ErrorCode;
 import io.millrace.data.MillraceException;
 import java.time.DateTimeException;
 import java.util.Locale;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 
 /** What the JVM or a library throws, as a sentence with something to do about it. */
@@ -62,6 +65,13 @@ public final class PlainWords {
                     ErrorCode.NOT_FOUND,
                     "Class " + message.replace('/', '.') + " was not found in any jar",
                     "Put the jar that has it into lib/.",
+                    failure);
+        } else if ((cause instanceof AuthorizationException || cause instanceof AuthenticationException)
+                && !(failure instanceof BrokerException)) {
+            return new MillraceException(
+                    ErrorCode.UNAVAILABLE,
+                    "The broker refuses this user: " + message,
+                    "Check the user's login, role and ACLs, or name another login with --broker-config.",
                     failure);
         } else if (cause instanceof ArithmeticException
                 || cause instanceof NumberFormatException

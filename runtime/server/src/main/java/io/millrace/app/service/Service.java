@@ -191,6 +191,11 @@ public final class Service implements PipelineControl, AutoCloseable {
             }
 
             @Override
+            public boolean isStarting() {
+                return startup() != null;
+            }
+
+            @Override
             public ProjectRelations relations() {
                 return new DefinedRelations(
                         () -> Optional.ofNullable(started).map(Started::factory).orElse(null));
@@ -387,7 +392,8 @@ public final class Service implements PipelineControl, AutoCloseable {
         if (!added.isEmpty()) {
             notices.say(
                     null,
-                    "The INSERT and CREATE TABLE AS statements in " + String.join(", ", added)
+                    "The INSERT and CREATE TABLE AS statements, alerts, and views with a connector or topic in "
+                            + String.join(", ", added)
                             + " do not run, because they are in a subfolder."
                             + " To run them, add it to 'run-folders' in millrace.yaml.");
         }

@@ -80,7 +80,7 @@ final class SupervisorTick {
     }
 
     private void retry() {
-        String notice = to.name + " runs again.";
+        String notice = to.name + " was started again after its failure.";
         if (to.script == null && to.file != null) {
             to.plan(false, notice);
         } else if (to.main == null) {

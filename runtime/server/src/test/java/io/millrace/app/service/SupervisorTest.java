@@ -155,7 +155,7 @@ class SupervisorTest {
         assertThat(said)
                 .containsExactly(
                         "error: shop: topic 'orders' does not exist\nhint: Create it.\nshop will be retried until it runs.",
-                        "shop runs again.");
+                        "shop was started again after its failure.");
     }
 
     @Test

@@ -36,6 +36,11 @@ public interface ProjectEdits {
         return ProjectRelations.NONE;
     }
 
+    /** Whether some tables of the project may not be served yet. */
+    default boolean isStarting() {
+        return false;
+    }
+
     /** Whether clients that have not logged in may call {@link #define}. */
     boolean allowsAnonymousDdl();
 

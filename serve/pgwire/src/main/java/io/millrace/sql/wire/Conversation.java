@@ -108,7 +108,7 @@ final class Conversation implements AutoCloseable {
         for (String warning : session.takeWarnings()) {
             wire.warning(warning);
         }
-        wire.error("ERROR", failure);
+        wire.error("ERROR", session.reported(failure));
         wire.flush();
     }
 

@@ -201,6 +201,11 @@ final class OperandParser {
 
     private Expr nameOrCall() {
         Span start = in.peek().at();
+        if (in.is("table") && Tokens.isIdentifier(in.peek(1))) {
+            throw start.unsupported(
+                    "TABLE as an argument",
+                    "A window takes the table's name: TUMBLE(t, ts, interval '1 hour'). Call a process table function in Flink's dialect, after SET 'table.sql-dialect' = 'flink'.");
+        }
         boolean isFunctionKeyword = in.isAny("left", "right") && in.peek(1).is("(");
         // A table can be named user. By itself the word is PostgreSQL's current role.
         boolean isRole = in.is("user") && !in.peek(1).is(".");

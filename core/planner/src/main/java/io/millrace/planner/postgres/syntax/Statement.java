@@ -18,6 +18,7 @@ public sealed interface Statement {
             List<Column> columns,
             List<String> key,
             @Nullable Watermark watermark,
+            List<String> partitionColumns,
             Map<String, String> options)
             implements Statement {}
 

@@ -18,6 +18,7 @@ public final class TableDefinition {
     private final Clause head;
     private final List<String> path;
     Clause watermark = Clause.NONE;
+    Clause partitioning = Clause.NONE;
     Clause options = Clause.NONE;
     boolean hasStorageClauses;
 
@@ -254,6 +255,7 @@ public final class TableDefinition {
         List<Token> all = new ArrayList<>(head.then("(")
                 .then(Clause.joined(elements()))
                 .then(")")
+                .then(partitioning)
                 .then(options)
                 .tokens());
         all.set(all.size() - 1, new Token(Token.Kind.SYMBOL, ")", end - 1));
@@ -264,7 +266,10 @@ public final class TableDefinition {
     public String sql() {
         return elements().stream()
                 .map(Clause::sql)
-                .collect(Collectors.joining(",\n    ", head.sql() + " (\n    ", "\n) " + options.sql()))
+                .collect(Collectors.joining(
+                        ",\n    ",
+                        head.sql() + " (\n    ",
+                        "\n) " + partitioning.then(options).sql()))
                 .strip();
     }
 }

@@ -66,7 +66,21 @@ final class TableParser {
             in.expect(")");
         }
         constraints.forEach(table::add);
+        List<String> partitionColumns = new ArrayList<>();
+        Span partitioned = in.peek().at();
+        if (in.is("partitioned")) {
+            table.partitioning = Clause.read(in, () -> {
+                in.expect("partitioned", "by");
+                partitionColumns.addAll(in.inParentheses(() -> in.list(in::identifier)));
+            });
+        }
         Map<String, String> options = tail(table);
+        if (!partitionColumns.isEmpty() && (options.isEmpty() || in.is("as"))) {
+            throw partitioned.error(
+                    "PARTITIONED BY needs a declared table with a connector",
+                    "Declare its columns and its connector, and write to it with INSERT INTO.");
+        }
+
         table.notices.addAll(notices);
         return new Statement.CreateTable(
                 verb,
@@ -74,6 +88,7 @@ final class TableParser {
                 table.columns.stream().map(ColumnDefinition::declared).toList(),
                 table.key(),
                 watermarks.isEmpty() ? null : watermarks.get(0),
+                partitionColumns,
                 options);
     }
 

@@ -30,7 +30,7 @@ final class TemporalField extends JsonField {
         root = type.getTypeRoot();
         epochUnit = options.epochUnit();
         dropsOffset = options.dropsOffsets() && root == LogicalTypeRoot.TIMESTAMP_WITHOUT_TIME_ZONE;
-        wrong = new WrongValue(type);
+        wrong = WrongValue.ofJson(type);
         cutDigits = new CutDigits(type);
     }
 

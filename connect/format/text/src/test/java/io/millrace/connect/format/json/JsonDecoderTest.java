@@ -215,7 +215,7 @@ class JsonDecoderTest {
                 type,
                 "'z':1700000000123",
                 "'z' is not a valid timestamp with time zone: '1700000000123'"
-                        + " (declare a column of such numbers as BIGINT, and use TO_TIMESTAMP_LTZ, or to_timestamp in PostgreSQL's dialect)");
+                        + " (to read such numbers, set 'json.timestamp-format.epoch' to their unit: 'seconds' or 'milliseconds')");
         assertRefused(type, "'list':{'a':1}", "'list' is not a valid ARRAY<INT>: '{\"a\":1}'");
         assertRefused(type, "'list':[1,'x']", "'list' is not a valid INT: 'x'");
         assertRefused(type, "'row':{'price':'n/a'}", "'row.price' is not a valid DECIMAL(5, 2): 'n/a'");
