@@ -49,12 +49,15 @@ class ExampleScriptsTest {
     @Test
     void ciRunsTheCommandsOfTheReadme() throws IOException {
         String ci = Files.readString(ROOT.resolve(".ci/run"));
+        // DatabaseGuideTest runs the commands of this guide.
+        String guide = Files.readString(DOCS.resolve("guides/database.md"));
         assertThat(examples(ROOT.resolve("README.md")).stream()
                         .flatMap(example -> example.text().lines())
                         .map(line -> line.replaceFirst("(^| +)# .*", ""))
                         .filter(command -> !command.isEmpty()))
                 .isNotEmpty()
-                .allSatisfy(command -> assertThat(ci).containsPattern("(?m)^ *" + Pattern.quote(command) + "( |$)"));
+                .allSatisfy(command ->
+                        assertThat(ci + guide).containsPattern("(?m)^ *" + Pattern.quote(command) + "( |$)"));
     }
 
     private static List<Example> examples(Path page) throws IOException {

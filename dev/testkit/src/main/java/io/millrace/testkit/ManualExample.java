@@ -22,7 +22,7 @@ public final class ManualExample {
     /** Other hosts, and default ports of this one: free ports have five digits. */
     private static final Pattern FOREIGN_ADDRESS = Pattern.compile("\\.example\\.(com|org|net)\\b"
             + "|\\b(?!s3:|persistent:)\\w+://(?!(\\w+@)?(localhost|127\\.0\\.0\\.1):)"
-            + "|'(host|hostname|properties\\.bootstrap\\.servers)' = '(?!localhost|127\\.0\\.0\\.1)"
+            + "|(?<![\\w.-])(host|hostname|properties\\.bootstrap\\.servers)'? = '(?!localhost|127\\.0\\.0\\.1)"
             + "|(localhost|127\\.0\\.0\\.1):\\d{1,4}\\b");
 
     private final String text;
@@ -37,12 +37,22 @@ public final class ManualExample {
      * @param page its path in the repository, whose root is two folders above the module of the test
      */
     public static ManualExample read(String page) throws IOException {
-        List<String> blocks = BLOCK.matcher(Files.readString(Path.of("../..", page)))
+        List<String> blocks = blocks(page);
+        assertThat(blocks).as("the 'Needs' blocks of %s", page).hasSize(1);
+        return new ManualExample(blocks.get(0));
+    }
+
+    /** The texts of all such blocks of a page. */
+    public static List<String> blocks(String page) throws IOException {
+        return BLOCK.matcher(Files.readString(Path.of("../..", page)))
                 .results()
                 .map(found -> found.group(1))
                 .toList();
-        assertThat(blocks).as("the 'Needs' blocks of %s", page).hasSize(1);
-        return new ManualExample(blocks.get(0));
+    }
+
+    /** Sets the dialect that the tutorial's project has, for this example only. */
+    public ManualExample inPostgres() {
+        return new ManualExample("SET 'table.sql-dialect' = 'postgres';\n" + text + "RESET 'table.sql-dialect';\n");
     }
 
     /** Fails if the example does not have that text. */
@@ -58,7 +68,7 @@ public final class ManualExample {
 
     /** Adds an option to every table. */
     public ManualExample withOption(String name, Object value) {
-        return replace("'connector' = ", "'" + name + "' = '" + value + "', 'connector' = ");
+        return replaceAll("'?connector'? = ", "'" + name + "' = '" + value + "', 'connector' = ");
     }
 
     /** Fails if an address of the manual has not been replaced. */

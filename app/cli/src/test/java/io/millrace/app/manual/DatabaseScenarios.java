@@ -33,13 +33,6 @@ final class DatabaseScenarios {
                 "millrace",
                 "CREATE TABLE country_report (country text PRIMARY KEY, customers bigint)");
 
-        execute(shop, "CREATE VIEW names AS SELECT name FROM customers");
-        assertThat(run.shell(run.next()
-                        .replace("init shop", "init " + Files.createTempDirectory("shop"))
-                        .replace("db.example.com", "127.0.0.1:" + server.port())
-                        .replace("require", "prefer")))
-                .contains("1 table", "1 of 1 view");
-
         run.deploy(
                 "cdc_counts", run.next().replace("db.example.com", "127.0.0.1").withOption("port", server.port()));
         run.awaitRows("customer_counts", "FI|1", "NO|2");

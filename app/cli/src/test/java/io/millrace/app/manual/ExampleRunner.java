@@ -106,7 +106,7 @@ public final class ExampleRunner {
         for (Page.Block block : page.blocks()) {
             place = block.place();
             switch (block.language()) {
-                case "sql" -> sql(block);
+                case "sql" -> sql(block, page.isInFlink() ? Page.SET_FLINK : "");
                 case "sh", "console" -> shell(block);
                 case "yaml" -> yaml(block);
                 default -> {} // output, and the files of other programs
@@ -117,12 +117,12 @@ public final class ExampleRunner {
         new ExpressionTables(session).check(page);
     }
 
-    private void sql(Page.Block block) throws Exception {
+    private void sql(Page.Block block, String preamble) throws Exception {
         if (block.needsMore()) {
             return; // see ManualCoverageTest
         }
         Session.requireLocal(block.text());
-        if (write(block)) {
+        if (write(block, preamble)) {
             return;
         }
         project.save();
@@ -130,17 +130,18 @@ public final class ExampleRunner {
             String command = Session.PSQL + " -v ON_ERROR_STOP=1 <<'END'\n" + block.text() + "END";
             session.run(new ShellCommand(command, null)).requireSuccess();
         } else {
-            Path file = Files.writeString(Files.createTempFile("example", ".sql"), block.text());
+            Path file = Files.writeString(Files.createTempFile("example", ".sql"), preamble + block.text());
             session.run(new ShellCommand("millrace sql -f '" + file + "'", null))
                     .requireSuccess();
         }
     }
 
     /** False if the block does not name a file. */
-    private boolean write(Page.Block block) throws Exception {
+    private boolean write(Page.Block block, String preamble) throws Exception {
         Matcher name = FILE_NAME.matcher(block.firstLine());
         if (name.matches()) {
-            project.write(name.group(1), block.text(), name.group(2) != null);
+            boolean appends = name.group(2) != null;
+            project.write(name.group(1), (appends ? "" : preamble) + block.text(), appends);
         }
         return name.matches();
     }
@@ -150,7 +151,7 @@ public final class ExampleRunner {
             Path folder = Files.createTempDirectory("settings");
             Files.writeString(folder.resolve("millrace.yaml"), block.text());
             session.millrace("config", folder.toString()).requireSuccess();
-        } else if (block.firstLine().startsWith("# dashboards/") && write(block)) {
+        } else if (block.firstLine().startsWith("# dashboards/") && write(block, "")) {
             project.save();
             project.queryDashboard(block.firstLine().replaceAll(".*/|\\.yaml", ""));
         }

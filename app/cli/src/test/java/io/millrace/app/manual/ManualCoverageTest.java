@@ -15,6 +15,9 @@ class ManualCoverageTest {
     private static final Pattern WITH_PACKAGES =
             Pattern.compile("README\\.md|docs/(tutorial/.*|operations/.*|reference/mcp\\.md|guides/backup\\.md)");
 
+    /** {@code DatabaseGuideTest} runs all its blocks. */
+    private static final String DATABASE_GUIDE = "docs/guides/database.md";
+
     /** Pages whose block runs in a test that has its server anyway. */
     private static final Map<String, String> IN_OTHER_TESTS = Map.of(
             "docs/guides/browsers.md",
@@ -43,6 +46,7 @@ class ManualCoverageTest {
         List<String> pages = Page.forUsers().stream()
                 .filter(page -> !page.blocksWithNeeds().isEmpty())
                 .map(Page::name)
+                .filter(page -> !page.equals(DATABASE_GUIDE))
                 .filter(WITH_PACKAGES.asMatchPredicate().negate())
                 .toList();
 

@@ -225,6 +225,14 @@ class ManualTextTest {
                         .isEmpty());
     }
 
+    @Test
+    void usersPagesNameNoCommits() {
+        assertThat(Stream.concat(pages.stream(), Stream.of(Page.read("CHANGELOG.md"))))
+                .allSatisfy(page -> assertThat(found("[ (]((?=\\d*[a-f])(?=[a-f]*\\d)[0-9a-f]{7,8})\\b", page.prose()))
+                        .as(page.name())
+                        .isEmpty());
+    }
+
     /** Anything else would escape {@link ManualExamplesTest}. */
     @Test
     void everyCodeBlockHasAFenceAndAKnownLanguage() {

@@ -24,6 +24,9 @@ record Page(String name, String text) {
     /** Pages that do not follow the conventions for examples. Their links and names are still checked. */
     private static final Set<String> WITHOUT_CONVENTIONS = Set.of("docs/benchmarks.md", "docs/scale.md");
 
+    static final String SET_FLINK = "SET 'table.sql-dialect' = 'flink';\n";
+
+    private static final Pattern IN_FLINK = Pattern.compile("docs/reference/(statements|select|types|functions)\\.md");
     private static final Pattern FENCED = Pattern.compile("(?ms)^```(\\w*)\n(.*?)^```$");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
     private static final Pattern SPAN = Pattern.compile("``(.+?)``|`([^`]+)`");
@@ -72,6 +75,11 @@ record Page(String name, String text) {
         return forUsers().stream()
                 .filter(page -> !WITHOUT_CONVENTIONS.contains(page.name))
                 .toList();
+    }
+
+    /** Whether it is a part of the reference of Flink's dialect. */
+    boolean isInFlink() {
+        return IN_FLINK.matcher(name).matches();
     }
 
     Path file() {

@@ -42,8 +42,8 @@ final class Session {
             "secure");
     private static final Pattern FOREIGN =
             Pattern.compile("\\w+://|localhost|127\\.0\\.0\\.1|--(broker|registry|url)\\b"
-                    + "|'connector' = '(?!(kafka|upsert-kafka|served|filesystem|faker)')"
-                    + "|bootstrap\\.servers' = '(?!\\$\\{BROKER}')|CREATE (CATALOG|MODEL)");
+                    + "|connector'? = '(?!(kafka|upsert-kafka|served|filesystem|faker)')"
+                    + "|bootstrap\\.servers'? = '(?!\\$\\{BROKER}')|CREATE (CATALOG|MODEL)");
 
     /** The first tier of the tests has only a JDK, which can stand in for the tutorial's one use of curl. */
     private static final boolean IS_WITHOUT_CURL = Boolean.getBoolean("manual.withoutCurl");

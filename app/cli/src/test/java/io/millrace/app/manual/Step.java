@@ -19,12 +19,6 @@ import org.jspecify.annotations.Nullable;
 record Step(Page page, @Nullable Scenario scenario) {
     static final String TUTORIAL = "docs/tutorial/README.md";
 
-    /** The tutorial's reader continues with it, still in PostgreSQL's dialect. */
-    private static final String CHANGES = "docs/guides/changes.md";
-
-    /** Gives the project the dialect of the remaining pages. */
-    private static final String SWITCH = "docs/tutorial/flink-dialect.md";
-
     private static final Set<String> LANGUAGES = Set.of("sql", "sh", "console", "yaml");
 
     enum Outcome {
@@ -49,13 +43,13 @@ record Step(Page page, @Nullable Scenario scenario) {
 
     /** In the order in which they run. */
     static List<Step> all() {
-        List<String> first = List.of(TUTORIAL, CHANGES, SWITCH);
+
         Stream<Page> others = Page.withExamples().stream()
-                .filter(page -> !first.contains(page.name()))
+                .filter(page -> !page.name().equals(TUTORIAL))
                 .filter(page -> ExpressionTables.areOn(page)
                         || page.blocks().stream().anyMatch(block -> LANGUAGES.contains(block.language())));
         return Stream.concat(
-                        Stream.concat(first.stream().map(Page::read), others).map(page -> new Step(page, null)),
+                        Stream.concat(Stream.of(Page.read(TUTORIAL)), others).map(page -> new Step(page, null)),
                         Scenario.ALL.stream().map(scenario -> new Step(Page.read(scenario.page()), scenario)))
                 .toList();
     }
@@ -66,7 +60,7 @@ record Step(Page page, @Nullable Scenario scenario) {
 
     /** Whether the later steps build on the files that it leaves. */
     boolean isPrerequisite() {
-        return scenario == null && (page.name().equals(TUTORIAL) || page.name().equals(SWITCH));
+        return scenario == null && page.name().equals(TUTORIAL);
     }
 
     private Path file(Path folder) {

@@ -109,7 +109,13 @@ class RestCatalogTest {
         ManualExample example =
                 ManualExample.read("docs/guides/architectures.md").replace("https://catalog.example.com", server.uri());
 
-        SqlRun.toEnd(ManualExample.PAID_ORDERS + example.text());
+        SqlRun.toEnd(ManualExample.PAID_ORDERS + example.inPostgres().text());
+
+        assertThat(server.load(TableIdentifier.of("default", "lake_orders"))
+                        .spec()
+                        .fields())
+                .extracting(field -> field.name())
+                .containsExactly("country");
 
         assertThat(rows(server.load(TableIdentifier.of("default", "lake_orders"))))
                 .containsExactly("1|NO|19.90", "2|FI|5.00");

@@ -180,6 +180,7 @@ class KinesisConnectorTest extends SourceContract implements KillContract {
     @Test
     void theExampleOfTheManualRuns() throws Exception {
         ManualExample example = ManualExample.read("docs/reference/connectors/kinesis.md")
+                .inPostgres()
                 .replace("eu-north-1:012345678901", "us-east-1:000000000000")
                 .withOption("aws.endpoint", "http://127.0.0.1:" + kinesis.port())
                 .withOption("aws.credentials.basic.accesskeyid", "test")

@@ -93,6 +93,7 @@ abstract class SearchSinkChecks extends KeyedSinkContract implements KillContrac
     @Test
     void theExampleOfTheManualRuns() throws Exception {
         ManualExample example = ManualExample.read("docs/reference/connectors/opensearch.md")
+                .inPostgres()
                 .replace("https://search.example.com:9200", server.url());
 
         SqlRun.toEnd(ManualExample.PAID_ORDERS + example.text());

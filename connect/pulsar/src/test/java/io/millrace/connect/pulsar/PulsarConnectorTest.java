@@ -232,6 +232,7 @@ class PulsarConnectorTest extends SourceContract implements KillContract {
     @Test
     void theExampleOfTheManualRuns() throws Exception {
         ManualExample example = ManualExample.read("docs/reference/connectors/pulsar.md")
+                .inPostgres()
                 .replace("pulsar://pulsar.example.com:6650", url());
         try (PulsarClient client = PulsarClient.builder().serviceUrl(url()).build();
                 Producer<byte[]> producer = client.newProducer().topic("sales").create()) {
