@@ -4,6 +4,7 @@ import io.millrace.base.SearchPath;
 import io.millrace.data.SecretOptions;
 import io.millrace.planner.collect.CollectTableFactory;
 import io.millrace.planner.flinksql.InlineFunctions;
+import io.millrace.planner.names.ProjectNames;
 import io.millrace.planner.text.EditableSyntax;
 import io.millrace.planner.text.FileName;
 import io.millrace.planner.text.MaterializedSyntax;
@@ -18,10 +19,12 @@ import io.millrace.planner.text.StatementKind;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param newName empty unless it is a RENAME
  * @param spelling the name that it creates, as it was written
  * @param shift what to add to an offset in the definition for the offset in the client's text
+ * @param options those of its WITH clause
  */
 public record ClientDdl(
         Action action,
@@ -46,21 +50,14 @@ public record ClientDdl(
         String definition,
         String newName,
         String spelling,
-        int shift) {
+        int shift,
+        Map<String, String> options) {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z_][A-Za-z0-9_]{0,99}");
     private static final String USE_A_FILE = "Write this statement into a file of the project.";
 
-    private static final String SERVERS = "properties.bootstrap.servers";
-
     /** Stands for the one variable that a client may use, and has its length. */
     private static final String MASKED_BROKER = "#{BROKER}";
-
-    /** Options that reach nothing but a topic of the project's broker, or generate rows. */
-    private static final Pattern HARMLESS_OPTION = Pattern.compile("connector=(kafka|upsert-kafka|datagen)"
-            + "|((key|value)\\.)?format=(json|csv|raw|avro|(debezium|canal|maxwell|ogg)-json)"
-            + "|(topic|scan\\.[\\w.-]+|key\\.fields(-prefix)?|value\\.fields-include|rows-per-second|number-of-rows|fields\\.[\\w.-]+"
-            + "|((key|value)\\.)?(json|csv|raw|(debezium|canal|maxwell|ogg)-json)\\.[\\w.-]+)=.*");
 
     public enum Action {
         CREATE,
@@ -125,10 +122,11 @@ public record ClientDdl(
                     "",
                     newName == null ? "" : newName.value(),
                     newName == null ? "" : newName.text(),
-                    0);
+                    0,
+                    Map.of());
         }
         reader.checkDefinition(action, kind);
-        if (!reader.namesBroker) {
+        if (!reader.options.containsKey(ClientOptions.BROKERS)) {
             refuse(new SqlFile("statement", text), "${", "Variables and secrets");
         }
         String create = "CREATE " + kind.words() + " ";
@@ -141,18 +139,15 @@ public record ClientDdl(
         }
         String definition = create + rest;
         return new ClientDdl(
-                action, kind, name.value(), isConditional, definition, "", name.text(), name.start() - create.length());
-    }
-
-    /**
-     * Whether a client may give a table this option.
-     *
-     * @param broker the address of the project's broker
-     */
-    public static boolean allowsOption(String key, String value, String broker) {
-        return key.equals(SERVERS)
-                ? value.equals(broker)
-                : HARMLESS_OPTION.matcher(key + "=" + value).matches();
+                action,
+                kind,
+                name.value(),
+                isConditional,
+                definition,
+                "",
+                name.text(),
+                name.start() - create.length(),
+                Map.copyOf(reader.options));
     }
 
     /** Whether the file of a statement has nothing else, not even a comment around it. */
@@ -250,7 +245,7 @@ public record ClientDdl(
         private final SqlStatement statement;
         private final List<SqlToken> tokens;
         private int at;
-        private boolean namesBroker;
+        private final Map<String, String> options = new LinkedHashMap<>();
 
         /** The offset after the last column of a table that has neither a key nor a connector, and so gets a hidden key; otherwise -1. */
         private int endOfKeylessColumns = -1;
@@ -339,6 +334,12 @@ public record ClientDdl(
             if (hasList) {
                 skip();
             }
+            if (kind == Kind.MATERIALIZED_VIEW && isPostgres() && take("WITH")) {
+                checkOptions(
+                        (key, value) -> ClientOptions.OF_VIEWS.contains(key),
+                        "A materialized view may have " + String.join(", ", ClientOptions.OF_VIEWS)
+                                + ". For others, use a file of the project.");
+            }
             if (kind == Kind.TABLE) {
                 checkTable(action, hasList);
             } else if (kind == Kind.FUNCTION) {
@@ -362,13 +363,31 @@ public record ClientDdl(
             }
         }
 
-        private void checkTable(Action action, boolean hasColumns) {
-            if (action == Action.REPLACE) {
-                throw error("A table cannot be replaced", "Drop it first, or edit its file.");
-            } else if (statement.kind() == StatementKind.CREATE_TABLE_AS) {
+        /** Flink's parser may read other options than these tokens show, so its dialect has fewer forms. */
+        private boolean isPostgres() {
+            return statement.dialect() == SqlDialect.POSTGRES;
+        }
+
+        private void checkSink() {
+            if (isPostgres() && take("WITH")) {
+                checkTableOptions();
+            }
+            if (!(options.containsKey("connector") || options.containsKey(ProjectNames.SERVER)) || !take("AS")) {
                 throw error(
-                        "CREATE TABLE … AS is not supported here",
+                        "CREATE TABLE … AS is not supported here, except for a sink in PostgreSQL's dialect",
                         "CREATE MATERIALIZED VIEW keeps a result up to date. For a copy, create a table and use INSERT … SELECT.");
+            }
+            if (options.getOrDefault("topic", "").matches("(?s)(.*[;'\"\\s])?(millrace\\.|_).*")) {
+                throw error(
+                        "A sink that a client creates cannot write an internal topic",
+                        "Choose a name that begins with neither 'millrace.' nor '_'.");
+            }
+        }
+
+        private void checkTable(Action action, boolean hasColumns) {
+            if (statement.kind() == StatementKind.CREATE_TABLE_AS) {
+                checkSink();
+                return;
             } else if (!hasColumns) {
                 throw error("The columns of the table are expected here", USE_A_FILE);
             }
@@ -377,7 +396,10 @@ public record ClientDdl(
                 at++;
             }
             if (take("WITH") && isSymbol("(")) {
-                checkOptions();
+                checkTableOptions();
+            } else if (action == Action.REPLACE) {
+                throw error(
+                        "An editable table cannot be replaced", "Use ALTER TABLE, drop it first, or edit its file.");
             } else if (isAtEnd() && !EditableSyntax.isEditable(statement)) {
                 endOfKeylessColumns = endOfColumns;
             }
@@ -386,23 +408,33 @@ public record ClientDdl(
             }
         }
 
-        private void checkOptions() {
+        private void checkTableOptions() {
+            checkOptions(
+                    (key, value) -> isPostgres() && options.containsKey(ProjectNames.SERVER)
+                            ? ClientOptions.allowsWithServer(key, value)
+                            : ClientOptions.allows(key, value, MASKED_BROKER),
+                    "It may be a topic of '${BROKER}', use the connector datagen, or name a server of 'millrace up --ddl-servers'. Write any other table into a file of the project.");
+        }
+
+        private void checkOptions(BiPredicate<String, String> isAllowed, String hint) {
+            Map<SqlToken, Map.Entry<String, String>> written = new LinkedHashMap<>();
             do {
                 at++;
                 SqlToken first = peek();
                 String key = textUpTo("=");
                 at++;
                 String value = textUpTo(",", ")");
-                namesBroker |= key.equals(SERVERS);
-                if (!allowsOption(key, value, MASKED_BROKER)) {
-                    throw SqlError.in(
-                            statement,
-                            first,
-                            "A table that a client creates cannot have this option",
-                            "It may read a topic of '${BROKER}', or use the connector datagen. Write any other table into a file of the project.");
+                if (options.put(key, value) != null && key.equals(ProjectNames.SERVER)) {
+                    throw SqlError.in(statement, first, "A table has only one server", "Remove one.");
                 }
+                written.put(first, Map.entry(key, value));
             } while (isSymbol(","));
             at++;
+            written.forEach((place, option) -> {
+                if (!isAllowed.test(option.getKey(), option.getValue())) {
+                    throw SqlError.in(statement, place, "A table that a client creates cannot have this option", hint);
+                }
+            });
         }
 
         private String textUpTo(String... symbols) {

@@ -133,8 +133,9 @@ final class PostgresQuery {
                 table, rows(), Map.of(), targets, false, Map.of(), ModifyType.INSERT, onConflict);
     }
 
-    /** The table of a materialized view or a {@code CREATE TABLE … AS}, without a key. */
+    /** The table of a materialized view or a {@code CREATE TABLE … AS}, with a key only if it declares one. */
     PlainTable table() {
+        List<String> key = ((Statement.CreateAs) syntax).key();
         Map<String, String> options = new LinkedHashMap<>(((Statement.CreateAs) syntax).options());
         if (!first.shownBy().isEmpty() && (statement.isMaterialized() || !options.containsKey("connector"))) {
             options.putIfAbsent(ViewOrder.OPTION, first.shownBy());
@@ -142,8 +143,11 @@ final class PostgresQuery {
         return new PlainTable(
                 new RowType(map(
                         type().getFields(),
-                        field -> new RowType.RowField(field.getName(), TimeAttributes.regular(field.getType())))),
-                List.of(),
+                        field -> new RowType.RowField(
+                                field.getName(),
+                                TimeAttributes.regular(field.getType())
+                                        .copy(field.getType().isNullable() && !key.contains(field.getName()))))),
+                key,
                 null,
                 options);
     }

@@ -165,7 +165,18 @@ final class TableAsQuery {
         String connector = create.getCatalogTable().getOptions().get(CONNECTOR);
         if (syntax == null && connector != null) {
             flink.executeInternal(create);
-            return new Insert(flink.insert(identifier, query.getQueryOperation(), null), null);
+            // The statement has no place for ON CONFLICT.
+            boolean keepsNewest = query.getQueryOperation() instanceof BoundOperation
+                    && create.getCatalogTable()
+                            .getResolvedSchema()
+                            .getPrimaryKey()
+                            .isPresent();
+            return new Insert(
+                    flink.insert(
+                            identifier,
+                            query.getQueryOperation(),
+                            keepsNewest ? InsertConflictStrategy.deduplicate() : null),
+                    null);
         } else if (connector != null && !connector.equals(Definitions.SERVED)) {
             throw SqlError.in(
                     statement,

@@ -134,6 +134,14 @@ final class UpCommand implements Callable<Integer> {
                     "Let clients without a login change files in the folder: run CREATE, ALTER and DROP, and save dashboards on the page.")
     private boolean allowsDdl;
 
+    @Option(
+            names = "--ddl-servers",
+            paramLabel = "SERVER",
+            split = ",",
+            description =
+                    "Servers of CREATE SERVER in which SQL clients, such as dbt, may define sources and sinks. Default: none.")
+    private List<String> ddlServers = List.of();
+
     @Mixin
     private ServiceConnectOptions connect = new ServiceConnectOptions();
 
@@ -291,6 +299,7 @@ final class UpCommand implements Callable<Integer> {
                 if (waitsForApply) {
                     service.waitForApply();
                 }
+                service.allowDdlServers(ddlServers);
                 stage.start(START_LIMIT);
                 backups.start();
                 verifications.startSchedule();

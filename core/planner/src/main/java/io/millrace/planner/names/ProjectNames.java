@@ -250,9 +250,10 @@ public record ProjectNames(Set<String> schemas, Map<String, Map<String, String>>
 
     /** The table's own options take precedence. */
     private void replaceServer(SqlStatement statement, TokenReplacements edits) {
-        SqlToken name = statement.kind() == StatementKind.CREATE_TABLE
-                ? statement.optionValue(SERVER).orElse(null)
-                : null;
+        SqlToken name = statement
+                .optionValue(SERVER)
+                .filter(value -> isTableOption(statement, value))
+                .orElse(null);
         if (name != null && statement.optionKey("connector").isEmpty()) {
             String options = server(statement, name, name.value()).entrySet().stream()
                     .filter(option -> statement.optionKey(option.getKey()).isEmpty())
@@ -260,6 +261,14 @@ public record ProjectNames(Set<String> schemas, Map<String, Map<String, String>>
                     .collect(Collectors.joining(", "));
             edits.replace(statement, statement.optionKey(SERVER).orElseThrow(), name, options);
         }
+    }
+
+    private static boolean isTableOption(SqlStatement statement, SqlToken value) {
+        return statement.kind() == StatementKind.CREATE_TABLE
+                || (statement.kind() == StatementKind.CREATE_TABLE_AS
+                        && statement.tokens().stream()
+                                .takeWhile(token -> !token.isWord("AS"))
+                                .anyMatch(value::equals));
     }
 
     private Map<String, String> server(SqlStatement statement, SqlToken place, String name) {

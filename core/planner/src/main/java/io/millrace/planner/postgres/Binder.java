@@ -76,6 +76,14 @@ public final class Binder {
                                 "Give each column its own name with AS.");
             }
         }
+        for (String column : view.key()) {
+            if (!names.remove(column)) {
+                throw view.at()
+                        .error(
+                                "The primary key has '" + column + "' twice, or the query does not select it",
+                                "Name columns of the query.");
+            }
+        }
         if (!view.isStored() && !view.options().isEmpty()) {
             throw view.at().error("A plain view has no options", "Remove them, or create a materialized view.");
         } else if (names.isEmpty()) {

@@ -5,6 +5,7 @@ import io.millrace.backbone.BrokerException;
 import io.millrace.backbone.Topics;
 import io.millrace.data.MillraceException;
 import io.millrace.kafka.ServedFormat;
+import io.millrace.plan.OnChange;
 import io.millrace.planner.ClientDdl;
 import io.millrace.planner.ClientText;
 import io.millrace.planner.catalog.Pipeline;
@@ -14,14 +15,12 @@ import io.millrace.planner.catalog.ProjectFiles;
 import io.millrace.planner.postgres.syntax.Refusal;
 import io.millrace.planner.postgres.syntax.SchemaStatement;
 import io.millrace.planner.result.PlannedScript;
-import io.millrace.planner.result.PlannedTable;
 import io.millrace.planner.text.Definitions.Definition;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.SqlStatement;
 import io.millrace.planner.text.StatementKind;
 import io.millrace.planner.text.StatementNames;
-import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.serve.table.ServedTables;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.table.ProjectRelations;
@@ -49,15 +48,20 @@ final class DefinitionFiles {
     private final ProjectPipelineFactory factory;
     private final ServedTables served;
     private final FileChanges files;
+    private final DdlPipelines pipelines;
+    private final ClientConnections connections;
 
-    /** See {@link FileChanges} for the parameters. */
+    /** See {@link FileChanges} for {@code applied}. */
     DefinitionFiles(
             ProjectPipelineFactory factory,
             Supplier<@Nullable ProjectCatalog> applied,
-            Supplier<List<PipelineStatus>> statuses) {
+            DdlPipelines pipelines,
+            ClientConnections connections) {
+        this.pipelines = pipelines;
+        this.connections = connections;
         this.factory = factory;
         this.served = factory.servedTables();
-        this.files = new FileChanges(factory, applied, statuses);
+        this.files = new FileChanges(factory, applied);
     }
 
     ProjectEdits.Defined run(String written, ProjectEdits.DdlClient client) {
@@ -247,12 +251,15 @@ final class DefinitionFiles {
                 && !nameOf(replaced).equals(ddl.name())) {
             throw new SqlFailure(SqlState.DUPLICATE_TABLE, "the existing name is spelled " + nameOf(replaced));
         }
+        connections.checkServer(ddl, catalog);
         ProjectFile file = files.file(
-                replaced == null ? files.freePath(ddl.name()) : ownFile(catalog, replaced, ddl.kind()),
+                replaced == null ? files.freePath(ddl.name()) : replaceableFile(catalog, replaced, ddl, client),
                 ddl.definition() + ";\n");
+        boolean isChanged = replaced == null || !files.isSaved(file);
         ProjectCatalog next = catalog.with(file);
         List<String> notices = new ArrayList<>();
         Definition created;
+        List<Pipeline> readers = List.of();
         try {
             FileChanges.readable(file)
                     .schema()
@@ -265,31 +272,43 @@ final class DefinitionFiles {
                 var unused = factory.editable().rulesOf(ProjectSchema.of(next), created);
             }
             if (planned != null) {
-                checkOptions(planned, created);
+                connections.checkPlanned(ddl, planned);
                 planned.warnings().stream()
                         .filter(warning ->
                                 warning.position().file().equals(file.source().name()))
                         .forEach(warning -> notices.add(warning.message() + ". " + warning.hint()));
             }
             if (replaced != null) {
-                planDependents(next, created, new HashSet<>());
-            } else if (planned != null && DefinedRelations.kindOf(created) == ProjectRelations.Kind.SOURCE) {
+                readers = planReaders(next, created, "replace", client);
+            }
+            if (planned != null && DefinedRelations.kindOf(created) == ProjectRelations.Kind.SOURCE) {
                 factory.prepare(ddl.name(), planned);
             }
         } catch (SqlError e) {
             throw e.position().file().equals(file.source().name()) ? located(e, text, ddl.shift()) : e;
         }
-        if (replaced == null) {
+        if (replaced == null || !replaced.isMaintained()) {
             requireNoForeignRows(next, created);
         }
         client.checkCanceled();
-        long startMillis = System.currentTimeMillis();
-        files.apply(catalog, List.of(file), Set.of());
-        notices.addAll(awaitReadable(next, created, startMillis, client));
+        files.apply(catalog, isChanged ? List.of(file) : List.of(), Set.of());
+        notices.addAll(awaitReadable(next, created, readers, client));
         return new ProjectEdits.Defined(
                 ddl.name(),
                 notices,
                 replaced != null ? null : "DROP " + ddl.kind().words() + " IF EXISTS " + ddl.spelling());
+    }
+
+    private String replaceableFile(ProjectCatalog catalog, Definition old, ClientDdl ddl, ProjectEdits.DdlClient client)
+            throws IOException {
+        if (old.isEditable() && ddl.kind() == ClientDdl.Kind.TABLE) {
+            throw new SqlFailure(
+                    SqlState.WRONG_OBJECT_TYPE,
+                    "\"" + ddl.name() + "\" is an editable table, whose rows would be lost",
+                    "Drop it first.");
+        }
+        boolean mayChangeKind = client.redefining().contains(ddl.name()) && !old.isEditable();
+        return ownFile(catalog, old, mayChangeKind ? kindOf(old) : ddl.kind());
     }
 
     /** Null for a function, which has no plan. */
@@ -308,53 +327,54 @@ final class DefinitionFiles {
                 .orElseGet(() -> DefinedRelations.plan(factory.plans(), catalog, nameOf(definition)));
     }
 
-    void requireReadersFit(ProjectCatalog next, Definition table) {
+    void requireReadersFit(ProjectCatalog next, Definition table, ProjectEdits.DdlClient client) {
         var unused = factory.plans().editable(next, table);
+        var unusedReaders = planReaders(next, table, "alter", client);
+    }
+
+    /** Returns their pipelines, without those that the client is going to replace. */
+    private List<Pipeline> planReaders(
+            ProjectCatalog next, Definition changed, String verb, ProjectEdits.DdlClient client) {
+        Set<SqlStatement> planned = new HashSet<>();
         try {
-            planDependents(next, table, new HashSet<>());
+            planDependents(next, changed, client.redefining(), planned);
         } catch (SqlError e) {
             throw new SqlFailure(
                     SqlState.HAS_DEPENDENTS,
-                    "cannot alter \"" + nameOf(table) + "\", because a reader would fail: " + e.getMessage(),
+                    "cannot " + verb + " \"" + nameOf(changed) + "\", because a reader would fail: " + e.getMessage(),
                     "Drop or change the reader first. CASCADE does not do that.");
         }
+        return pipelinesOf(next, planned);
     }
 
-    /** Plans the pipelines and views that use a definition, directly or through views and functions. */
-    private void planDependents(ProjectCatalog catalog, Definition definition, Set<SqlStatement> seen) {
+    /** Plans the pipelines and views that use a definition, at any depth, but not through the skipped names. */
+    private void planDependents(
+            ProjectCatalog catalog, Definition definition, Set<String> skipped, Set<SqlStatement> seen) {
         for (StatementNames.Mention use : catalog.usesOf(definition)) {
             SqlStatement user = use.statement();
             Definition defined = StatementNames.subject(user)
                     .flatMap(catalog.definitions()::resolve)
                     .orElse(null);
-            if (!seen.add(user)) {
-                continue;
-            } else if (defined != null && !user.kind().fillsTables() && defined.isInUse()) {
-                var unused = plan(catalog, defined);
-                planDependents(catalog, defined, seen);
+            if ((defined != null && skipped.contains(nameOf(defined))) || !seen.add(user)) {
                 continue;
             }
-            catalog.pipelines().stream()
-                    .filter(pipeline -> pipeline.statements().stream()
-                            .anyMatch(
-                                    each -> each.equals(user) || each.members().contains(user)))
+            pipelinesOf(catalog, Set.of(user))
                     .forEach(pipeline -> factory.plans().tryOut(catalog, pipeline));
+            if (defined != null && defined.isInUse()) {
+                if (!user.kind().fillsTables()) {
+                    var unused = plan(catalog, defined);
+                }
+                planDependents(catalog, defined, skipped, seen);
+            }
         }
     }
 
-    /** The options as the planner has read them, in case that differs from the tokens. */
-    private void checkOptions(PlannedScript planned, Definition created) {
-        for (PlannedTable table : planned.tables()) {
-            if (table.name().equals(nameOf(created)) && !table.isServed()) {
-                table.options().forEach((key, value) -> {
-                    if (!ClientDdl.allowsOption(
-                            key, value, factory.project().variables().getOrDefault("BROKER", ""))) {
-                        throw new SqlFailure(
-                                SqlState.NOT_ALLOWED, "a table that a client creates cannot have the option " + key);
-                    }
-                });
-            }
-        }
+    private static List<Pipeline> pipelinesOf(ProjectCatalog catalog, Set<SqlStatement> statements) {
+        return catalog.pipelines().stream()
+                .filter(pipeline -> pipeline.statements().stream()
+                        .anyMatch(each -> statements.contains(each)
+                                || each.members().stream().anyMatch(statements::contains)))
+                .toList();
     }
 
     /** A pipeline that has run before replaces its own rows. Any others may be the only copy of something. */
@@ -378,22 +398,21 @@ final class DefinitionFiles {
 
     /** Returns the warnings. */
     private List<String> awaitReadable(
-            ProjectCatalog catalog, Definition table, long sinceMillis, ProjectEdits.DdlClient client) {
+            ProjectCatalog catalog, Definition table, List<Pipeline> readers, ProjectEdits.DdlClient client) {
         String name = nameOf(table);
         if (table.isEditable()) {
             var unused = factory.editable().writer(name).present();
         }
-        Pipeline pipeline = catalog.writerOf(table.create()).orElse(null);
-        if (pipeline == null) {
-            return List.of();
-        }
-        files.awaitRunning(pipeline, sinceMillis, client::checkCanceled);
-        try {
-            served.read(served.find(name).stream().toList(), true);
-            return List.of();
-        } catch (MillraceException e) {
-            return List.of("Table " + name + " is still catching up with its input.");
-        }
+        return files.unlocked(() -> {
+            List<String> warnings = new ArrayList<>();
+            catalog.writerOf(table.create())
+                    .ifPresent(own -> warnings.addAll(pipelines.awaitCaughtUp(own, name, client.onChange(), client)));
+            // The client's choice is about the table that it has named, and not about the history of others.
+            readers.stream()
+                    .filter(reader -> client.redefining().contains(name) && !pipelines.isStopped(reader))
+                    .forEach(reader -> warnings.addAll(pipelines.awaitRunning(reader, OnChange.WAIT, client)));
+            return warnings;
+        });
     }
 
     private List<String> drop(ClientDdl ddl, ProjectCatalog catalog, Definition dropped, ProjectEdits.DdlClient client)
@@ -504,20 +523,20 @@ final class DefinitionFiles {
                     "Choose a name that needs no quotes.");
         }
         var unused = plan(next, renamed);
-        planDependents(next, renamed, new HashSet<>());
+        planDependents(next, renamed, Set.of(), new HashSet<>());
         requireNoForeignRows(next, renamed);
         client.checkCanceled();
         if (old.isMaintained() || old.isEditable()) {
             client.copyRights(ServedFormat.topic(nameOf(old)), ServedFormat.topic(ddl.newName()));
         }
-        long startMillis = System.currentTimeMillis();
+
         Set<String> deleted = moves ? Set.of(own.path()) : Set.of();
         if (old.isEditable()) {
             moveRows(catalog, next, nameOf(old), nameOf(renamed), written, deleted);
         } else {
             files.apply(catalog, written, deleted);
         }
-        return awaitReadable(next, renamed, startMillis, client);
+        return awaitReadable(next, renamed, List.of(), client);
     }
 
     /** Where the rows are is named after the table, and readers would not follow them. */

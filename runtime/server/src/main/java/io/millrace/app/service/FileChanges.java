@@ -3,7 +3,6 @@ package io.millrace.app.service;
 import io.millrace.app.rules.ProjectSchema;
 import io.millrace.base.AtomicFile;
 import io.millrace.data.MillraceException;
-import io.millrace.planner.catalog.Pipeline;
 import io.millrace.planner.catalog.ProjectCatalog;
 import io.millrace.planner.catalog.ProjectFile;
 import io.millrace.planner.catalog.ProjectFiles;
@@ -11,7 +10,6 @@ import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlDialect;
 import io.millrace.planner.text.SqlFile;
 import io.millrace.planner.text.SqlStatement;
-import io.millrace.serve.pipeline.PipelineStatus;
 import io.millrace.sql.edit.ProjectEdits;
 import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
@@ -24,7 +22,6 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -46,17 +43,14 @@ final class FileChanges {
 
     private final ProjectPipelineFactory factory;
     private final Supplier<@Nullable ProjectCatalog> applied;
-    private final Supplier<List<PipelineStatus>> statuses;
+
     private final Path folder;
 
     /** @param applied the newest catalog whose changes have been handed to the pipelines; null when the server stops */
-    FileChanges(
-            ProjectPipelineFactory factory,
-            Supplier<@Nullable ProjectCatalog> applied,
-            Supplier<List<PipelineStatus>> statuses) {
+    FileChanges(ProjectPipelineFactory factory, Supplier<@Nullable ProjectCatalog> applied) {
         this.factory = factory;
         this.applied = applied;
-        this.statuses = statuses;
+
         this.folder = factory.project().folder();
     }
 
@@ -206,34 +200,14 @@ final class FileChanges {
         }
     }
 
-    /** Waits until readers see the tables of a pipeline as its file defines them, and fails if it has had a problem since a time. */
-    void awaitRunning(Pipeline pipeline, long sinceMillis, Runnable checkCanceled) {
-        await(() -> runs(pipeline, sinceMillis), checkCanceled);
-    }
-
-    private boolean runs(Pipeline pipeline, long sinceMillis) {
-        PipelineStatus status = statuses.get().stream()
-                .filter(each -> each.name().equals(pipeline.name()))
-                .findFirst()
-                .orElse(null);
-        if (status == null) {
-            return false;
+    /** Lets other statements run during a long wait, after which this one changes no more files. */
+    <T> T unlocked(Supplier<T> wait) {
+        lock.unlock();
+        try {
+            return wait.get();
+        } finally {
+            lock.lock();
         }
-        PipelineStatus.Problem problem = status.problem();
-        String saved = pipeline.file().path() + " is saved, but ";
-        if (problem != null && problem.sinceMillis() >= sinceMillis) {
-            throw new SqlFailure(
-                    SqlState.SQL_UNAVAILABLE, saved + "does not run: " + problem.message(), problem.hint());
-        } else if (status.state() == PipelineStatus.State.STOPPED) {
-            throw new SqlFailure(
-                    SqlState.SQL_UNAVAILABLE,
-                    saved + "its pipeline is stopped",
-                    "Run 'millrace start " + pipeline.name() + "'.");
-        }
-        return (status.state() == PipelineStatus.State.RUNNING || status.state() == PipelineStatus.State.FINISHED)
-                && Optional.ofNullable(factory.plans().plan(pipeline.name()))
-                        .filter(planned -> factory.shows(pipeline.name(), planned))
-                        .isPresent();
     }
 
     private boolean isApplied(Predicate<ProjectFile> isWanted) {

@@ -18,7 +18,6 @@ import io.millrace.planner.text.Definitions;
 import io.millrace.planner.text.Script;
 import io.millrace.planner.text.SqlError;
 import io.millrace.planner.text.StatementKind;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -162,14 +161,9 @@ final class ProjectPlans implements ProjectPlanner.Placement {
         return plannerOf(catalog).editable(table);
     }
 
-    /** Plans a pipeline of a catalog that is not in use yet, and the pipelines that read its tables. */
+    /** Plans a pipeline of a catalog that is not in use yet. */
     synchronized PlannedScript tryOut(ProjectCatalog catalog, Pipeline pipeline) {
-        ProjectPlanner trial = plannerOf(catalog);
-        PlannedScript planned = trial.plan(pipeline);
-        catalog.pipelines().stream()
-                .filter(other -> !Collections.disjoint(readByName(other.name()), pipeline.writes()))
-                .forEach(trial::plan);
-        return planned;
+        return plannerOf(catalog).plan(pipeline);
     }
 
     /** The names of the tables that a pipeline defines by a query. */

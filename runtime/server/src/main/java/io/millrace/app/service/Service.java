@@ -79,6 +79,7 @@ public final class Service implements PipelineControl, AutoCloseable {
     private volatile Supplier<List<ServedTable>> written = List::of;
     private PipelineAlerts alerts = PipelineAlerts.none();
     private boolean waitsForApply;
+    private Set<String> ddlServers = Set.of();
     private Duration removedStateRetention = Duration.ofDays(REMOVED_STATE_DAYS);
     private volatile boolean isClosed;
     private volatile @Nullable Started started;
@@ -134,6 +135,11 @@ public final class Service implements PipelineControl, AutoCloseable {
     /** Has every edit of a pipeline wait until a command applies it; said before they start. */
     public void waitForApply() {
         waitsForApply = true;
+    }
+
+    /** Lets clients define tables of these declared servers. Call it before the start. */
+    public void allowDdlServers(List<String> servers) {
+        ddlServers = Set.copyOf(servers);
     }
 
     /** Sets for how long the state of a removed pipeline is kept; said before the pipelines start. */
@@ -256,7 +262,8 @@ public final class Service implements PipelineControl, AutoCloseable {
                 new DefinitionFiles(
                         factory,
                         () -> isClosed ? null : Objects.requireNonNullElseGet(lastCatalog, factory.plans()::catalog),
-                        this::statuses),
+                        new DdlPipelines(factory, supervisors::get, this),
+                        new ClientConnections(factory.project().variables().getOrDefault("BROKER", ""), ddlServers)),
                 expiry,
                 new ProjectChanges(
                         factory, elsewhere, expiry, (name, given) -> order(name, its -> changing(its, given))));

@@ -45,6 +45,7 @@ final class Supervisor implements AutoCloseable {
     private final Object lock = new Object();
     private boolean isInterruptible;
     private volatile boolean isEnding;
+    private volatile CompletableFuture<Void> lastOrder = CompletableFuture.completedFuture(null);
 
     private record Queued(Order order, CompletableFuture<Void> done) {
         Queued(Order order) {
@@ -161,6 +162,7 @@ final class Supervisor implements AutoCloseable {
                 abandon(queued);
             } else {
                 isEnding = order == Command.END;
+                lastOrder = queued.done();
                 orders.add(queued);
                 if (isInterruptible) {
                     job.interrupt();
@@ -253,6 +255,12 @@ final class Supervisor implements AutoCloseable {
     Map<String, Long> leftOutRows() {
         RunningPipeline run = driver.view().main();
         return run == null ? Map.of() : run.leftOutRows();
+    }
+
+    /** Null until all orders so far have been served. */
+    @Nullable
+    SupervisorState stateAfterOrders() {
+        return lastOrder.isDone() ? driver.view().state() : null;
     }
 
     /** Whether it is starting, or on its way from one version to the next. */

@@ -154,7 +154,7 @@ final class TableDdl {
                     "this statement means something else at the end of " + own.path(),
                     "Write the table with its schema, or edit that file.");
         }
-        definitions.requireReadersFit(next, now);
+        definitions.requireReadersFit(next, now, client);
         ProjectSchema schema = ProjectSchema.of(next);
         files.onRollback(client, new TableAlteration(factory, files).apply(altered, schema, now, client));
         for (ColumnDefinition column : altered.columns()) {

@@ -1,6 +1,7 @@
 package io.millrace.sql.edit;
 
 import io.millrace.base.SearchPath;
+import io.millrace.plan.OnChange;
 import io.millrace.serve.table.TableDescriptor;
 import io.millrace.serve.table.TableMoment;
 import io.millrace.sql.table.ProjectRelations;
@@ -8,6 +9,7 @@ import io.millrace.sql.text.SqlFailure;
 import io.millrace.sql.text.SqlState;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What clients can change in the project that this process runs. Methods throw {@code SqlFailure}. Thread-safe. */
@@ -55,6 +57,16 @@ public interface ProjectEdits {
 
         default SearchPath searchPath() {
             return SearchPath.DEFAULT;
+        }
+
+        /** What becomes of a replaced query that would lose or repeat history. */
+        default OnChange onChange() {
+            return OnChange.WAIT;
+        }
+
+        /** The relations that the client is replacing one by one, each after those that it reads. They need not fit their inputs meanwhile. */
+        default Set<String> redefining() {
+            return Set.of();
         }
 
         /** Called before a table gets a new name, and with it another topic. */

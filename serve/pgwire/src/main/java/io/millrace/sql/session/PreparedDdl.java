@@ -1,6 +1,7 @@
 package io.millrace.sql.session;
 
 import io.millrace.base.SearchPath;
+import io.millrace.plan.OnChange;
 import io.millrace.serve.log.LogUnavailableException;
 import io.millrace.serve.rights.BrokerAcls;
 import io.millrace.sql.edit.Editor;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,6 +153,21 @@ final class PreparedDdl implements Prepared, ProjectEdits.DdlClient {
     @Override
     public SearchPath searchPath() {
         return isUndoing ? SearchPath.DEFAULT : session.names().path();
+    }
+
+    @Override
+    public OnChange onChange() {
+        return OnChange.valueOf(session.settings()
+                .get(Settings.ON_CHANGE)
+                .toUpperCase(Locale.ROOT)
+                .replace('-', '_'));
+    }
+
+    @Override
+    public Set<String> redefining() {
+        return Stream.of(session.settings().get(Settings.REDEFINING).split(","))
+                .map(name -> name.strip().replaceFirst("^public\\.", ""))
+                .collect(Collectors.toSet());
     }
 
     /** It is locked before the project is, since the transaction that has it may send DDL too. */

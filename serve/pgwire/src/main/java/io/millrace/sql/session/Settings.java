@@ -25,6 +25,8 @@ public final class Settings {
     public static final String READ_YOUR_WRITES = "millrace.read_your_writes";
 
     static final String DUCKDB_DIALECT = "millrace.duckdb_dialect";
+    static final String ON_CHANGE = "millrace.on_change";
+    static final String REDEFINING = "millrace.redefining";
     static final String SYNCHRONOUS_COMMIT = "synchronous_commit";
     static final String ISOLATION = "transaction_isolation";
     static final String DEFAULT_ISOLATION = "default_transaction_isolation";
@@ -50,6 +52,8 @@ public final class Settings {
         know(ISOLATION, ISOLATIONS.get(0), matching(String.join("|", ISOLATIONS)));
         know(DEFAULT_ISOLATION, ISOLATIONS.get(0), matching(String.join("|", ISOLATIONS)));
         know(READ_YOUR_WRITES, "off", Settings::onOrOff);
+        know(ON_CHANGE, "wait", matching("wait|keep-state|rebuild"));
+        know(REDEFINING, "", value -> value);
         know(DUCKDB_DIALECT, "on", Settings::onOrOff);
         // As in PostgreSQL without synchronous standbys, the other levels mean the same as "on".
         know(

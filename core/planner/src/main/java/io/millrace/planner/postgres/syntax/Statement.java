@@ -38,7 +38,13 @@ public sealed interface Statement {
 
     /** A view, a materialized view, or {@code CREATE TABLE … AS}. */
     record CreateAs(
-            Span at, String verb, List<String> path, List<String> columns, Map<String, String> options, Query query)
+            Span at,
+            String verb,
+            List<String> path,
+            List<String> columns,
+            List<String> key,
+            Map<String, String> options,
+            Query query)
             implements WithQuery {
         public boolean isStored() {
             return verb.contains("MATERIALIZED") || verb.contains("TABLE");

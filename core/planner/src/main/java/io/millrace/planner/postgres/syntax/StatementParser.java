@@ -104,10 +104,16 @@ public final class StatementParser {
         Span at = in.peek().at();
         List<String> path = in.path();
         List<String> columns = in.optionalNames();
-        return rest(at, verb, path, columns, TableParser.options(in));
+        return rest(at, verb, path, columns, List.of(), TableParser.options(in));
     }
 
-    private Statement rest(Span at, String verb, List<String> path, List<String> columns, Map<String, String> options) {
+    private Statement rest(
+            Span at,
+            String verb,
+            List<String> path,
+            List<String> columns,
+            List<String> key,
+            Map<String, String> options) {
         in.expect("as");
         Query query = queries.query();
         // A dump fills its materialized views with a later REFRESH.
@@ -119,14 +125,14 @@ public final class StatementParser {
                 "EMIT ON WINDOW CLOSE",
                 "Remove it: a query that groups by window_start and window_end of an event time emits each window when it closes.");
         var unused = in.accept("with", "data");
-        return new Statement.CreateAs(at, verb, path, columns, options, query);
+        return new Statement.CreateAs(at, verb, path, columns, key, options, query);
     }
 
     private Statement table(String verb) {
         Span at = in.peek().at();
         Statement.CreateTable table = new TableParser(in).create(verb);
-        return table.columns().isEmpty() && table.key().isEmpty() && table.watermark() == null && in.is("as")
-                ? rest(at, verb, table.path(), List.of(), table.options())
+        return table.columns().isEmpty() && table.watermark() == null && in.is("as")
+                ? rest(at, verb, table.path(), List.of(), table.key(), table.options())
                 : table;
     }
 
