@@ -131,6 +131,9 @@ public final class Packages {
                 .forEach(found::add);
         found.addAll(PackedFile.below(root.resolve("examples"), "examples"));
         found.addAll(PackedFile.below(root.resolve("monitoring"), "monitoring"));
+        PackedFile.below(root.resolve("dbt-millrace"), "dbt-millrace").stream()
+                .filter(file -> file.name().matches("dbt-millrace/(pyproject\\.toml|src/dbt/.*\\.(py|sql|yml))"))
+                .forEach(found::add);
         found.addAll(PackedFile.below(root.resolve("kubernetes"), "kubernetes"));
         return found;
     }

@@ -66,6 +66,12 @@ class PackageContentsIT {
     void holdsUnchangedJarsAndDescribesThem(Path file) throws Exception {
         read(file);
         assertThat(jars).hasSizeGreaterThan(100);
+        assertThat(names)
+                .contains(
+                        "dbt-millrace/pyproject.toml",
+                        "dbt-millrace/src/dbt/adapters/millrace/adapter.py",
+                        "dbt-millrace/src/dbt/include/millrace/dbt_project.yml",
+                        "dbt-millrace/src/dbt/include/millrace/macros/models.sql");
 
         assertThat(texts).containsKeys(Sbom.FILE, ThirdPartyNotices.FILE);
         assertThat(new JsonParser().validate(texts.get(Sbom.FILE), Version.VERSION_16))

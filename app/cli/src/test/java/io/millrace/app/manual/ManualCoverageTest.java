@@ -22,6 +22,8 @@ class ManualCoverageTest {
     private static final Map<String, String> IN_OTHER_TESTS = Map.of(
             "docs/guides/browsers.md",
             "app/cli/src/test/java/io/millrace/app/CustomerPageTest.java",
+            "docs/guides/dbt.md",
+            "app/cli/src/test/java/io/millrace/app/DbtTest.java",
             "docs/guides/webhooks.md",
             "app/cli/src/test/java/io/millrace/app/WebhookSourceTest.java",
             "docs/reference/java.md",
